@@ -30,7 +30,8 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String
 }
 
 var targets: [Target] = [
-    .target(name: "CBuild", cSettings: commit.map { [.define("MARTLET_COMMIT", to: $0)] }),
+    .target(name: "CBuild"),
+    .target(name: "CCommit", cSettings: commit.map { [.define("MARTLET_COMMIT", to: $0)] }),
     module("GraphModel", ["CBuild"]),
     module("Security", ["GraphModel"], exclude: ["DESIGN.md"]),
     .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
@@ -230,7 +231,7 @@ if !coreOnly {
         .executableTarget(
             name: "martlet",
             dependencies: [
-                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "Tools", "ServerRuntime",
+                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "Tools", "ServerRuntime", "CCommit",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Sources/MartletCommand", swiftSettings: swiftSettings, linkerSettings: oneFile),
         tests(
@@ -287,7 +288,7 @@ if withBenchmarks && !coreOnly {
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Benchmarks", exclude: ["Storage", "Cypher"], swiftSettings: swiftSettings))
+            ], path: "Benchmarks", exclude: ["Storage", "Cypher", "questions.toml"], swiftSettings: swiftSettings))
 }
 
 let package = Package(

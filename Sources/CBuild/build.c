@@ -1,9 +1,6 @@
 #include "martlet_build.h"
 
-#ifndef MARTLET_COMMIT
-#define MARTLET_COMMIT
-#endif
-#define TEXT_OF(name) #name
-#define TEXT(name) TEXT_OF(name)
+// CCommit defines it. A program that embeds the database does not have it.
+extern const char martlet_built_from[] __attribute__((weak));
 
-const char *martlet_commit(void) { return TEXT(MARTLET_COMMIT); }
+const char *martlet_commit(void) { return martlet_built_from ? martlet_built_from : ""; }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import CCommit
 internal import FileSystem
 internal import Glibc
 internal import GraphModel

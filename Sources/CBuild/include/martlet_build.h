@@ -1,7 +1,7 @@
 #ifndef MARTLET_BUILD_H
 #define MARTLET_BUILD_H
 
-/// The commit that the program was built from, as Package.swift tells the compiler; empty where that is not known.
+/// The commit that the program was built from; empty where that is not known.
 const char *_Nonnull martlet_commit(void);
 
 #endif
