@@ -17,6 +17,10 @@ public struct PatternPart: Sendable {
     public let offset: Int
     /// The text of the pattern as written.
     public var text = ""
+    /// The conditions of each WHERE within the pattern, but for those within a repeated part.
+    public var conditions: [Expression] = []
+    /// nil when all paths that match are wanted.
+    public var selector: PathSelector?
 
     public init(
         pathVariable: String?, shortest: Shortest, nodes: [PatternNode], relationships: [PatternRelationship],
@@ -29,16 +33,34 @@ public struct PatternPart: Sendable {
         self.offset = offset
     }
 
-    /// All expressions in the pattern: maps of properties, and nodes that are given by an expression.
+    /// All expressions in the pattern: maps of properties, conditions, and nodes that are given by an expression.
     public var expressions: [Expression] {
-        nodes.flatMap { [$0.properties, $0.expression].compactMap { $0 } + ($0.labelExpression?.expressions ?? []) }
-            + relationships.flatMap { [$0.properties].compactMap { $0 } + ($0.typeExpression?.expressions ?? []) }
+        var all: [Expression] = []
+        for node in nodes {
+            all += [node.properties, node.expression].compactMap { $0 }
+            all += node.labelExpression?.expressions ?? []
+        }
+        for relationship in relationships {
+            if let properties = relationship.properties { all.append(properties) }
+            all += relationship.typeExpression?.expressions ?? []
+            all += relationship.repeated?.expressions ?? []
+        }
+        return all + conditions
     }
 
     /// The names of the pattern's nodes and relationships, and of the path itself.
     public var names: Set<String> {
-        Set(nodes.compactMap(\.variable) + relationships.compactMap(\.variable) + [pathVariable].compactMap { $0 })
+        let own = nodes.map(\.variable) + relationships.map(\.variable) + [pathVariable]
+        return relationships.reduce(into: Set(own.compactMap { $0 })) { $0.formUnion($1.repeated?.names ?? []) }
     }
+}
+
+/// Chooses among the paths that have the same first and last node: `SHORTEST 3`, `ALL SHORTEST`, `ANY`.
+public struct PathSelector: Sendable {
+    /// How many are wanted, the shortest first: a number or a parameter.
+    public let count: Expression
+    /// Whether all paths of one length count as one.
+    public let countsGroups: Bool
 }
 
 /// A node in a pattern, such as `(n:Person {name: "Ann"})`.
@@ -69,6 +91,10 @@ public struct PatternRelationship: Sendable {
     public let length: VariableLength?
     public let properties: Expression?
     public let offset: Int
+
+    /// Set when it stands for a whole pattern that is repeated, such as `((a)-->(b)){1,3}`. `length` then counts the
+    /// repetitions.
+    public var repeated: PatternPart?
 
     /// The expression that gives the type of a relationship to be created; nil when the text names it.
     public var dynamicType: Expression? {

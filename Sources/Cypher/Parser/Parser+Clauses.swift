@@ -53,8 +53,8 @@ extension Parser {
         switch current.keyword {
         case .create:
             position += 1
-            if accept(.unique) { return clause(.createUnique(try patterns())) }
-            return clause(.create(try patterns()))
+            if accept(.unique) { return clause(.createUnique(try creatableParts())) }
+            return clause(.create(try creatableParts()))
         case .merge:
             position += 1
             return try merge(offset)
@@ -82,7 +82,7 @@ extension Parser {
     }
 
     private mutating func merge(_ offset: Int) throws(GraphError) -> Clause {
-        let part = try patternPart()
+        let part = try creatablePart()
         var onCreate: [SetItem] = []
         var onMatch: [SetItem] = []
         while accept(.on) {

@@ -26,16 +26,37 @@ extension Parser {
             position += 2
         }
         if isShortest() { return try shortest(pathVariable, offset) }
-        // A whole path may be in parentheses: `p = (a-->b)`.
-        if isNext(.openParenthesis), parenthesisHoldsPath() {
-            position += 1
-            let part = try nested { parser throws(GraphError) in
-                parser.isShortest() ? try parser.shortest(pathVariable, offset) : try parser.chain(pathVariable, offset)
-            }
-            try expect(.closeParenthesis)
-            return part
+        let selector = try pathSelector()
+        var part =
+            isNext(.openParenthesis) && parenthesisHoldsPath() && !beginsRepetition()
+            ? try parenthesizedPath(pathVariable, offset) : try chain(pathVariable, offset)
+        if selector != nil, part.shortest != .none {
+            throw fail("a path has either a selector or shortestPath(), not both", at: offset)
         }
-        return try chain(pathVariable, offset)
+        part.selector = selector
+        return part
+    }
+
+    /// A whole path in parentheses: `(a-->b)`, `(p = (a)-->(b) WHERE …)`.
+    mutating func parenthesizedPath(_ outerVariable: String?, _ offset: Int) throws(GraphError) -> PatternPart {
+        try expect(.openParenthesis)
+        var pathVariable = outerVariable
+        if isName(), isNext(.equal, 1) {
+            if let outerVariable { throw fail("the path has the name `\(outerVariable)` already") }
+            pathVariable = try name("a path's name")
+            position += 1
+        }
+        var part = try nested { parser throws(GraphError) in
+            parser.isShortest() ? try parser.shortest(pathVariable, offset) : try parser.chain(pathVariable, offset)
+        }
+        part.conditions += try innerCondition()
+        try expect(.closeParenthesis)
+        return part
+    }
+
+    /// The condition of a WHERE within a pattern, if one comes next.
+    private mutating func innerCondition() throws(GraphError) -> [Expression] {
+        dialect == .cypher9 && accept(.where) ? [try expression()] : []
     }
 
     func isShortest() -> Bool {
@@ -49,7 +70,7 @@ extension Parser {
         var part = try chain(pathVariable, offset)
         try expect(.closeParenthesis)
         part.shortest = isAll ? .all : .one
-        guard part.relationships.count == 1 else {
+        guard part.relationships.count == 1, part.relationships[0].repeated == nil else {
             throw fail(
                 "a shortest path is asked for between two nodes: one relationship stands in the pattern", at: offset)
         }
@@ -58,11 +79,12 @@ extension Parser {
     }
 
     /// Whether the parenthesis that opens here contains a whole path, not a single node.
-    private func parenthesisHoldsPath() -> Bool {
+    func parenthesisHoldsPath() -> Bool {
         let second = ahead(1)
         if second.kind == .openParenthesis { return true }
         if second.keyword == .shortestpath || second.keyword == .allshortestpaths { return isNext(.openParenthesis, 2) }
         let third = ahead(2)
+        if dialect == .cypher9 { return isName(1) && [.equal, .minus, .less].contains(third.kind) }
         return second.kind == .word || second.kind == .quotedName ? third.kind == .minus || third.kind == .less : false
     }
 
@@ -74,14 +96,28 @@ extension Parser {
         _ pathVariable: String?, _ offset: Int, isExpression: Bool = false
     ) throws(GraphError) -> PatternPart {
         var part = PatternPart(
-            pathVariable: pathVariable, shortest: .none, nodes: [try patternNode(isExpression)], relationships: [],
-            offset: offset)
+            pathVariable: pathVariable, shortest: .none, nodes: [], relationships: [], offset: offset)
+        if !isExpression, beginsRepetition() {
+            part.nodes.append(.unnamed(at: current.start))
+        } else {
+            part.nodes.append(try patternNode(isExpression, &part.conditions))
+        }
         var starts: [Int] = []
         do throws(GraphError) {
-            while isNext(.minus) || (isNext(.less) && isNext(.minus, 1)) {
-                part.relationships.append(try patternRelationship())
+            while true {
+                if isNext(.minus) || (isNext(.less) && isNext(.minus, 1)) {
+                    part.relationships.append(try patternRelationship(isExpression, &part.conditions))
+                } else if !isExpression, beginsRepetition() {
+                    part.relationships.append(try repetition())
+                    guard isNext(.openParenthesis), !beginsRepetition() else {
+                        part.nodes.append(.unnamed(at: tokens[position - 1].start))
+                        continue
+                    }
+                } else {
+                    break
+                }
                 starts.append(position)
-                part.nodes.append(try patternNode(isExpression))
+                part.nodes.append(try patternNode(isExpression, &part.conditions))
             }
         } catch {
             // A pattern that begins at a later node of this chain would fail at the same place, so it need not be
@@ -93,7 +129,9 @@ extension Parser {
         return part
     }
 
-    private mutating func patternNode(_ isExpression: Bool) throws(GraphError) -> PatternNode {
+    private mutating func patternNode(_ isExpression: Bool, _ conditions: inout [Expression]) throws(GraphError)
+        -> PatternNode
+    {
         let offset = current.start
         guard isNext(.openParenthesis) else {
             // Cypher 1.8 also has nodes without parentheses: `a-->b`.
@@ -112,6 +150,7 @@ extension Parser {
         let variable = isName() ? try name("a variable") : nil
         let labels = try nodeLabels()
         let properties = isNext(.openBrace) || isNext(.dollar) ? try primary() : nil
+        conditions += try innerCondition()
         guard accept(.closeParenthesis) else { throw expected("\")\" after the node") }
         return PatternNode(
             variable: variable, labels: labels.names, labelExpression: labels.expression, properties: properties,
@@ -132,7 +171,9 @@ extension Parser {
         return labels
     }
 
-    private mutating func patternRelationship() throws(GraphError) -> PatternRelationship {
+    private mutating func patternRelationship(
+        _ isExpression: Bool, _ conditions: inout [Expression]
+    ) throws(GraphError) -> PatternRelationship {
         let offset = current.start
         let pointsLeft = accept(.less)
         try expect(.minus)
@@ -141,6 +182,7 @@ extension Parser {
         var isOptional = false
         var length: PatternRelationship.VariableLength?
         var properties: Expression?
+        var ownConditions: [Expression] = []
         if accept(.openBracket) {
             if isName() { variable = try name("a variable") }
             if dialect == .cypher9, isNext(.question) {
@@ -150,14 +192,21 @@ extension Parser {
             types = try relationshipTypes()
             if accept(.star) { length = try variableLength() }
             if isNext(.openBrace) || isNext(.dollar) { properties = try primary() }
+            if length != nil, isNext(.where) {
+                throw fail("WHERE cannot stand beside *: write -[r WHERE …]->{1,3} to test each relationship")
+            }
+            ownConditions = try innerCondition()
             try expect(.closeBracket)
         }
         try expect(.minus)
         let pointsRight = accept(.greater)
         let direction: Direction = pointsLeft == pointsRight ? .both : (pointsLeft ? .incoming : .outgoing)
-        return PatternRelationship(
+        let relationship = PatternRelationship(
             variable: variable, types: types.names, typeExpression: types.expression, direction: direction,
             isOptional: isOptional, length: length, properties: properties, offset: offset)
+        if !isExpression, isQuantifier(at: position) { return try quantified(relationship, ownConditions) }
+        conditions += ownConditions
+        return relationship
     }
 
     private mutating func variableLength() throws(GraphError) -> PatternRelationship.VariableLength {
@@ -166,7 +215,7 @@ extension Parser {
         return minimum.map { .init(minimum: $0, maximum: $0) } ?? .init(minimum: 1, maximum: nil)
     }
 
-    private mutating func lengthBound() throws(GraphError) -> Int? {
+    mutating func lengthBound() throws(GraphError) -> Int? {
         guard current.kind == .integer else { return nil }
         let value = try Literals.integer(current, source, isNegated: false)
         guard value < 1 << 20 else { throw fail("a length of at most 1048575 is expected") }
@@ -195,7 +244,7 @@ extension Parser {
     }
 
     /// The index of the token that closes the parenthesis which opens here; nil when none does.
-    private func endOfParenthesis() -> Int? {
+    func endOfParenthesis() -> Int? {
         var level = 0
         var index = position
         while index < tokens.count {

@@ -62,13 +62,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
 
     private func prepare(_ batch: Batch, _ row: Int) throws(GraphError) {
         used.removeAll()
-        for other in plan.expansion.unique {
-            if other.slot.isID {
-                used.append(batch.columns[other.slot.index].ids[row])
-            } else if case .list(let list) = batch.columns[other.slot.index].values[row] {
-                for case .relationship(let id) in list.elements { used.append(id.rawValue) }
-            }
-        }
+        for other in plan.expansion.unique { used.append(contentsOf: other.slot, row, batch) }
         guard !plan.properties.isEmpty else { return }
         frame.batch = batch
         wanted.removeAll(keepingCapacity: true)
@@ -178,6 +172,15 @@ struct RelationshipTrail {
         } else if relationships.count > Self.linearCountMaximum {
             members = Set(relationships)
             usesSet = true
+        }
+    }
+
+    /// Adds the relationship, or the list of them, that a row has in a slot.
+    mutating func append(contentsOf slot: Slot, _ row: Int, _ batch: Batch) {
+        if slot.isID {
+            append(batch.columns[slot.index].ids[row])
+        } else if case .list(let list) = batch.columns[slot.index].values[row] {
+            for case .relationship(let id) in list.elements { append(id.rawValue) }
         }
     }
 

@@ -72,7 +72,7 @@ extension ExpressionCompiler {
     /// relationship only types may be given. nil for other patterns.
     private mutating func connection(_ part: PatternPart) throws(GraphError) -> Predicate? {
         guard part.shortest == .none, part.pathVariable == nil, part.relationships.count == 1,
-            unboundMessage == nil
+            part.conditions.isEmpty, unboundMessage == nil
         else { return nil }
         let relationship = part.relationships[0]
         guard relationship.variable == nil, relationship.length == nil, relationship.properties == nil,
@@ -179,9 +179,10 @@ extension ExpressionCompiler {
                 at: offset)
         }
         let name = "  path at \(offset)"
-        let named = PatternPart(
+        var named = PatternPart(
             pathVariable: name, shortest: part.shortest, nodes: part.nodes, relationships: part.relationships,
             offset: part.offset)
+        named.conditions = part.conditions
         var unnamed = part.names
         unnamed.remove(name)
         let (scope, _) = inside()

@@ -10,6 +10,14 @@ extension MatchPlanner {
         let types = uniqueTypes(edge.pattern)
         if edge.shortest != .none {
             try followShortest(index)
+        } else if let part = edge.pattern.repeated {
+            let near = bound.contains(edge.from) ? edge.from : edge.to
+            let stretch = try stretch(edge, repeating: part, isReversed: near != edge.from)
+            planner.steps.append(
+                .repetition(
+                    .init(
+                        from: graph.vertices[near].slot, stretch: stretch,
+                        unique: uniqueness(index, near).map(\.slot))))
         } else if isBound(edge: index) {
             planner.steps.append(
                 .endpoints(
@@ -40,19 +48,22 @@ extension MatchPlanner {
             }
             planner.steps.append(.expand(expansion))
         }
+        markFollowed(index)
+        try test(isEnd: false)
+    }
+
+    /// Notes that an edge and its ends have values now.
+    mutating func markFollowed(_ index: Int) {
+        let edge = graph.edges[index]
         done.insert(index)
         for vertex in [edge.from, edge.to] {
             bound.insert(vertex)
             available.insert(graph.vertices[vertex].name)
         }
-        available.insert(edge.name)
-        try test(isEnd: false)
+        available.formUnion([edge.name] + edge.groups.map(\.name))
     }
 
-    func isOfPattern(_ name: String) -> Bool {
-        graph.vertices.contains { $0.name == name } || graph.edges.contains { $0.name == name }
-            || graph.paths.contains { $0.name == name }
-    }
+    func isOfPattern(_ name: String) -> Bool { graph.names.contains(name) }
 
     /// The condition for one entry in the map of a variable-length relationship: every relationship must have the
     /// property. It can be tested when everything that the value reads has been found.

@@ -63,7 +63,7 @@ extension MatchPlanner {
 extension Expression {
     /// The condition on each node or relationship of a path that an expression such as `all(x IN relationships(p) WHERE
     /// …)` or `none(x IN nodes(p) WHERE …)` stands for. nil for other expressions.
-    fileprivate func testOfEach(
+    func testOfEach(
         path: String?, relationships: String
     ) -> (variable: String, isNode: Bool, predicate: Expression)? {
         var quantified = self

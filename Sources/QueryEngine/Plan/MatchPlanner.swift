@@ -46,7 +46,7 @@ struct MatchPlanner {
         self.planner = planner
         self.graph = graph
         runs = planner.context.dialect == .cypher18 && graph.edges.count > 1 ? PatternRuns(graph) : nil
-        let names = Set(graph.vertices.map(\.name) + graph.edges.map(\.name) + graph.paths.map(\.name))
+        let names = graph.names
         bound = Set(graph.vertices.indices.filter { graph.vertices[$0].isBound })
         available = Set(names.filter { outer.find($0) != nil })
         let isStrict = planner.context.dialect.missingPropertyIsError
@@ -95,16 +95,19 @@ struct MatchPlanner {
     }
 
     /// Builds the named paths whose nodes and relationships have all been found.
-    private mutating func addPaths() throws(GraphError) {
+    mutating func addPaths() throws(GraphError) {
         for path in graph.paths where !available.contains(path.name) && done.isSuperset(of: path.edges) {
-            planner.steps.append(
-                .path(
-                    path.slot,
-                    .init(
-                        nodes: path.vertices.map { graph.vertices[$0].slot },
-                        relationships: path.edges.map { graph.edges[$0].slot })))
+            planner.steps.append(step(building: path))
             available.insert(path.name)
         }
+    }
+
+    func step(building path: PatternGraph.NamedPath) -> Step {
+        .path(
+            path.slot,
+            .init(
+                nodes: path.vertices.map { graph.vertices[$0].slot },
+                relationships: path.edges.map { graph.edges[$0].slot }))
     }
 
     // MARK: Conditions
@@ -187,6 +190,9 @@ struct MatchPlanner {
         return nil
     }
 
+    /// Whether an id or an index finds the nodes of a vertex, and there are few of them.
+    func isCheapToFind(_ vertex: Int) -> Bool { idCondition(vertex) != nil || cheapSeek(among: [vertex]) != nil }
+
     private func cost(_ index: Int) -> Double {
         let edge = graph.edges[index]
         if isBound(edge: index) { return -2 }
@@ -225,7 +231,7 @@ struct MatchPlanner {
     }
 
     /// Starts at the cheapest of these vertices, or at one of these relationships when an index finds fewer of it.
-    private mutating func start(among vertices: Set<Int>, or edges: Set<Int> = []) throws(GraphError) {
+    mutating func start(among vertices: Set<Int>, or edges: Set<Int> = []) throws(GraphError) {
         let nodes = planner.transaction.nodeCount()
         var candidates = vertices.sorted().filter { !bound.contains($0) }
         if let forced = planner.options.forcedStart, !candidates.isEmpty {

@@ -19,6 +19,8 @@ struct PatternGraph {
         let pattern: PatternRelationship
         /// Set for `shortestPath(…)`. Both ends must be found before it.
         let shortest: PatternPart.Shortest
+        /// For a repeated pattern, its nodes and relationships: outside of it each is a list.
+        var groups: [Variable] = []
 
         func other(than vertex: Int) -> Int { vertex == from ? to : from }
     }
@@ -36,8 +38,15 @@ struct PatternGraph {
     var vertices: [Vertex] = []
     var edges: [Edge] = []
     var paths: [NamedPath] = []
-    /// The conditions that labels and property maps stand for.
+    /// The conditions within the patterns, and those that labels and property maps stand for.
     var conditions: [Expression] = []
+
+    /// The names of everything in it.
+    var names: Set<String> {
+        var names = Set(vertices.map(\.name) + paths.map(\.name))
+        for edge in edges { names.formUnion([edge.name] + edge.groups.map(\.name)) }
+        return names
+    }
 }
 
 extension Planner {
@@ -58,13 +67,35 @@ extension Planner {
                 edges.append(graph.edges.count)
                 try edge(relationship, from: vertices[index], to: vertices[index + 1], part.shortest, outer, &graph)
             }
+            graph.conditions += part.conditions.flatMap(\.conjuncts)
             guard let name = part.pathVariable else { continue }
             guard scope.find(name) == nil else { throw fail("`\(name)` is declared already", at: part.offset) }
             let slot = context.slot(.value)
             scope.add(Variable(name: name, slot: slot, type: .path))
             graph.paths.append(.init(name: name, slot: slot, vertices: vertices, edges: edges))
         }
+        for condition in parts.flatMap(\.conditions) {
+            try refuseAggregates(in: condition)
+            try compiler().require(condition, .boolean, "WHERE takes a condition")
+        }
         return graph
+    }
+
+    /// Declares a list for each node and relationship of a repeated pattern.
+    private func groups(of part: PatternPart?) throws(GraphError) -> [Variable] {
+        guard let part else { return [] }
+        var groups: [Variable] = []
+        let named = part.names
+        for name in part.elementNames where !groups.contains(where: { codeUnitsEqual($0.name, name) }) {
+            guard scope.find(name) == nil else {
+                throw fail("`\(name)` stands within a repeated pattern and outside of it: rename one", at: part.offset)
+            }
+            let group = Variable(
+                name: name, slot: context.slot(.value), type: .any, types: .list, isHidden: !named.contains(name))
+            scope.add(group)
+            groups.append(group)
+        }
+        return groups
     }
 
     private func vertex(_ node: PatternNode, _ outer: Scope, _ graph: inout PatternGraph) throws(GraphError) -> Int {
@@ -143,7 +174,8 @@ extension Planner {
         if pattern.length == nil && shortest == .none { graph.conditions += demanded }
         graph.edges.append(
             .init(
-                name: name, slot: slot, isBound: isBound, from: from, to: to, pattern: pattern, shortest: shortest))
+                name: name, slot: slot, isBound: isBound, from: from, to: to, pattern: pattern, shortest: shortest,
+                groups: try groups(of: pattern.repeated)))
     }
 
     /// The condition that a relationship, or each one of a list, has such a type.
@@ -213,5 +245,15 @@ extension PatternGraph {
             }
         }
         return reached
+    }
+}
+
+extension PatternPart {
+    /// The names of its nodes and relationships in turn, with made-up ones where the text has none.
+    var elementNames: [String] {
+        nodes.indices.flatMap { index in
+            [nodes[index].variable ?? PatternGraph.hiddenName(of: nodes[index])]
+                + relationships[index...].prefix(1).map { $0.variable ?? PatternGraph.hiddenName(of: $0) }
+        }
     }
 }

@@ -255,6 +255,15 @@ struct PhysicalPlanner {
             let types = self.types(step.types)
             guard let tests = step.tests else { return ShortestPathPlan(step: step, types: types, carried: carried) }
             return TestedShortestPathPlan(step: step, tests: tests, types: types, carried: carried)
+        case .repetition(let step):
+            return RepetitionPlan(
+                from: step.from, stretch: stretch(step.stretch), unique: step.unique, carried: carried,
+                produced: Self.sorted(after.intersection(step.stretch.writes)))
+        case .pathSelection(let step):
+            return PathSelectionPlan(
+                step: step, stretches: step.stretches.map(stretch),
+                wholeTests: step.wholeTests.isEmpty ? nil : subplan(step.wholeTests, []), carried: carried,
+                produced: Self.sorted(after.intersection(step.writes)))
         case .schema(let command): return SchemaChangePlan(command: command)
         case .accounts(let action, let texts):
             return AccountChangePlan(action: action, texts: texts.map(\.evaluate))
@@ -267,6 +276,10 @@ struct PhysicalPlanner {
 
     private func subplan(_ steps: [Step], _ needed: [Slot]) -> Subplan {
         Subplan(steps, needed: Set(needed), context: context, recorder: recorder)
+    }
+
+    private func stretch(_ step: Step.Stretch) -> StretchPlan {
+        StretchPlan(step: step, subplan: subplan(step.steps, step.elements))
     }
 
     private func distinctWalk(_ walk: Step.DistinctWalk, _ after: Set<Slot>, _ carried: [Slot]) -> DistinctWalkPlan {

@@ -23,7 +23,14 @@ extension Planner {
         let outside = steps
         if isOptional { steps = [] }
         var planner = MatchPlanner(self, graph, outer: outer, conditions)
-        try planner.plan()
+        if let selected = parts.first(where: { $0.selector != nil }), parts.count > 1 {
+            throw fail("a path with a selector is the only one of its MATCH: write another MATCH", at: selected.offset)
+        }
+        if let selector = parts[0].selector, !graph.edges.isEmpty {
+            try planner.plan(selector)
+        } else {
+            try planner.plan()
+        }
         if isOptional {
             let nulls = scope.variables.filter { outer.find($0.name) == nil }.map(\.slot)
             steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]

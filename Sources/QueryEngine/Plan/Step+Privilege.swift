@@ -6,7 +6,7 @@ extension Step {
     var privilege: Privilege {
         switch self {
         case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .expand,
-            .distinctWalk, .endpoints, .entity, .path, .count, .shortestPath, .startIndex:
+            .distinctWalk, .endpoints, .entity, .path, .count, .shortestPath, .repetition, .pathSelection, .startIndex:
             return .read
         // These only work with the values of their rows.
         case .filter, .unwind, .unwindRange, .project, .aggregate, .distinct, .sort, .skip, .limit, .eager:

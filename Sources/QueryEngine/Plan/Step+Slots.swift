@@ -16,6 +16,8 @@ extension Step {
             return slots
         case .call(let call): return call.arguments.reduce(into: []) { $0.formUnion($1.slots) }
         case .shortestPath(let step): return (step.tests?.slots ?? []).union([step.from, step.to])
+        case .repetition(let step): return step.stretch.reads.union(step.unique + [step.from])
+        case .pathSelection(let step): return step.reads
         case .startIndex(_, _, let key, let value): return value.slots.union(key?.slots ?? [])
         case .nodesByID(_, let ids, _), .relationshipsByID(_, let ids): return ids.slots
         case .indexSeek(let seek):
@@ -79,6 +81,8 @@ extension Step {
         case .forEach: return []
         case .call(let call): return Set(call.outputs.map(\.slot))
         case .shortestPath(let step): return [step.relationships]
+        case .repetition(let step): return step.stretch.writes
+        case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
         case .distinctWalk(let walk): return [walk.to]
         case .expand(let expansion):

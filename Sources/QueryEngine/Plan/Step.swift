@@ -52,6 +52,8 @@ indirect enum Step: Sendable {
     case forEach(Compiled, element: Slot, [Step])
     case call(ProcedureCallStep)
     case shortestPath(ShortestPath)
+    case repetition(Repetition)
+    case pathSelection(PathSelection)
     case schema(SchemaCommand)
     /// Changes users. The texts are names and passwords.
     case accounts(AccountCommand.Action, texts: [Compiled])

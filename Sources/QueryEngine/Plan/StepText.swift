@@ -119,6 +119,11 @@ extension Step {
         case .shortestPath(let step):
             return "ShortestPath #\(step.from.index) to #\(step.to.index)"
                 + (step.tests.map { " where \($0.text)" } ?? "")
+        case .repetition(let step): return "Repeat(Trail) #\(step.from.index) \(step.stretch.text)"
+        case .pathSelection(let step):
+            return
+                "StatefulShortestPath \(step.count.text) \(step.countsGroups ? "groups" : "paths") #\(step.from.index) "
+                + step.stretches.map(\.text).joined(separator: " ")
         case .schema: return "SchemaChange"
         case .accounts: return "UserChange"
         case .startIndex(let slot, let name, _, _): return "IndexStart #\(slot.index) \(name)"

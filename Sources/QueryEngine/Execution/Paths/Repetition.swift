@@ -1,0 +1,73 @@
+internal import GraphModel
+
+/// Follows a repeated pattern from a node, depth first. No relationship occurs twice in a path.
+struct RepetitionPlan: OperatorPlan {
+    let from: Slot
+    let stretch: StretchPlan
+    let unique: [Slot]
+    let carried: [Slot]
+    let produced: [Slot]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { RepetitionOperator(frame, next: next, self) }
+}
+
+private final class RepetitionOperator: BatchingOperator {
+    private let plan: RepetitionPlan
+    private let matcher: StretchMatcher
+
+    init(_ frame: Frame, next: Operator, _ plan: RepetitionPlan) {
+        self.plan = plan
+        matcher = StretchMatcher(plan.stretch, frame)
+        super.init(frame, next: next, carried: plan.carried, produced: plan.produced)
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        for row in 0..<batch.rowCount where try !walk(row, batch) { return false }
+        return true
+    }
+
+    private func walk(_ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+        let step = matcher.step
+        var node = batch.columns[plan.from.index].ids[row]
+        let end = step.isInto ? batch.columns[step.to.index].ids[row] : nil
+        if node == noID || end == noID { return true }
+        matcher.begin(row, of: batch)
+        defer { matcher.forget(from: 0) }
+        var trail = RelationshipTrail()
+        for slot in plan.unique { trail.append(contentsOf: slot, row, batch) }
+        var path: [Int] = []
+        // For each node on the path, the matches from there that have not been tried.
+        var untried: [Range<Int>] = []
+        while true {
+            if path.count >= step.minimum, node == end ?? node, try !emit(path, node, row, batch) { return false }
+            untried.append(path.count < step.maximum ? try matcher.matches(from: node) : 0..<0)
+            while untried.count > path.count {
+                try frame.step()
+                if let match = untried[path.count].popFirst() {
+                    if matcher.overlaps(match, trail) { continue }
+                    matcher.add(match, to: &trail)
+                    path.append(match)
+                    node = matcher.end(of: match)
+                } else {
+                    guard path.popLast() != nil else { return true }
+                    untried.removeLast()
+                    matcher.removeLastMatch(from: &trail)
+                    matcher.forget(from: untried[path.count].upperBound)
+                }
+            }
+        }
+    }
+
+    private func emit(_ path: [Int], _ end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+        if produced.contains(matcher.step.to) { output.columns[matcher.step.to.index].ids.append(end) }
+        matcher.write(path, produced, into: output)
+        output.append(row, of: batch, carried)
+        output.rowCount += 1
+        return try flushIfFull(addedElementCount: path.count * produced.count)
+    }
+
+    override func reset() {
+        matcher.reset()
+        super.reset()
+    }
+}
