@@ -49,6 +49,22 @@ public final class StreamedFile: Sendable {
         self.path = path
     }
 
+    /// Opens a regular file within a directory. Returns nil when there is none, or when `..` or a link leads out of the
+    /// directory.
+    package static func regular(_ path: String, below directory: String) throws(FileError) -> StreamedFile? {
+        func resolved(_ path: String) -> String? {
+            guard !path.utf8.contains(0), let result = realpath(path, nil) else { return nil }
+            defer { free(result) }
+            return String(validatingCString: result)
+        }
+        var info = stat()
+        guard let root = resolved(directory), let file = resolved(root + "/" + path),
+            root == "/" || file.utf8.starts(with: (root + "/").utf8), stat(file, &info) == 0,
+            info.st_mode & S_IFMT == S_IFREG
+        else { return nil }
+        return try StreamedFile(file)
+    }
+
     deinit { if descriptor != 0 { close(descriptor) } }
 
     /// Whether the path leads to such a file; false when it leads nowhere.

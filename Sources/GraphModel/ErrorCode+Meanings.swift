@@ -20,6 +20,7 @@ extension ErrorCode {
         (.indexMissing, "`START` names an index that does not exist"),
         (.indexIsReadOnly, "The database keeps this index by itself"),
         (.entityDeleted, "The transaction has deleted this node or relationship"),
+        (.externalResource, "LOAD CSV may not read this address, cannot read it, or finds no CSV there"),
         (.queryMemory, "The query needs more memory than `martlet.query.memory` allows"),
         (.executionLimit, "The query ran longer than its limit"),
         (.readOnly, "A write at a server with `read_only=true`"),

@@ -70,6 +70,9 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     public static let entityDeleted = ErrorCode(
         "Neo.ClientError.Statement.EntityDeletedInTransaction", httpStatus: 409,
         legacyException: "OperationFailureException")
+    public static let externalResource = ErrorCode(
+        "Neo.ClientError.Statement.ExternalResourceFailed", httpStatus: 400,
+        legacyException: "LoadExternalResourceException")
     public static let queryMemory = ErrorCode(
         "Neo.ClientError.General.TransactionOutOfMemoryError", httpStatus: 400,
         legacyException: "TransactionOutOfMemoryException")

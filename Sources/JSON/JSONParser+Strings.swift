@@ -1,3 +1,5 @@
+internal import GraphModel
+
 extension JSONParser {
     /// The string whose opening quote is at the position.
     mutating func string() throws(JSONError) -> String {
@@ -89,15 +91,5 @@ extension JSONParser {
             throw JSONError("the string is not valid UTF-8", at: offset, in: bytes)
         }
         return text
-    }
-}
-
-/// The value of a hexadecimal digit.
-package func hexDigitValue(_ byte: UInt8) -> UInt8? {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-    case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-    case UInt8(ascii: "A")...UInt8(ascii: "F"): byte - UInt8(ascii: "A") + 10
-    default: nil
     }
 }

@@ -106,4 +106,7 @@ public struct ProcedureCall: Sendable {
     public let offset: Int
     /// The words of a command as typed, such as SHOW, VECTOR and INDEXES; empty for CALL.
     public var command: [String] = []
+
+    /// Whether it is LOAD CSV. Its arguments are the address, whether there is a header, and the separator.
+    public var loadsCSV: Bool { command == ["LOAD", "CSV"] }
 }

@@ -33,9 +33,7 @@ extension Parser {
             position += 1
             return [clause(.return(try projection(needsAliases: false)))]
         case .call: return try callClause(offset)
-        case .load:
-            throw fail(
-                "LOAD CSV is not offered: import files with `martlet import`, or send rows as a parameter to UNWIND")
+        case .load: return [clause(.call(try loadCSV()))]
         case .finish, .use: throw fail("\(keyword.text) is not supported")
         default: break
         }

@@ -1,6 +1,6 @@
 internal import GraphModel
 
-// SHOW and TERMINATE. The parser knows their form only; the engine knows which commands there are.
+// SHOW, TERMINATE and LOAD CSV. The parser knows their form only; the engine knows which commands there are.
 extension Parser {
     /// Parses `SHOW … YIELD … WHERE … RETURN …` or the same with TERMINATE; nil when another statement begins here.
     mutating func command() throws(GraphError) -> QueryBody? {
@@ -43,6 +43,30 @@ extension Parser {
         return nil
     }
 
+    /// `LOAD CSV [WITH HEADERS] FROM address AS row [FIELDTERMINATOR ';']`.
+    mutating func loadCSV() throws(GraphError) -> ProcedureCall {
+        let offset = current.start
+        try expect(.load)
+        try expect(.csv)
+        let hasHeaders = accept(.with)
+        if hasHeaders { try expect(.headers) }
+        try expect(.from)
+        let address = try expression()
+        try expect(.as)
+        let row = ProcedureCall.Yield(field: "row", variable: try name("a name for each row"), offset: offset)
+        var separator = ","
+        if acceptWord("FIELDTERMINATOR") {
+            separator = isNext(.string) ? try Literals.string(current, source) : ""
+            guard separator.utf8.count == 1, !["\"", "\n", "\r"].contains(separator) else {
+                throw expected("one ASCII character in quotes that is no line break and no double quote")
+            }
+            position += 1
+        }
+        let options = [Value.boolean(hasHeaders), .string(separator)].map { Expression(.literal($0), at: offset) }
+        return ProcedureCall(
+            name: "LOAD", arguments: [address] + options, yields: [row], offset: offset, command: ["LOAD", "CSV"])
+    }
+
     /// Whether the words of a command are over.
     private var isAtRows: Bool {
         isNext(.yield) || isNext(.where) || isNext(.return) || isNext(Token.Kind.end) || isNext(.semicolon)
@@ -50,7 +74,7 @@ extension Parser {
 
     /// The RETURN that a statement does without: `CALL p() YIELD a WHERE a > 1` gives what it yields.
     static func impliedReturn(_ clauses: [Clause]) -> Clause? {
-        guard case .call(let call)? = clauses.first?.kind, call.yields != nil else { return nil }
+        guard case .call(let call)? = clauses.first?.kind, call.yields != nil, !call.loadsCSV else { return nil }
         let others = clauses.dropFirst()
         guard others.allSatisfy({ if case .filter = $0.kind { true } else { false } }) else { return nil }
         return Clause(kind: .return(.all), offset: call.offset)

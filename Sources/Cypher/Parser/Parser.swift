@@ -227,6 +227,8 @@ public struct Parser {
         switch last.kind {
         case .start, .match, .filter, .with, .unwind:
             throw fail("a query that only reads must end with RETURN", at: current.start)
+        case .call(let call) where call.loadsCSV:
+            throw fail("LOAD CSV needs a clause behind it that takes its rows", at: current.start)
         default: break
         }
     }

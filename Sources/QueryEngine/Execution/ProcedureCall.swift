@@ -55,6 +55,7 @@ private final class CallOperator: BatchingOperator {
         for (field, slot) in plan.outputs { output.columns[slot.index].values.append(values[field]) }
         output.append(row, of: batch, carried)
         output.rowCount += 1
-        return try flushIfFull()
+        let byteCount = values.reduce(0) { addSaturating($0, $1.byteCount) }
+        return try flushIfFull(addedElementCount: byteCount / MemoryLayout<Value>.stride)
     }
 }

@@ -19,6 +19,8 @@ final class PlanContext {
     /// Whether a part of the statement commits by itself, and whether such a part writes.
     var commitsParts = false
     var partsWrite = false
+    /// Behind LOAD CSV, the slots with the results of `linenumber()` and `file()`, by these names.
+    var loadedRow: [String: Slot] = [:]
     /// Counts calls of functions that return another value each time.
     var randomCallCount = 0
     private(set) var slotCount = 0

@@ -33,6 +33,16 @@ extension Planner {
         if call.yields == nil { standAlone(outputs.map { (fields[$0.field].name, $0.slot) }) }
     }
 
+    /// Plans LOAD CSV. It reads nothing from the graph, so its rows stream into clauses that write.
+    func loadCSV(_ call: ProcedureCall) throws(GraphError) {
+        let arguments = try (call.arguments ?? []).map { argument throws(GraphError) in try compile(argument) }
+        let (line, file) = (context.slot(.value), context.slot(.value))
+        var outputs = [(field: 1, slot: line), (field: 2, slot: file)]
+        for row in call.yields ?? [] { outputs.append((0, try declare(row.variable, .any, at: row.offset))) }
+        steps.append(.call(.init(procedure: .loadCSV, arguments: arguments, outputs: outputs, isUnit: false)))
+        context.loadedRow = ["linenumber": line, "file": file]
+    }
+
     private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
         if let procedure = Procedure.find(call.name) { return procedure }
         throw GraphError.syntax(

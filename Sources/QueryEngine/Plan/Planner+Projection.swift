@@ -117,6 +117,7 @@ extension Planner {
             try collectAggregates(expression, &aggregates, &substitutions)
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
+        context.loadedRow = [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {
             if let slot = substitutions.first(where: { $0.expression.isSame(as: item.expression) })?.slot {

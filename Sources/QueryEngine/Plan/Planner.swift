@@ -138,6 +138,8 @@ final class Planner {
     func plan(_ clauses: [Clause]) throws(GraphError) {
         var index = 0
         var wroteBefore = false
+        let loadedOutside = context.loadedRow
+        defer { context.loadedRow = loadedOutside }
         while index < clauses.count {
             let clause = clauses[index]
             index += 1
@@ -184,6 +186,7 @@ final class Planner {
             expressions += projection.items.map(\.expression) + projection.order.map(\.expression)
         case .unwind(let list, _): expressions.append(list)
         case .filter(let condition): expressions.append(condition)
+        case .call(let call): expressions += call.arguments ?? []
         default: break
         }
         for expression in expressions {
@@ -212,6 +215,7 @@ final class Planner {
         case .remove(let items): steps.append(.update(try updates(items, isRemoval: true)))
         case .delete(let targets, let detach): try delete(targets, detach)
         case .forEach(let variable, let list, let clauses): try forEach(variable, list, clauses)
+        case .call(let call) where call.loadsCSV: try loadCSV(call)
         case .call(let call):
             try self.call(call)
             readsPending = true

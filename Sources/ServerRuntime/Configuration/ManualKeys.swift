@@ -13,6 +13,7 @@ enum ManualKeys {
             return text == "false" ? [] : [(Settings.slaveOnly.name, text)]
         case "clientPort": return [(Settings.coordinatorClientPort.name, text)]
         case "logging.threshold_for_rotation": return [(Settings.logByteCount.name, text)]
+        case "dbms.directories.import": return [(Settings.importDirectory.name, text)]
         case "store_dir": return [(Settings.location.name, text)]
         case "ha.lock_read_timeout": return [(Settings.lockTimeout.name, text)]
         case "ha.zk_session_timeout":

@@ -31,6 +31,12 @@ extension Settings {
             let rules = text.split(separator: ",").map { AccessRule(String($0.trimmingSpaces)) }
             return rules.contains { $0 == nil } ? nil : rules.compactMap(\.self)
         })
+    public static let importDirectory = OptionalSetting<String>(
+        "server.directories.import", allowed: "a path",
+        "Directory below which LOAD CSV reads files; absent: it reads none", parse: Parse.text)
+    public static let csvSources = OptionalSetting<[String]>(
+        "martlet.load_csv.sources", allowed: "host or host:port with commas between",
+        "HTTP and HTTPS servers that LOAD CSV may read from; absent: none", parse: Parse.names)
     public static let auditLog = OptionalSetting<String>(
         "martlet.security.audit_log", allowed: "a path",
         "Record of logins, refusals, and changes of users, schema and cluster, one JSON object a line; absent: a file beside the store directory that ends in .audit.jsonl, when clients have to log on",

@@ -374,7 +374,7 @@ public enum Settings {
         queryThreads.key, queryNiceness.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key,
         queryMemory.key,
         dialect.key,
-        documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
+        importDirectory.key, csvSources.key, documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
         relationshipAutoIndexing.key,
         relationshipKeys.key, readOnly.key, lockTimeout.key,
         transactionLimit.key, checkpointThreshold.key, logRotation.key,

@@ -29,22 +29,12 @@ package struct ScriptDocuments: Sendable {
     /// Whom to ask for what; throws `.scriptFailure` when that is not allowed.
     package func target(of address: String) throws(GraphError) -> (server: String, path: String) {
         func refused(_ why: String) -> GraphError { GraphError(.scriptFailure, "\(address) is not loaded: \(why)") }
-        let scheme = "http://"
-        guard address.hasPrefix(scheme) else { throw refused("only http:// addresses are") }
-        guard address.utf8.allSatisfy({ 0x21...0x7E ~= $0 }) else {
-            throw refused("it has characters that must be written as %XX")
+        guard address.hasPrefix("http://") else { throw refused("only http:// addresses are") }
+        let target: WebAddress
+        do throws(GraphError) { target = try WebAddress(address) } catch { throw refused(error.message) }
+        guard target.isAmong(allowed) else {
+            throw refused("martlet.gremlin.document_sources does not name \(target.server)")
         }
-        let rest = address.dropFirst(scheme.count)
-        let authority = String(rest.prefix { !"/?#\\".contains($0) })
-        let path = String(rest.dropFirst(authority.count).prefix { $0 != "#" })
-        guard let server = HostPort(authority) ?? HostPort(authority + ":80"), !server.host.contains("@") else {
-            throw refused("it names no server")
-        }
-        guard path.isEmpty || path.hasPrefix("/") else { throw refused("the path must begin with /") }
-        let isAllowed = allowed.contains { name in
-            HostPort(name).map { $0 == server } ?? (name.lowercased() == server.host.lowercased())
-        }
-        guard isAllowed else { throw refused("martlet.gremlin.document_sources does not name \(server)") }
-        return (server.description, path.isEmpty ? "/" : path)
+        return (target.server.description, target.path)
     }
 }

@@ -251,6 +251,8 @@ extension Database.Options {
         lockTimeout = configuration.value(Settings.lockTimeout)
         transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
+        importDirectory = configuration.path(Settings.importDirectory)
+        download = CSVDownloads(allowed: configuration.value(Settings.csvSources) ?? []).open
         settings = configuration.descriptions
     }
 }

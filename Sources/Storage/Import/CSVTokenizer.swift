@@ -22,6 +22,9 @@ struct CSVTokenizer {
     /// the block's first row.
     var givesUpQuotes = false
 
+    /// Whether a line of nothing but separators and spaces is a row.
+    private var keepsBlankRows = false
+
     /// So many valid rows below an open quote show that the quote was a mistake, and that they are not part of a long
     /// text.
     private static let sureRowCount = 100
@@ -41,6 +44,15 @@ struct CSVTokenizer {
         self.separator = separator
         (quote, skipsBlanks, line, columnCount, awaitsHeader) = (nil, false, 1, 0, false)
         (header, firstHeaderByteCount) = ([], .max)
+    }
+
+    /// For a table in which every line is a row unless it is empty.
+    init(separator: UInt8, quote: UInt8) {
+        self.separator = separator
+        self.quote = quote
+        (skipsBlanks, line, columnCount, awaitsHeader) = (false, 1, 0, false)
+        (header, firstHeaderByteCount) = ([], .max)
+        keepsBlankRows = true
     }
 
     /// - Parameter table: the tokenizer of the table's first file when this is a later file of the same table.
@@ -114,7 +126,7 @@ struct CSVTokenizer {
     ) -> Bool {
         let (fieldStart, fieldEnd) = fields[firstField]
         if fieldStart == fieldEnd || bytes[Int(fieldStart)] <= 0x20, isBlank(fields[firstField...], bytes) {
-            return true
+            return !keepsBlankRows || fieldStart == fieldEnd && fields.count == firstField + 1
         }
         if (fieldEnd & ~CSVBatch.quoted) - fieldStart != firstHeaderByteCount {
             if awaitsHeader { recordHeader(fields[firstField...], bytes) }

@@ -5,13 +5,10 @@ internal import Gzip
 /// The bytes of an input file, in order. If the file is compressed with gzip, they are decompressed; its first two
 /// bytes show that, not its name. The path `-` means standard input.
 struct ImportSource {
-    private enum Origin {
-        case file(any File)
-        case stream(StreamedFile)
-    }
-
-    private let origin: Origin
-    /// The first bytes of a stream, which were read to see whether it is compressed.
+    private let origin: DocumentBytes
+    /// The code of the error for compressed data that is damaged.
+    private var damageCode = ErrorCode.externalResource
+    /// The first bytes, which were read to see whether the file is compressed.
     private var ahead: [UInt8] = []
     private let path: String
     private var offset: UInt64 = 0
@@ -20,7 +17,7 @@ struct ImportSource {
     private var isAtEnd = false
 
     /// The size of the file on disk, in bytes; 0 for a stream.
-    let byteCount: UInt64
+    private(set) var byteCount: UInt64 = 0
     /// How many bytes of the file have been read so far.
     var consumedByteCount: UInt64 { offset }
 
@@ -35,27 +32,39 @@ struct ImportSource {
         return byteCount
     }
 
-    init(_ path: String, _ fileSystem: any FileSystem, blockByteCount: Int) throws(FileError) {
-        self.path = path
-        var magic: [UInt8] = [0, 0]
-        let count: Int
+    /// Throws `.argumentError` when the file cannot be opened.
+    init(_ path: String, _ fileSystem: any FileSystem, blockByteCount: Int) throws(GraphError) {
+        do throws(GraphError) {
+            let (bytes, byteCount) = try translatingErrors(of: Self.open(path, fileSystem))
+            self = try ImportSource(bytes, name: path, blockByteCount: blockByteCount)
+            self.byteCount = byteCount
+            damageCode = .storageIO
+        } catch { throw GraphError(.argumentError, error.message) }
+    }
+
+    private static func open(_ path: String, _ fileSystem: any FileSystem) throws(FileError) -> (DocumentBytes, UInt64)
+    {
         if isReadOnce(path, fileSystem) {
             let stream = try path == standardInputPath ? StreamedFile.standardInput : StreamedFile(path)
-            origin = .stream(stream)
-            byteCount = 0
-            var result: Result<Int, FileError> = .success(0)
-            magic.withUnsafeMutableBytes { buffer in
-                result = Result { () throws(FileError) in try stream.read(into: buffer) }
-            }
-            count = try result.get()
-            ahead = Array(magic[..<count])
-        } else {
-            let file = try fileSystem.open(path, .readOnly)
-            origin = .file(file)
-            byteCount = try file.byteCount()
-            count = try file.read(at: 0, into: &magic)
+            return ({ buffer throws(GraphError) in try translatingErrors(of: stream.read(into: buffer)) }, 0)
         }
-        if count == 2, magic == [0x1F, 0x8B] {
+        let file = try fileSystem.open(path, .readOnly)
+        var offset: UInt64 = 0
+        let bytes: DocumentBytes = { buffer throws(GraphError) in
+            let count = try translatingErrors(of: file.read(at: offset, into: buffer))
+            offset += UInt64(count)
+            return count
+        }
+        return (bytes, try file.byteCount())
+    }
+
+    init(_ bytes: @escaping DocumentBytes, name: String, blockByteCount: Int) throws(GraphError) {
+        path = name
+        origin = bytes
+        var magic: [UInt8] = [0, 0]
+        let count = try magic.withUnsafeMutableBufferPointer { buffer throws(GraphError) in try bytes(.init(buffer)) }
+        ahead = Array(magic[..<count])
+        if ahead == [0x1F, 0x8B] {
             inflater = Inflater()
             packed = [UInt8](repeating: 0, count: max(blockByteCount / 4, 4096))
         }
@@ -63,60 +72,47 @@ struct ImportSource {
 
     /// Fills the buffer. Returns how many bytes it holds, fewer than fit only at the end of the input.
     mutating func read(into buffer: UnsafeMutableRawBufferPointer) throws(GraphError) -> Int {
-        guard let inflater else {
-            do throws(FileError) {
-                return try readPacked(into: buffer)
-            } catch { throw GraphError(error) }
-        }
+        guard let inflater else { return try readPacked(into: buffer) }
         var done = 0
         while done < buffer.count && !isAtEnd {
             if inflater.needsInput {
-                do throws(FileError) {
-                    let count = try readPacked()
-                    inflater.give(packed, count)
-                    if count == 0 {
-                        guard inflater.isBetweenMembers else { throw damage("the compressed data ends too early") }
-                        isAtEnd = true
-                        break
-                    }
-                } catch { throw GraphError(error) }
+                let count = try readPacked()
+                inflater.give(packed, count)
+                if count == 0 {
+                    guard inflater.isBetweenMembers else { throw damage("the compressed data ends too early") }
+                    isAtEnd = true
+                    break
+                }
             }
             switch inflater.inflate(into: UnsafeMutableRawBufferPointer(rebasing: buffer[done...])) {
             case .bytes(let count): done += count
-            case .failure(let what): throw GraphError(damage(what))
+            case .failure(let what): throw damage(what)
             }
         }
         return done
     }
 
-    private mutating func readPacked() throws(FileError) -> Int {
+    private mutating func readPacked() throws(GraphError) -> Int {
         var bytes: [UInt8] = []
         swap(&bytes, &packed)
         defer { swap(&bytes, &packed) }
-        var result: Result<Int, FileError> = .success(0)
-        bytes.withUnsafeMutableBytes { buffer in
-            do throws(FileError) { result = .success(try readPacked(into: buffer)) } catch { result = .failure(error) }
+        return try bytes.withUnsafeMutableBufferPointer { buffer throws(GraphError) in
+            try readPacked(into: .init(buffer))
         }
-        return try result.get()
     }
 
     /// Reads the next bytes as they are in the file.
-    private mutating func readPacked(into buffer: UnsafeMutableRawBufferPointer) throws(FileError) -> Int {
-        var count: Int
-        switch origin {
-        case .file(let file): count = try file.read(at: offset, into: buffer)
-        case .stream(let stream):
-            count = min(ahead.count, buffer.count)
-            for index in 0..<count { buffer[index] = ahead[index] }
-            ahead.removeFirst(count)
-            count += try stream.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[count...]))
-        }
+    private mutating func readPacked(into buffer: UnsafeMutableRawBufferPointer) throws(GraphError) -> Int {
+        var count = min(ahead.count, buffer.count)
+        for index in 0..<count { buffer[index] = ahead[index] }
+        ahead.removeFirst(count)
+        count += try origin(UnsafeMutableRawBufferPointer(rebasing: buffer[count...]))
         offset += UInt64(count)
         return count
     }
 
-    private func damage(_ what: String) -> FileError {
-        FileError(.io, operation: "unpack", path: path, detail: "\(what), before byte \(offset) of the file")
+    private func damage(_ what: String) -> GraphError {
+        GraphError(damageCode, "unpack \(path): \(what), before byte \(offset) of the file")
     }
 }
 

@@ -34,10 +34,13 @@ struct ImportText {
     init(
         _ path: String, _ fileSystem: any FileSystem, blockByteCount: Int, encoding: TextEncoding?, quote: UInt8?
     ) throws(GraphError) {
-        var source: ImportSource
-        do throws(FileError) { source = try ImportSource(path, fileSystem, blockByteCount: blockByteCount) } catch {
-            throw GraphError(.argumentError, error.description)
-        }
+        try self.init(
+            try ImportSource(path, fileSystem, blockByteCount: blockByteCount), name: path, encoding: encoding,
+            quote: quote)
+    }
+
+    init(_ source: ImportSource, name path: String, encoding: TextEncoding?, quote: UInt8?) throws(GraphError) {
+        var source = source
         let head = try Self.read(&source, Self.headByteCount)
         isAtEnd = head.count < Self.headByteCount
         let marked = TextEncoding.marked(head[...])

@@ -134,6 +134,14 @@ def test_a_slave_passes_writes_on(cluster, label):
         assert session.run(f"MATCH (n:{label}) RETURN count(*)").single()[0] == 2
 
 
+def test_a_slave_passes_on_each_part_of_a_large_change(cluster, label):
+    slave = cluster[next(number for number in cluster if number != master(cluster))]
+    with neo4j.GraphDatabase.driver(f"bolt://{slave.bolt}", auth=None) as driver, driver.session() as session:
+        text = f"UNWIND range(1, 100) AS i CALL (i) {{ MERGE (:{label} {{i: i % 30}}) }} IN TRANSACTIONS OF 7 ROWS"
+        assert session.run(text).consume().counters.nodes_created == 30
+        assert session.run(f"MATCH (n:{label}) RETURN count(*)").single()[0] == 30
+
+
 class Load:
     """Managed transactions on some threads; knows what was acknowledged and what reached the program."""
 

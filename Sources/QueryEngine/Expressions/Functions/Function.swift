@@ -134,7 +134,7 @@ extension Function {
     static let list: [Function] = [
         graphFunctions, listFunctions, scalarFunctions, numberFunctions, trigonometricFunctions, stringFunctions,
         positionFunctions(.codePoint), conversionFunctions, temporalFunctions, durationFunctions, spatialFunctions,
-        apocFunctions,
+        loadingFunctions, apocFunctions,
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.

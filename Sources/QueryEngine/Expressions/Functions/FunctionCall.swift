@@ -37,6 +37,7 @@ extension ExpressionCompiler {
                 "Type mismatch: \(function.name)() takes \(wanted.text), and this is \(found.text)",
                 at: argument.offset)
         }
+        if let slot = context.loadedRow[name] { return read(slot) }
         var evaluators: [Evaluator] = []
         for argument in arguments { evaluators.append(try evaluator(argument)) }
         switch function.body {
