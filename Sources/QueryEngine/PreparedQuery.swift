@@ -42,6 +42,9 @@ public final class PreparedQuery: Sendable {
     /// What a client needs to run the query. New names, which it may introduce, come on top of that.
     package var privilege: Privilege { plan.privilege }
 
+    /// The remarks that held when the query was planned. The graph may have got the missing names since.
+    package var notifications: [QueryNotification] { plan.notifications }
+
     /// Whether its statistics say what each operator did.
     public var isProfile: Bool { plan.profiledCount > 0 }
 

@@ -34,6 +34,7 @@ extension BoltConnection {
 
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
         if let name = query.transaction.database { try DatabaseName.require(name) }
+        notifications.transaction = query.transaction.notifications
         var statement = Statement(query.text, parameters: query.parameters)
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
         statement.request.bookmark = query.transaction.bookmark
@@ -215,6 +216,10 @@ extension BoltConnection {
         removeResult(at: index)
         let milliseconds = Int64((monotonicNanoseconds() - runStart) / 1_000_000)
         if !isAlone { transaction?.note(summary) }
+        var summary = summary
+        summary.notifications.removeAll {
+            !notifications.transaction.completed(by: notifications.connection).admits($0)
+        }
         succeed { writer in
             writer.write(summary, version)
             writer.key("t_last")

@@ -44,6 +44,7 @@ struct OpenTransaction {
 
 extension BoltConnection {
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
+        notifications.transaction = request.notifications
         var options = Database.RequestOptions()
         options.bookmark = request.bookmark
         do throws(GraphError) {

@@ -40,6 +40,8 @@ final class BoltConnection: @unchecked Sendable {
 
     var form = ValueForm()
     var isLoggedOn = false
+    /// Which notifications the client wants: as it said in its greeting, and for its present transaction.
+    var notifications = (connection: NotificationFilter(), transaction: NotificationFilter())
     /// Results that have rows left, by the number of their query; nil outside of a transaction.
     var results: [(queryID: Int?, result: OpenResult)] = []
     /// What the session has asked for and what waits for news.
@@ -184,6 +186,7 @@ final class BoltConnection: @unchecked Sendable {
 
     private func greet(_ greeting: Greeting) -> BoltSession.Ending? {
         if isPatched(greeting) { form.usesUTC = true }
+        notifications.connection = greeting.notifications
         if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
         output.succeed { describe(greeting, &$0) }
         return .done

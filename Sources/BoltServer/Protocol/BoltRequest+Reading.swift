@@ -108,6 +108,17 @@ extension Greeting {
             try fields.list("patch_bolt")?.contains {
                 if case .string(let name) = $0 { name.text == "utc" } else { false }
             } ?? false
+        notifications = try NotificationFilter(fields)
+    }
+}
+
+extension NotificationFilter {
+    init(_ fields: MapValue) throws(GraphError) {
+        minimumSeverity = try fields.string("notifications_minimum_severity")
+        for key in ["notifications_disabled_categories", "notifications_disabled_classifications"] {
+            guard let names = try fields.list(key) else { continue }
+            disabledCategories = names.compactMap { if case .string(let name) = $0 { name.text } else { nil } }
+        }
     }
 }
 
@@ -126,6 +137,7 @@ extension TransactionRequest {
             if limit > 0, limit < 1 << 40 { timeout = Milliseconds(UInt64(limit)) }
         }
         metadata = try fields.map("tx_metadata")
+        notifications = try NotificationFilter(fields)
         try refuseImpersonation(fields)
     }
 }

@@ -57,6 +57,7 @@ package struct Greeting: Sendable {
     package var credentials: Credentials?
     /// Whether an older client can take dates with a time zone as instants.
     package var wantsUTC: Bool
+    var notifications = NotificationFilter()
 
     package init(userAgent: String, credentials: Credentials?, wantsUTC: Bool) {
         self.userAgent = userAgent
@@ -75,6 +76,7 @@ package struct TransactionRequest: Sendable {
     package var timeout: Milliseconds?
     /// What the client notes about it, for whoever looks at what runs.
     package var metadata: MapValue?
+    var notifications = NotificationFilter()
 
     package init() {}
 }

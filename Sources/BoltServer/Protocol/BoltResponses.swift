@@ -56,14 +56,18 @@ extension PackStreamWriter {
         }
         if version.hasStatuses {
             key("statuses")
-            list(count: 1)
+            list(count: 1 + summary.notifications.count)
             map(count: 2)
             string("gql_status" as StaticString)
             let (code, description) = Self.status(summary)
             string(code)
             string("status_description" as StaticString)
             string(description)
+        } else if !summary.notifications.isEmpty {
+            key("notifications")
+            list(count: summary.notifications.count)
         }
+        for notification in summary.notifications { write(notification, isStatus: version.hasStatuses) }
     }
 
     private static func status(_ summary: ResultSummary) -> (StaticString, StaticString) {

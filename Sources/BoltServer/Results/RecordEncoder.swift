@@ -37,10 +37,13 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max
     }
 
-    package mutating func prepare(for query: PreparedQuery) { summary = ResultSummary(query) }
+    package mutating func prepare(for query: PreparedQuery) {
+        summary = ResultSummary(query)
+    }
 
     package mutating func begin(columns: [String], in transaction: Transaction) {
         summary.snapshot = transaction.snapshotTransactionID
+        summary.notifications.removeAll { !$0.subject.holds(in: transaction) }
         if summary.kind == .changesSchema { summary.schemaRules = transaction.schemaRules.map(\.id) }
         isKept = pipe == nil || keepsWritten && !transaction.isReadOnly
         pipe?.begin(summary)

@@ -9,6 +9,7 @@ package struct ResultSummary: Sendable {
     package var isExplained = false
     package var isProfiled = false
     package var hadRecords = false
+    package var notifications: [QueryNotification] = []
     package var statistics = QueryStatistics()
     /// The last transaction that it has seen.
     package var snapshot = TransactionID.zero
@@ -21,6 +22,7 @@ package struct ResultSummary: Sendable {
 
     package init(_ query: PreparedQuery) {
         kind = query.kind
+        notifications = query.notifications
         columns = query.returnedColumns
         isExplained = query.isExplain
         isProfiled = query.isProfile

@@ -13,6 +13,7 @@ final class PlanContext {
     let transaction: Transaction
     let options: QueryEngine.Options
     var references = References()
+    var notifications: [QueryNotification] = []
     var isWrite = false
     /// What a client needs to run the plans inside expressions.
     var privilege = Privilege.anybody
@@ -228,6 +229,7 @@ struct ExpressionCompiler {
         let name = context.references.name(.propertyKey, key)
         let missingIsError = context.dialect.missingPropertyIsError && missing == .byDialect
         if let slot = try entitySlot(entity) {
+            context.notify(.unknownProperty(key), at: entity.offset)
             slots.insert(slot)
             let index = slot.index
             if slot.holding == .node {

@@ -23,6 +23,8 @@ struct MatchPlanner {
     /// While an optional part is planned, the names that had a value before it. Only Cypher 1.8 has optional parts
     /// inside a pattern.
     var namesOutside: Set<String>?
+    /// Whether nodes are scanned for each match of another part of the pattern.
+    private(set) var hasCartesianProduct = false
 
     struct Condition {
         let expression: Expression
@@ -280,6 +282,7 @@ struct MatchPlanner {
             return try bind(bestSeek.vertex)
         }
         let slot = graph.vertices[best.vertex].slot
+        if !bound.isEmpty { hasCartesianProduct = true }
         if best.labels.count > 1 {
             try scan(best.vertex, labels: best.labels)
         } else if let label = best.labels.first {

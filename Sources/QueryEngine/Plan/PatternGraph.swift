@@ -101,6 +101,7 @@ extension Planner {
     private func vertex(_ node: PatternNode, _ outer: Scope, _ graph: inout PatternGraph) throws(GraphError) -> Int {
         let name = node.variable ?? PatternGraph.hiddenName(of: node)
         let subject = Expression(.variable(name), at: node.offset)
+        for label in node.labels { context.notify(.unknownLabel(label), at: node.offset) }
         if !node.labels.isEmpty {
             graph.conditions.append(Expression(.hasLabels(subject, node.labels), at: node.offset))
         }
@@ -165,6 +166,7 @@ extension Planner {
             slot = context.slot(type.holding)
             scope.add(Variable(name: name, slot: slot, type: type, isHidden: pattern.variable == nil))
         }
+        for type in pattern.types { context.notify(.unknownType(type), at: pattern.offset) }
         if let types = pattern.typeExpression {
             graph.conditions.append(
                 condition(types, on: name, isList: pattern.length != nil || shortest != .none, at: pattern.offset))

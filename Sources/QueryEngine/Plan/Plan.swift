@@ -34,12 +34,15 @@ struct Plan: Sendable {
     /// Whether the plan is in Cypher 1.8 and passes on rows as soon as they are found. It does not when it writes,
     /// sorts or groups.
     let isStreamed: Bool
+    let notifications: [QueryNotification]
 
     init(_ logical: LogicalPlan, _ options: QueryEngine.Options, mode: Query.Mode) {
         batchRowCount = max(1, options.batchRowCount)
         dialect = logical.context.dialect
         columns = logical.columns
         isWrite = logical.isWrite
+        // A statement that writes may introduce the names itself.
+        notifications = logical.context.notifications.filter { !logical.isWrite || $0.subject == .cartesianProduct }
         commitsParts = logical.context.commitsParts
         changesAccounts = logical.steps.contains { if case .accounts = $0 { true } else { false } }
         privilege = max(logical.steps.privilege, logical.context.privilege)

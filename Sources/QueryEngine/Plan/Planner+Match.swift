@@ -31,6 +31,7 @@ extension Planner {
         } else {
             try planner.plan()
         }
+        if planner.hasCartesianProduct { context.notify(.cartesianProduct, at: offset) }
         if isOptional {
             let nulls = scope.variables.filter { outer.find($0.name) == nil }.map(\.slot)
             steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]

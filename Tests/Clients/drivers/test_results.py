@@ -80,7 +80,7 @@ def test_status_without_rows(session, label):
         list(result)
         return [status.gql_status for status in result.consume().gql_status_objects]
 
-    assert status(f"MATCH (n:{label}) RETURN n") == ["02000"]
+    assert status(f"MATCH (n:{label}) RETURN n") == ["02000", "01N50"]
     assert status(f"CREATE (n:{label})") == ["00001"]
 
 
