@@ -14,12 +14,18 @@ let warningsAsErrors = Context.environment["CI"] != nil || Context.environment["
 // What the program calls itself beside its version. An archive without a repository has no commit.
 let commit = Context.gitInformation.map { String($0.currentCommit.prefix(12)) }
 
+// Checks of exclusive access at run time take a fifth of a query's time. Debug and sanitizer builds keep them, and the
+// compiler's own checks stay in all builds.
+let withoutExclusivityChecks = SwiftSetting.unsafeFlags(
+    ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+
 let swiftSettings: [SwiftSetting] =
     [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
-    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : []) + (warningsAsErrors ? [.treatAllWarnings(as: .error)] : [])
+    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks])
+    + (warningsAsErrors ? [.treatAllWarnings(as: .error)] : [])
 
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
@@ -117,8 +123,8 @@ var targets: [Target] = [
 var dependencies: [Package.Dependency] = []
 
 // The program is one file that travels: the Swift runtime is linked into it. The last four are what Foundation's archives need
-// of each other, which modules that are compiled against the shared libraries do not say. Unsafe flags are allowed in a target
-// that no library product contains. A test target that depended on this one would be linked in the same way, and fail.
+// of each other, which modules that are compiled against the shared libraries do not say. A test
+// target that depended on this one would be linked in the same way, and fail.
 let oneFile: [LinkerSetting] = [
     .unsafeFlags(
         [
@@ -250,7 +256,8 @@ if !coreOnly {
         tests(
             "RESTServerTests",
             [
-                "GraphModel", "Security", "FileSystem", "JSON", "Authentication", "Storage", "Traversal", "Database",
+                "GraphModel", "Security", "FileSystem", "JSON", "Authentication", "Storage", "QueryEngine", "Traversal",
+                "Database",
                 "Gzip", "RESTServer", "TestSupport",
                 .product(name: "NIOCore", package: "swift-nio"),
             ]),
