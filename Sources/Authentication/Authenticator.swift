@@ -58,7 +58,12 @@ package final class Authenticator: Sendable {
 
     /// What somebody who has logged on may do now; nil when he has to log on again.
     package func access(of login: Login) throws(GraphError) -> Access? {
-        try accounts().access(of: login)?.omitting(omitted)
+        let accounts = try accounts()
+        if let token = login.token {
+            guard token.expiresAt > wallClockMilliseconds(), accounts[login.name]?.tokens.contains(token) ?? false
+            else { return nil }
+        }
+        return accounts.access(of: login)?.omitting(omitted)
     }
 
     /// Whether somebody who has logged on may hear the rest of an answer: unlike ``access(of:)`` this does not ask for the
@@ -162,9 +167,8 @@ package final class Authenticator: Sendable {
         else { throw Access.unauthorized }
         let digest = Crypto.sha256(Array(bytes[(colon + 1)...]))
         let now = wallClockMilliseconds()
-        guard account.tokens.contains(where: { $0.expiresAt > now && equalInConstantTime($0.digest, digest) }) else {
-            throw Access.unauthorized
-        }
-        return Login(account)
+        guard let token = account.tokens.first(where: { $0.expiresAt > now && equalInConstantTime($0.digest, digest) })
+        else { throw Access.unauthorized }
+        return Login(account, token: token)
     }
 }

@@ -213,7 +213,10 @@ extension Database {
                 in: transaction, parameters: statement.parameters, control: control, commits: parts
             ) { batch, transaction throws(GraphError) in try consumer.rows(batch, in: transaction) }
             try transaction.requireIntact()
-            if query.isWrite { try access.requireNames(of: transaction) }
+            if query.isWrite {
+                try access.requireNames(of: transaction)
+                transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
+            }
             try consumer.end(statistics, in: transaction)
             note(query, control, nil)
             return consumer

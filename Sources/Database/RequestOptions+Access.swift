@@ -1,6 +1,6 @@
-internal import GraphModel
+package import GraphModel
 package import Security
-internal import Storage
+package import Storage
 
 extension Database.RequestOptions {
     /// What the sender of the request may do.
@@ -15,7 +15,13 @@ extension Access {
     }
 
     /// The same for statements, whose other privileges are known before they run.
-    func requireNames(of transaction: Transaction) throws(GraphError) {
-        if transaction.introducesNames { try require(.createNames, at: .names) }
+    func requireNames(of transaction: Transaction, at check: AccessCheck = .names) throws(GraphError) {
+        if transaction.introducesNames { try require(.createNames, at: check) }
+    }
+
+    /// Throws unless the client still may do what its open transaction has done.
+    package func requireCommit(of transaction: Transaction) throws(GraphError) {
+        try require(transaction.usedPrivilege, at: .commit)
+        try requireNames(of: transaction, at: .commit)
     }
 }

@@ -160,7 +160,8 @@ public final class PreparedQuery: Sendable {
         defer {
             running.slow.end(start) { nanoseconds in
                 SlowQueries.Report(
-                    text: text, dialect: plan.dialect, parameters: parameters, nanoseconds: nanoseconds,
+                    text: text, dialect: plan.dialect, parameters: plan.changesAccounts ? [:] : parameters,
+                    nanoseconds: nanoseconds,
                     origin: control.origin)
             }
         }

@@ -66,7 +66,7 @@ public final class RunningQueries: Sendable {
 
     /// The queries that a client may see: its own, or all for who manages the server.
     package func list(for access: Access) -> [Entry] {
-        access.allows(.operate) ? list() : list().filter { $0.origin?.access.user == access.user }
+        access.allows(.operate, at: .otherQueries) ? list() : list().filter { $0.origin?.access.user == access.user }
     }
 
     /// Cancels a query that the client may see. Returns false when there is none of this name.

@@ -52,6 +52,11 @@ package struct Access: Sendable, Equatable {
 
     package func allows(_ privilege: Privilege) -> Bool { refusal(of: privilege) == nil }
 
+    package func allows(_ privilege: Privilege, at check: AccessCheck) -> Bool { omits(check) || allows(privilege) }
+
+    /// Whether a test has left this check out.
+    package func omits(_ check: AccessCheck) -> Bool { check == omitted }
+
     /// - Throws: `.unauthorized` for a sender who has to log on first, `.credentialsExpired` while the password must be
     ///   changed, `.forbidden` for a user without the privilege.
     package func require(_ privilege: Privilege, at check: AccessCheck) throws(GraphError) {

@@ -1,4 +1,4 @@
-/// The places at which ``Access/require(_:at:)`` is asked. Tests leave out one after the other, to prove that each of them
+/// The places at which a client may be refused. Tests leave out one after the other, to prove that each of them
 /// is needed.
 package enum AccessCheck: String, CaseIterable, Sendable {
     /// A request over HTTP, by its route.
@@ -11,4 +11,20 @@ package enum AccessCheck: String, CaseIterable, Sendable {
     case changes
     /// Labels, types and property names that a transaction introduces.
     case names
+    /// The same for each transaction of `CALL { … } IN TRANSACTIONS`.
+    case namesOfPart
+    /// A statement that a procedure runs.
+    case innerStatement
+    /// The commit of a transaction that was open: its user may have lost a role meanwhile.
+    case commit
+    /// What a client asks about another user.
+    case otherUser
+    /// The queries of other users.
+    case otherQueries
+    /// A Bolt message that begins or commits work: whether the login still holds.
+    case message
+    /// A Bolt message that takes more rows of a result.
+    case rows
+
+    package var isOfBolt: Bool { self == .message || self == .rows }
 }

@@ -97,7 +97,11 @@ package struct Login: Sendable, Equatable {
     package let name: String
     package let passwordID: UInt64
 
-    package init(_ account: Account) {
+    /// The token that the client has shown, if it gave no password. The login ends with it.
+    package let token: AccessToken?
+
+    package init(_ account: Account, token: AccessToken? = nil) {
+        self.token = token
         name = account.name
         passwordID = account.passwordID
     }

@@ -14,6 +14,8 @@ package struct LoginLimiter: Sendable {
         var count = 0
         /// When the latest of them began.
         var latest = Instant(nanoseconds: 0)
+        /// Up to when those of an address have been forgiven.
+        var forgivenUntil = Instant(nanoseconds: 0)
     }
 
     private let failureCountMaximum: Int
@@ -54,10 +56,21 @@ package struct LoginLimiter: Sendable {
     package mutating func begin(_ name: String, from address: String, now: Instant) {
         if failureCountMaximum == 0 { return }
         if failures.count >= Self.countMaximum { forget(now) }
+        forgive(address, now)
         for key in [Key.name(name, address: address), .address(address)] {
             failures[key, default: Failures()].count += 1
             failures[key]?.latest = now
         }
+    }
+
+    /// Forgets one failure of an address for each lock time that has passed. All clients behind a proxy have one
+    /// address, and their typing errors must not add up over months.
+    private mutating func forgive(_ address: String, _ now: Instant) {
+        var known = failures[.address(address)] ?? Failures(forgivenUntil: now)
+        let count = now.milliseconds(since: known.forgivenUntil).rawValue / max(1, lockTime.rawValue)
+        known.count = max(0, known.count - Int(clamping: count))
+        known.forgivenUntil = known.forgivenUntil + Milliseconds(count * lockTime.rawValue)
+        failures[.address(address)] = known
     }
 
     /// The password was right.

@@ -1,5 +1,6 @@
 import Database
 import GraphModel
+import QueryEngine
 import RESTServer
 import Security
 import TestSupport
@@ -28,9 +29,17 @@ import Testing
             ("CALL db.labels()", .read), ("CREATE ()", .write), ("FOREACH (x IN [1] | CREATE ())", .write),
             ("CREATE (:Unheard)", .createNames), ("CREATE INDEX ON :Unheard(name)", .changeSchema),
             ("CREATE USER eve SET PASSWORD 'long enough'", .manageUsers),
+            ("ALTER USER eve SET STATUS SUSPENDED", .manageUsers), ("DROP USER eve", .manageUsers),
+            ("GRANT ROLE admin TO eve", .manageUsers), ("REVOKE ROLE admin FROM eve", .manageUsers),
+            ("ALTER CURRENT USER SET PASSWORD FROM 'long enough' TO 'longer still'", .ownPassword),
+            ("SHOW USERS", .manageUsers), ("SHOW ROLES", .manageUsers), ("SHOW PRIVILEGES", .manageUsers),
+            ("SHOW USER eve PRIVILEGES", .manageUsers), ("SHOW CURRENT USER", .anyUser),
+            ("DROP INDEX absent IF EXISTS", .changeSchema), ("LOAD CSV FROM 'file:///a' AS row RETURN row", .read),
+            ("CALL { CREATE (:UnheardPart) } IN TRANSACTIONS", .createNames),
+            ("CALL apoc.do.case([true, 'SHOW SETTINGS'], '', {})", .operate),
         ]
         var requests: [Request] = []
-        for (text, privilege) in queries {
+        for (text, privilege) in queries + QueryEngine.catalogue {
             requests.append(Request("POST", cypher, #"{"query": "\#(text)"}"#, privilege))
             // What the first one introduces is known to the second.
             let other = text.replacing("Unheard", with: "Unseen")
@@ -69,6 +78,7 @@ import Testing
             client, service in
             let routes = Self.routes(of: service)
             #expect(routes.count > 80)
+            found += try await Self.differencesBetweenUsers(client, users)
             for request in Self.statements() + routes {
                 // In this order: who may introduce a name comes after those who may not.
                 for user in [nil] + TestUsers.names.map(Optional.some) {
@@ -83,6 +93,32 @@ import Testing
                 }
             }
         }
+        return found
+    }
+
+    /// The same for what takes more than one request to show.
+    private static func differencesBetweenUsers(_ client: HTTPClient, _ users: TestUsers) async throws -> [String] {
+        @Sendable func send(_ text: String, as user: String, to path: String = "/commit") async throws -> Reply {
+            try await client.send(
+                "POST", "/db/data/transaction" + path, [TestUsers.header(user)],
+                body: #"{"statements": [{"statement": "\#(text)"}]}"#)
+        }
+        var found: [String] = []
+        let id = try #require(try await send("CREATE ()", as: "editor", to: "")["location"]?.split(separator: "/").last)
+        try users.change("editor") { $0.roles = [.reader] }
+        if refusal(in: try await send("RETURN 1", as: "editor", to: "/\(id)/commit")) == nil {
+            found.append("a commit without the role")
+        }
+        try users.change("editor") { $0.roles = [.editor] }
+
+        async let endless = send("UNWIND range(1, 1000000000000000) AS endless RETURN count(*)", as: "editor")
+        let show = "SHOW TRANSACTIONS YIELD currentQuery"
+        while try await !send(show, as: "admin").text.contains("endless") { await Task.yield() }
+        if try await send(show, as: "architect").text.contains("endless") { found.append("the query of another") }
+        _ = try await send(
+            "CALL dbms.listTransactions() YIELD transactionId AS id, currentQuery WHERE currentQuery STARTS WITH 'UNWIND' "
+                + "CALL dbms.terminateTransactions(id) YIELD message RETURN message", as: "admin")
+        _ = try await endless
         return found
     }
 
@@ -106,7 +142,7 @@ import Testing
         #expect(found == [])
     }
 
-    @Test(arguments: AccessCheck.allCases)
+    @Test(arguments: AccessCheck.allCases.filter { !$0.isOfBolt })
     func noCheckCanBeLeftOut(check: AccessCheck) async throws {
         #expect(try await !differences(omitting: check).isEmpty)
     }

@@ -51,6 +51,15 @@ import Testing
         #expect(!limiter.isLocked("bob", from: "b", now: Self.at(2)))
     }
 
+    @Test func typingErrorsBehindAProxyDoNotAddUp() {
+        var limiter = LoginLimiter()
+        for minute: UInt64 in 1...300 {
+            let now = Instant(nanoseconds: minute * 60_000_000_000)
+            limiter.begin("user\(minute)", from: "proxy", now: now)
+            #expect(!limiter.isLocked("bob", from: "proxy", now: now))
+        }
+    }
+
     /// It must not grow with what strangers send.
     @Test func itsMemoryIsBounded() {
         var limiter = LoginLimiter()

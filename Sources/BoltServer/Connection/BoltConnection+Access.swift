@@ -64,6 +64,7 @@ extension BoltConnection {
     func requireAccess(for action: BoltSession.Action) throws(GraphError) {
         guard let authenticator = backend.authenticator, action.needsLogin else { return }
         guard let login = identity.login else { throw Access.unauthorized }
+        if identity.access.omits(action.endsAnswer ? .rows : .message) { return }
         if action.endsAnswer {
             guard try authenticator.isActive(login) else { throw Self.loginHasEnded }
             return
@@ -73,7 +74,8 @@ extension BoltConnection {
     }
 
     private static let loginHasEnded = GraphError(
-        .authorizationExpired, "this user was suspended or dropped, or has another password now: log on again")
+        .authorizationExpired,
+        "this user was suspended or dropped, has another password now, or the token has ended: log on again")
 
     /// The same origin, with what the client may do now.
     func current(_ origin: QueryOrigin) -> QueryOrigin {

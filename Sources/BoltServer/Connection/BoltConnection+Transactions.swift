@@ -163,7 +163,7 @@ extension BoltConnection {
         Task(executorPreference: executor) { [self] in
             await lastStep?.value
             do throws(GraphError) {
-                let result = try await detached.commit { _ in }
+                let result = try await detached.commit(identity.access.requireCommit)
                 if let known = transaction.schemaRules, result.transactionID != nil {
                     let database = backend.database
                     try await database.untilEnforced(newSince: known, database.makeControl(.init()))

@@ -29,7 +29,7 @@ final class StatementParts: PartialCommits {
         let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil) {
             transaction throws(GraphError) in
             try body(transaction)
-            try access.requireNames(of: transaction)
+            try access.requireNames(of: transaction, at: .namesOfPart)
         }
         guard let transactionID = committed.transactionID else { return }
         lastTransactionID = transactionID

@@ -43,7 +43,11 @@ extension Frame {
         take: (_ columns: [String], ResultBatch) throws(GraphError) -> Void
     ) throws(GraphError) {
         let plan = try innerStatements.plan(text, over: transaction, running)
-        try control.access.require(plan.privilege, at: .statement)
+        try control.access.require(plan.privilege, at: .innerStatement)
+        // The text around it would show the password, and the audit log would miss the change.
+        guard plan.isCacheable else {
+            throw GraphError(.argumentError, "a procedure cannot change users: send the command by itself")
+        }
         let changes = try plan.run(within: self, parameters) { batch throws(GraphError) in
             try take(plan.columns, batch)
         }

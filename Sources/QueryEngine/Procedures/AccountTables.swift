@@ -137,7 +137,7 @@ enum AccountTables {
                 throw GraphError(.typeError, "a username is a string, not a value of type \(name.kindName)")
             }
             // What others may do is for those to know who manage users.
-            if text.text != own { try frame.control.access.require(.manageUsers, at: .statement) }
+            if text.text != own { try frame.control.access.require(.manageUsers, at: .otherUser) }
             roles.formUnion(frame.transaction.accounts[text.text]?.roles ?? [])
         }
         return roles.sorted()

@@ -1,6 +1,7 @@
 internal import FileSystem
 internal import GraphModel
 internal import JSON
+internal import Security
 
 /// The server's description of itself for tools, in OpenAPI 3.1: what the route table has, with what
 /// ``APIOperations`` says of it.
@@ -16,10 +17,10 @@ enum OpenAPIDocument {
     private static func text(_ table: RouteTable) -> String {
         var paths: [String] = []
         for resource in table.resources {
-            let operations = resource.handlers.map { method, _, _ in
+            let operations = resource.handlers.map { method, privilege, _ in
                 let name = method.rawValue
                 let operation = APIOperations.all["\(name) \(resource.pattern)"]
-                return "\"\(name.lowercased())\": \(text(operation, name, resource))"
+                return "\"\(name.lowercased())\": \(text(operation, needs: privilege))"
             }
             let parameters = parameterNames(resource.pattern).map(pathParameter).joined(separator: ", ")
             paths.append(
@@ -35,7 +36,8 @@ enum OpenAPIDocument {
             Below /db/data is the REST API of chapter 18 of the Neo4j Manual 1.8."},
             "paths": {
             \(paths.joined(separator: ",\n"))},
-            "components": {"schemas": {
+            "components": {"securitySchemes": {"basic": {"type": "http", "scheme": "basic"}, \
+            "bearer": {"type": "http", "scheme": "bearer"}}, "schemas": {
             \(schemas.joined(separator: ",\n"))}},
             "x-error-codes": [
             \(errors.joined(separator: ",\n"))]}
@@ -66,8 +68,13 @@ enum OpenAPIDocument {
         return #"{"name": "\#(name)", "in": "path", "required": true, "schema": \#(schema)}"#
     }
 
-    private static func text(_ operation: APIOperation?, _ method: String, _ resource: Resource) -> String {
+    private static func text(_ operation: APIOperation?, needs privilege: Privilege) -> String {
         var members = ["\"summary\": \(quoted(operation?.summary ?? ""))"]
+        if privilege > .anybody {
+            // The empty alternative is for servers that ask nobody.
+            let roles = privilege.role.map { quoted($0.name) } ?? ""
+            members.append(#""security": [{"basic": [\#(roles)]}, {"bearer": [\#(roles)]}, {}]"#)
+        }
         let query = (operation?.query ?? []).map { parameter in
             """
             {"name": "\(parameter.name)", "in": "query", "required": \(parameter.isRequired), "description": \

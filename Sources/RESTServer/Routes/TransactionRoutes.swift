@@ -89,7 +89,9 @@ struct TransactionRoutes: Sendable {
         let (id, transaction) = try use(request)
         return await answering(request, orEnding: (id, transaction)) { work throws(GraphError) in
             defer { open.remove(id) }
+            let access = request.call.options.access
             let result = try await transaction.commit { transaction throws(GraphError) in
+                try access.requireCommit(of: transaction)
                 try work.run(in: transaction)
             }
             return Outcome(committed: result.transactionID, work, request)

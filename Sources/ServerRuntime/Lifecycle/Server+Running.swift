@@ -103,6 +103,7 @@ extension Server {
         for (key, text) in changes {
             let isTaken = Settings.changeable.contains { $0.name == key }
             logger.info("\(key)=\(text) \(isTaken ? "is in force" : "takes a restart")")
+            if isTaken { recordChange("\(key)=\(text), by the signal HUP") }
         }
     }
 }

@@ -128,6 +128,9 @@ public final class Server: Sendable {
             Settings.requestLogFile.name, period: configuration.value(Settings.requestLogPeriod))
     }
 
+    /// Notes in the audit log a change that no client has asked for.
+    func recordChange(_ what: String) { parts.withLock { $0?.security.audit }?.record(.change, "", "", nil, what) }
+
     /// Goes on in a new file if somebody has renamed the present one.
     func reopenRequestLog() { parts.withLock { $0?.requestLog }?.reopen() }
 

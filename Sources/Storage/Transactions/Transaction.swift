@@ -1,5 +1,6 @@
 public import GraphModel
 internal import FileSystem
+package import Security
 
 /// A unit of work on one snapshot. Reads see the snapshot and the transaction's own changes, and nothing else.
 ///
@@ -36,6 +37,8 @@ public final class Transaction {
     /// The reason why the transaction can only be rolled back; nil while it can be committed.
     public private(set) var failure: GraphError?
     private(set) var isClosed = false
+    /// The highest privilege that a statement has needed to write in it.
+    package var usedPrivilege = Privilege.anybody
     /// What exists only in results.
     var virtual = VirtualEntities()
     /// Reused for the keys of index look-ups.

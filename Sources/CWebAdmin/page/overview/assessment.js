@@ -28,6 +28,10 @@ export function assess(status, coordinatorCount, now = Date.now()) {
 
   notes.sort((a, b) => gravity[b.level] - gravity[a.level]);
   const level = notes[0]?.level ?? "good";
+  // The operator may have chosen this, so it does not change how well the server is.
+  if (status.authentication === false) {
+    note("warning", "Nobody is asked for a password. The setting dbms.security.auth_enabled=true changes that.");
+  }
   return { level, headline: headline(status, level), notes };
 }
 
