@@ -1,4 +1,9 @@
-# A cluster of three behind HAProxy: docker compose -f docker/compose.yaml up --build
+# A cluster of three behind HAProxy:
+#
+#     echo "CLUSTER_SECRET=$(openssl rand -hex 32)" > docker/.env      # once
+#     docker compose -f docker/compose.yaml up --build
+#
+# Clients log on as neo4j. One member makes the first password, says so in its log, and has it in /data/graph.db.password.
 #
 # Writes at port 7480, reads at port 7481 of this machine. docker/as-processes runs the same without containers; it reads
 # a part of YAML only, and says so when a line is beyond it.
@@ -13,11 +18,15 @@ x-member: &member
   restart: unless-stopped
   # An orderly stop hands mastership over, tells HAProxy, and lets requests finish.
   stop_grace_period: 40s
+  secrets:
+    - cluster
 
 x-settings: &settings
   MARTLET_ORG_NEO4J_SERVER_DATABASE_MODE: HA
   MARTLET_HA_COORDINATORS: member1:5001,member2:5001,member3:5001
   MARTLET_MARTLET_SHUTDOWN_DRAIN: 1s
+  MARTLET_DBMS_SECURITY_AUTH_ENABLED: "true"
+  MARTLET_MARTLET_SECURITY_SECRET_FILE: /run/secrets/cluster
 
 services:
   member1:
@@ -73,3 +82,7 @@ volumes:
   member1:
   member2:
   member3:
+
+secrets:
+  cluster:
+    environment: CLUSTER_SECRET

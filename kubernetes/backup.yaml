@@ -42,12 +42,16 @@ spec:
                 - --keep=7
                 - --from=ha://martlet-0.martlet-members,martlet-1.martlet-members,martlet-2.martlet-members
                 - --to=/backups/daily
+                - --secret-file=/secrets/cluster
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
                 capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: backups, mountPath: /backups}
+                - {name: secrets, mountPath: /secrets, readOnly: true}
           volumes:
+            - name: secrets
+              secret: {secretName: martlet}
             - name: backups
               persistentVolumeClaim: {claimName: martlet-backups}

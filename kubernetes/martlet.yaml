@@ -1,8 +1,13 @@
-# A cluster of three: kubectl apply -f kubernetes/martlet.yaml
+# A cluster of three:
+#
+#     openssl rand -hex 32 | kubectl create secret generic martlet --from-file=cluster=/dev/stdin      # once
+#     kubectl apply -f kubernetes/martlet.yaml
 #
 # Needs Kubernetes 1.28 or later, and the image of docker/Dockerfile under a name that the nodes can pull (image, below).
 # Clients within the namespace use http://martlet:7474 and bolt://martlet:7687. Every member takes writes and passes them on to
-# the master. Nobody is asked for a password, so the policy at the end keeps other namespaces out.
+# the master. The policy at the end keeps other namespaces out.
+#
+# Clients log on as neo4j. One member makes the first password, says so in its log, and has it in /data/graph.db.password.
 #
 # For more than three members apply a second StatefulSet: a copy with another name, with `ordinals: {start: 3}` in its spec, and
 # without MARTLET_HA_COORDINATOR.
@@ -86,6 +91,10 @@ spec:
               value: $(POD).$(MEMBERS):5001
             - name: MARTLET_HA_COORDINATORS
               value: martlet-0.$(MEMBERS):5001,martlet-1.$(MEMBERS):5001,martlet-2.$(MEMBERS):5001
+            - name: MARTLET_DBMS_SECURITY_AUTH_ENABLED
+              value: "true"
+            - name: MARTLET_MARTLET_SECURITY_SECRET_FILE
+              value: /secrets/cluster
             # Until services no longer send requests here.
             - name: MARTLET_MARTLET_SHUTDOWN_DRAIN
               value: 5s
@@ -117,6 +126,10 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+      volumes:
+        - name: secrets
+          secret: {secretName: martlet}
   volumeClaimTemplates:
     - metadata:
         name: data

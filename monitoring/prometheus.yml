@@ -12,3 +12,5 @@ scrape_configs:
   - job_name: martlet
     static_configs:
       - targets: ["127.0.0.1:7474", "127.0.0.1:7475", "127.0.0.1:7476"]
+    # Where clients log on, Prometheus needs a user. That user needs no role.
+    # basic_auth: {username: prometheus, password_file: /etc/prometheus/martlet.password}

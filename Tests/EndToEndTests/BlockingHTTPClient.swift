@@ -17,12 +17,16 @@ final class BlockingHTTPClient {
         let description: String
     }
 
-    private let port: Int
+    let port: Int
     private let timeoutSeconds: Int
     private var descriptor: Int32 = -1
     private var buffer: [UInt8] = []
 
-    init(port: Int, timeoutSeconds: Int = 20) {
+    /// A header with the credentials that each request has.
+    private let login: String?
+
+    init(port: Int, timeoutSeconds: Int = 20, login: String? = nil) {
+        self.login = login
         self.port = port
         self.timeoutSeconds = timeoutSeconds
     }
@@ -61,6 +65,7 @@ final class BlockingHTTPClient {
         -> Answer
     {
         var text = "\(method) \(path) HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\nAccept: application/json\r\n"
+        if let login { text += login + "\r\n" }
         for (name, value) in headers { text += "\(name): \(value)\r\n" }
         if let body { text += "Content-Type: application/json\r\nContent-Length: \(body.utf8.count)\r\n" }
         text += "\r\n" + (body ?? "")

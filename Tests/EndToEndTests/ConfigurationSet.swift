@@ -11,6 +11,9 @@ final class ConfigurationSet {
     private var ports: [Int: Int]
     private var processes: [String: ChildProcess] = [:]
 
+    static let password = "chosen at the first login"
+    static let login = TestUsers.header("neo4j", password)
+
     static var repository: String {
         // Sources of this test lie at Tests/EndToEndTests.
         parentDirectory(parentDirectory(parentDirectory(#filePath)))
@@ -34,6 +37,7 @@ final class ConfigurationSet {
         }
         let exchanged = Dictionary(uniqueKeysWithValues: zip(used.sorted(), try freePorts(used.count)))
         ports = exchanged
+        try fileSystem.replace(directory + "/cluster.secret", with: (0..<40).map { _ in .random(in: 0x41...0x5A) })
         for (name, text) in texts {
             let own = Self.exchangingPorts(text) { exchanged[$0] ?? $0 }
             try fileSystem.replace("\(directory)/\(name)", with: Array(own.utf8))
@@ -93,7 +97,9 @@ final class ConfigurationSet {
     var writePort: Int { port(7480) }
     var readPort: Int { port(7481) }
     var shardedPort: Int { port(7482) }
-    func client(_ port: Int) -> BlockingHTTPClient { BlockingHTTPClient(port: port, timeoutSeconds: 10) }
+    func client(_ port: Int) -> BlockingHTTPClient {
+        BlockingHTTPClient(port: port, timeoutSeconds: 10, login: Self.login)
+    }
 
     // MARK: Processes
 
@@ -141,7 +147,8 @@ final class ConfigurationSet {
 
     func status(_ member: Int) -> MapValue? {
         guard
-            let answer = try? BlockingHTTPClient(port: httpPort(member), timeoutSeconds: 2).request("GET", "/hastatus"),
+            let answer = try? BlockingHTTPClient(port: httpPort(member), timeoutSeconds: 2, login: Self.login).request(
+                "GET", "/hastatus"),
             case .map(let map)? = answer.json
         else { return nil }
         return map
@@ -167,11 +174,30 @@ final class ConfigurationSet {
         return list.elements.compactMap { if case .integer(let id) = $0 { Int(id) } else { nil } }.sorted()
     }
 
+    /// Does what an operator does after the first start, with the password that one of the members has made.
+    private func changeFirstPassword(_ members: ClosedRange<Int>) throws {
+        func text(_ name: String) -> String? {
+            (try? POSIXFileSystem().readAll("\(directory)/\(name)")).map { String(decoding: $0, as: UTF8.self) }
+        }
+        try waitUntil("all are ready", seconds: 60) {
+            members.allSatisfy { text("member\($0).log")?.contains("ready http") ?? false }
+        }
+        let made = members.compactMap { text("data/member\($0)/graph.db.password")?.dropLast() }
+        try #require(made.count == 1)
+        let port = httpPort(members.lowerBound)
+        #expect(try BlockingHTTPClient(port: port).cypher("RETURN 1").status == 401)
+        let first = BlockingHTTPClient(port: port, login: TestUsers.header("neo4j", String(made[0])))
+        #expect(try first.cypher("RETURN 1").status == 403)
+        let changed = try first.request("POST", "/user/neo4j/password", body: #"{"password": "\#(Self.password)"}"#)
+        try #require(changed.status == 200, "\(changed.text)")
+    }
+
     /// Starts members and HAProxy, and waits until all count and HAProxy knows who is what.
     func startAll(members: ClosedRange<Int>, coordinators: ClosedRange<Int>?) throws {
         for number in coordinators ?? 1...1 where coordinators != nil { try startCoordinator(number) }
         for number in members { try startMember(number) }
         try startProxy()
+        try changeFirstPassword(members)
         try waitUntil("all members are in the sync set", seconds: 60) {
             syncSet(members.lowerBound) == Array(members)
                 && members.allSatisfy { status($0)?["readable"] == .boolean(true) }

@@ -46,16 +46,18 @@ extension EndToEnd {
             try set.startAll(members: 1...3, coordinators: nil)
             try Self.expectServing(set)
 
-            let writers = WriteLoad(clients: 8, ports: [set.writePort])
-            let readers = ReadLoad(clients: 8, port: set.readPort)
+            let writers = WriteLoad(clients: 8, ports: [set.writePort], login: ConfigurationSet.login)
+            let readers = ReadLoad(clients: 8, port: set.readPort, login: ConfigurationSet.login)
             try waitUntil("writes go on") { writers.acknowledgedCount > 500 }
             var gaps: [Double] = []
             for round in 1...5 {
                 let before = try set.master(of: 1...3)
                 let moment = monotonicNanoseconds()
-                let outcome = try Program.run([
-                    "cluster", "switch-master", "--from", "127.0.0.1:\(set.httpPort(before))",
-                ])
+                let outcome = try Program.run(
+                    [
+                        "NEO4J_PASSWORD=\(ConfigurationSet.password)", TestCluster.program,
+                        "cluster", "switch-master", "--from", "127.0.0.1:\(set.httpPort(before))",
+                    ], program: "/usr/bin/env")
                 #expect(outcome.status == 0, "\(outcome.output)")
                 #expect(try set.master(of: 1...3) != before)
                 let done = writers.acknowledgedCount

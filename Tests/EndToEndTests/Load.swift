@@ -30,19 +30,20 @@ final class WriteLoad: Sendable {
     ///   - ports: client number n talks to port n modulo their count.
     ///   - namesRequests: whether requests have ids, and are sent until it is known that they were carried out.
     init(
-        clients: Int, ports: [Int], keys start: Int64 = 0, pauseNanoseconds: UInt64 = 0, namesRequests: Bool = false
+        clients: Int, ports: [Int], keys start: Int64 = 0, pauseNanoseconds: UInt64 = 0, namesRequests: Bool = false,
+        login: String? = nil
     ) {
         self.namesRequests = namesRequests
         let started = (0..<clients).map { index in
             DedicatedThread(name: "writer-\(index)") { [self] in
-                run(index, port: ports[index % ports.count], start + Int64(index) * 10_000_000, pauseNanoseconds)
+                let client = BlockingHTTPClient(port: ports[index % ports.count], login: login)
+                run(index, client, start + Int64(index) * 10_000_000, pauseNanoseconds)
             }
         }
         threads.withLock { $0 = started }
     }
 
-    private func run(_ index: Int, port: Int, _ firstKey: Int64, _ pause: UInt64) {
-        let client = BlockingHTTPClient(port: port)
+    private func run(_ index: Int, _ client: BlockingHTTPClient, _ firstKey: Int64, _ pause: UInt64) {
         let clock = Monitor(())
         var key = firstKey
         var isOpen = false
@@ -64,7 +65,7 @@ final class WriteLoad: Sendable {
                         if let epoch = answer.headers["x-ha-epoch"].flatMap({ Int($0) }),
                             let transaction = answer.headers["x-ha-tx"].flatMap({ Int($0) })
                         {
-                            state.epochs.append((began, now, epoch, port, transaction))
+                            state.epochs.append((began, now, epoch, client.port, transaction))
                         }
                     } else {
                         state.refused[answer.status, default: 0] += 1
@@ -152,11 +153,11 @@ final class ReadLoad: Sendable {
     private let threads = Mutex<[DedicatedThread]>([])
     let clientCount: Int
 
-    init(clients: Int, port: Int) {
+    init(clients: Int, port: Int, login: String? = nil) {
         clientCount = clients
         let started = (0..<clients).map { index in
             DedicatedThread(name: "reader-\(index)") { [self] in
-                let client = BlockingHTTPClient(port: port)
+                let client = BlockingHTTPClient(port: port, login: login)
                 let clock = Monitor(())
                 while !state.withLock(\.isStopped) {
                     do {

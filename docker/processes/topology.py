@@ -32,6 +32,7 @@ class Service:
         "volumes",
         "depends_on",
         "ports",
+        "secrets",
     }
 
     def __init__(self, topology, name, entry, address):
@@ -55,6 +56,12 @@ class Service:
                 source = f"{topology.directory}/volumes/{source}"
                 os.makedirs(source, exist_ok=True)
             self.mounts[target] = source
+        for secret in entry.get("secrets") or []:
+            if secret not in topology.secrets:
+                raise Problem(f"compose.yaml: {name}: secret {secret} is not declared")
+            path = self.mounts[f"/run/secrets/{secret}"] = f"{topology.directory}/{name}.{secret}"
+            with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
+                file.write(topology.secrets[secret])
 
     def prepare(self):
         """Sets arguments, environment and user."""
@@ -185,6 +192,10 @@ class Topology:
         with open(path) as file:
             compose = parse_yaml(file.read(), path)
         self.volumes = set(compose.get("volumes") or {})
+        self.secrets = {
+            name: os.environ.get(entry["environment"]) or os.urandom(32).hex()
+            for name, entry in (compose.get("secrets") or {}).items()
+        }
         network = self.free_network(len(compose["services"]))
         self.addresses = {name: f"{network}.{index}" for index, name in enumerate(compose["services"], 1)}
         self.services = {

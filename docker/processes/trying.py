@@ -1,5 +1,7 @@
 """Whether a started topology serves as it should."""
 
+import base64
+import glob
 import json
 import re
 import time
@@ -9,10 +11,15 @@ import urllib.request
 from .common import Problem, say
 
 
-def request(address, path, body=None, timeout=10):
+PASSWORD = "chosen at the first login"
+
+
+def request(address, path, body=None, timeout=10, password=PASSWORD):
     """Status and text of an answer; status 0 without one."""
     call = urllib.request.Request(f"http://{address}{path}", data=body and json.dumps(body).encode())
     call.add_header("Content-Type", "application/json")
+    if password:
+        call.add_header("Authorization", "Basic " + base64.b64encode(f"neo4j:{password}".encode()).decode())
     try:
         with urllib.request.urlopen(call, timeout=timeout) as answer:
             return answer.status, answer.read().decode()
@@ -31,7 +38,25 @@ def until(what, holds, limit=60):
     say(what)
 
 
+def change_first_password(address, volumes):
+    """Does what an operator does after the first start. `volumes` is a pattern for the directories of the members."""
+
+    def changes():
+        paths = glob.glob(volumes + "/graph.db.password")
+        try:
+            first = len(paths) == 1 and open(paths[0]).read().strip()
+        except FileNotFoundError:
+            # Another member was faster.
+            return False
+        return first and request(address, "/user/neo4j/password", {"password": PASSWORD}, password=first)[0] == 200
+
+    until("the first password is changed", changes)
+    if request(address, "/db/data/node/0", password=None)[0] != 401:
+        raise Problem("a client without a password is not refused")
+
+
 def check(topology):
+    change_first_password(topology.addresses["member1"] + ":7474", topology.directory + "/volumes/*")
     proxy = topology.addresses["haproxy"]
     write = lambda name: (
         request(
