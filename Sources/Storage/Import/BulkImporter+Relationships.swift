@@ -9,12 +9,14 @@ struct RelationshipStage {
     var builder: RelationshipSegmentBuilder?
     var count = 0
     var propertyCount = 0
+    /// Those of the next relationship. One array serves all rows.
+    var properties: [Property] = []
     /// The type of the latest relationships, and how many of them are not in the counts yet.
     var type: TokenID = 0
     var typeCount = 0
 
     @inline(__always)
-    mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ properties: [Property], _ counts: inout Counts)
+    mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
         throws(FileError)
     {
         if count % rangeLength == 0 {
@@ -246,22 +248,22 @@ extension BulkImporter {
             }
         }
         guard let type else { return "the :TYPE field is empty" }
-        var properties: [Property] = []
+        if !stage.properties.isEmpty { stage.properties.removeAll(keepingCapacity: true) }
         if !group.properties.isEmpty {
             do throws(BadField) {
                 for (column, key) in group.properties {
                     let field = batch.field(row, column, bytes)
                     if let value = try group.columns[column].value(field, arraySeparator: options.arraySeparator, rules)
                     {
-                        if key == properties.last?.key { throw BadField(twice: group.columns[column].name) }
-                        properties.append(Property(key: key, value: value))
+                        if key == stage.properties.last?.key { throw BadField(twice: group.columns[column].name) }
+                        stage.properties.append(Property(key: key, value: value))
                     } else if !field.name.isEmpty {
                         statistics.nullFieldCount += 1
                     }
                 }
             } catch { return try requireRowsOnly(error, row, batch, group) }
         }
-        do throws(FileError) { try stage.add(type, start, end, properties, &counts) } catch { throw GraphError(error) }
+        do throws(FileError) { try stage.add(type, start, end, &counts) } catch { throw GraphError(error) }
         return nil
     }
 }

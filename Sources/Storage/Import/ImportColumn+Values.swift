@@ -121,7 +121,7 @@ extension ImportColumn {
         case .float:
             // Words such as `NaN` are the same in every number format.
             if rules.numberFormat != nil, bytes.contains(where: { (0x30...0x39).contains($0) }) { return nil }
-            return Self.float(String(decoding: bytes, as: UTF8.self))
+            return Self.shortDecimal(bytes).map(Value.float) ?? Self.float(String(decoding: bytes, as: UTF8.self))
         case .boolean:
             switch String(decoding: bytes, as: UTF8.self).lowercased() {
             case "true": return .boolean(true)
@@ -141,6 +141,23 @@ extension ImportColumn {
             if rules.dateFormat != nil, sort.hasDate { return nil }
             return Temporal(utf8: Array(bytes)[...], sort).flatMap { TemporalValue($0) }.map { .temporal($0) }
         }
+    }
+
+    /// Reads up to 15 digits with a sign and a point; nil for anything else. The digits and the power of ten are exact
+    /// as floats, so their quotient is rounded correctly.
+    private static func shortDecimal(_ bytes: UnsafeBufferPointer<UInt8>) -> Double? {
+        let isNegative = bytes.first == UInt8(ascii: "-")
+        var (digits, digitCount, divisor) = (0, 0, 0.0)
+        for byte in bytes.dropFirst(isNegative ? 1 : 0) {
+            if byte &- 0x30 < 10, digitCount < 15 {
+                (digits, digitCount, divisor) = (digits * 10 + Int(byte - 0x30), digitCount + 1, divisor * 10)
+            } else if byte == UInt8(ascii: "."), divisor == 0 {
+                divisor = 1
+            } else {
+                return nil
+            }
+        }
+        return digitCount == 0 ? nil : Double(digits) / max(divisor, 1) * (isNegative ? -1 : 1)
     }
 
     private static func float(_ text: String) -> Value? {
