@@ -1,7 +1,6 @@
 """What the scripts that run clients share: a server of their own, and a Python that has the clients."""
 
 import base64
-import contextlib
 import http.client
 import json
 import os
@@ -118,13 +117,16 @@ class Server:
             sys.exit(f"the server ended with {code}")
 
 
+_held = []
+
+
 def free_ports(count):
-    """Ports that the kernel has chosen."""
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.socket()) for _ in range(count)]
-        for one in sockets:
-            one.bind(("127.0.0.1", 0))
-        return [one.getsockname()[1] for one in sockets]
+    """Ports that the kernel has chosen. They stay bound, so it gives them to nobody else, but a server can listen there."""
+    for _ in range(count):
+        _held.append(socket.socket())
+        _held[-1].setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        _held[-1].bind(("127.0.0.1", 0))
+    return [one.getsockname()[1] for one in _held[-count:]]
 
 
 def until(what, find, seconds=120):
