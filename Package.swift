@@ -58,10 +58,10 @@ var targets: [Target] = [
         exclude: ["DESIGN.md"]),
     module("Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
     module("Cypher", ["GraphModel"]),
-    module(
-        "QueryEngine", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher"],
-        exclude: ["DESIGN.md"]),
     module("Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
+    module(
+        "QueryEngine", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal"],
+        exclude: ["DESIGN.md"]),
     module("Gremlin", ["GraphModel", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
     module("Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
     module("EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),

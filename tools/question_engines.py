@@ -53,6 +53,7 @@ class Martlet:
 
     languages = ("martlet", "cypher")
     program = "martlet"
+    threads = 1
 
     def __init__(self, place, data):
         store = os.path.join(place, "graph.db")
@@ -71,6 +72,7 @@ class Martlet:
             "org.neo4j.server.database.location": store,
             "server.bolt.listen_address": "127.0.0.1:0",
             "online_backup_enabled": "false",
+            "martlet.query.parallelism": str(self.threads),
         }
         words = [word for pair in settings.items() for word in ("--set", "=".join(pair))]
         self.server, (bolt, _) = start(

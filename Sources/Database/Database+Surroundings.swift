@@ -47,3 +47,14 @@ extension Database: QuerySurroundings {
         }
     }
 }
+
+extension Database: QueryHelping {
+    package var helperCountMaximum: Int {
+        let limit = options.threadCountOfOneQuery
+        return min(limit > 0 ? limit : .max, workers.threadCount) - 1
+    }
+
+    package var hasIdleCore: Bool { workers.idleCoreCount > 0 }
+
+    package func help(_ work: @escaping @Sendable () -> Bool) { workers.help(work) }
+}

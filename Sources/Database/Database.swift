@@ -11,6 +11,8 @@ public final class Database: Sendable {
     public struct Options: Sendable {
         /// Threads that run queries; 0 is as many as cores.
         public var queryThreadCount = 0
+        /// The most threads that share one large query while they have nothing else to do; 0 is all.
+        public var threadCountOfOneQuery = 0
         /// How much these threads let others of the process go first, 0 to 19: see `nice(2)`.
         public var queryNiceness = 0
         /// Longest time a query may run; 0 is no limit.
@@ -66,6 +68,8 @@ public final class Database: Sendable {
     private let currentOptions: Mutex<Options>
     public let engine = QueryEngine()
     let workers: WorkerPool
+    /// The commits of query threads whose outcome is not known yet.
+    let openCommitCount = Atomic(0)
     let events = TransactionEvents()
     /// Steps of detached transactions that are under way.
     let detachedSteps = Atomic<Int>(0)
@@ -137,6 +141,11 @@ public final class Database: Sendable {
     ) async throws(GraphError) -> R {
         try await waitUntilReady(for: request)
         return try Self.read(try pipeline.readableStore(), at: request.snapshot, body)
+    }
+
+    /// The same for a request that waits for nothing: see ``isReady(for:)``.
+    package func readNow<R>(_ body: (Transaction) throws(GraphError) -> R) throws(GraphError) -> R {
+        try Self.read(try pipeline.readableStore(), body)
     }
 
     static func read<R>(

@@ -8,7 +8,7 @@ internal import Synchronization
 public final class WorkerPool: Sendable {
     private let queue = Monitor(JobQueue())
     private let threads = Mutex<[DedicatedThread]>([])
-    private let threadCount: Int
+    let threadCount: Int
     private let niceness: Int32
     /// Jobs that may wait.
     static let queuedJobCountMaximum = 4096
@@ -97,6 +97,24 @@ public final class WorkerPool: Sendable {
             if isLong.isSet { queue.withLock { $0.longCount -= 1 } }
         }
         return try body()
+    }
+
+    /// The number of cores for queries that no job uses or waits for; negative when there are more jobs.
+    var idleCoreCount: Int {
+        queue.withLock { $0.isClosed ? -1 : threadCount - ($0.busyCount - $0.blockedCount) - $0.waitingCount }
+    }
+
+    /// Calls `work` until it returns false, or other jobs need the core. It counts as a long job from the start, so no
+    /// other job waits for it.
+    func help(_ work: @escaping @Sendable () -> Bool) {
+        addThread { queue in
+            if queue.isClosed { return }
+            queue.longCount += 1
+            queue.append { [self] in
+                while idleCoreCount >= 0, work() {}
+                self.queue.withLock { $0.longCount -= 1 }
+            }
+        }
     }
 
     private static let longNanoseconds: UInt64 = 20_000_000

@@ -94,6 +94,13 @@ public final class ExecutionControl: Sendable {
         return control
     }
 
+    /// A control for threads that help with the query. It has the same limits, but is cancelled on its own.
+    func forHelpers() -> ExecutionControl {
+        ExecutionControl(
+            deadlineNanoseconds: deadline, byteCountMaximum: byteCountMaximum, statementInstant: statementInstant,
+            origin: origin, form: form, surroundings: surroundings)
+    }
+
     /// When the query must end, on the monotonic clock; nil for no limit.
     public var deadlineNanoseconds: UInt64? { deadline == .max ? nil : deadline }
 

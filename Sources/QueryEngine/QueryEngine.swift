@@ -16,13 +16,17 @@ public final class QueryEngine: Sendable {
         public var idleExecutionCountMaximum = 512
         /// The number of rows that an operator collects before it passes them on; at least 1.
         public var batchRowCount = 1024
-        /// Whether plans look up entities in indexes.
+        /// Whether plans look up entities in indexes, and in hash tables of their own.
         public var usesIndexes = true
         /// Whether rows are merged early when they only differ in columns that nothing reads later.
         public var mergesRows = true
         /// The element at which a MATCH begins if it has the choice, by its number in the pattern; nil for the
         /// cheapest.
         public var forcedStart: Int?
+        /// From this many rows on, a batch is computed as vectors; at least 1.
+        package var vectorRowCountMinimum = 8
+        /// A scan asks for other threads when its first part has taken so long.
+        package var helpAfterNanoseconds: UInt64 = 150_000
         public init() {}
     }
 

@@ -151,11 +151,13 @@ import Testing
         var plainOptions = QueryEngine.Options()
         plainOptions.usesIndexes = false
         plainOptions.mergesRows = false
+        plainOptions.vectorRowCountMinimum = .max
         let plain = QueryEngine(plainOptions)
         let engines = [(1, 0), (7, 1), (1024, 2), (1024, nil)].map { batchRowCount, start in
             var options = QueryEngine.Options()
             options.batchRowCount = batchRowCount
             options.forcedStart = start
+            options.vectorRowCountMinimum = 1
             return (QueryEngine(options), "batch \(batchRowCount), start \(start.map(String.init) ?? "free")")
         }
         let values: [Value] = [

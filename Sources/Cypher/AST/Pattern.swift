@@ -104,5 +104,10 @@ public struct PatternRelationship: Sendable {
     public struct VariableLength: Sendable, Equatable {
         public let minimum: Int?
         public let maximum: Int?
+
+        package init(minimum: Int?, maximum: Int?) {
+            self.minimum = minimum
+            self.maximum = maximum
+        }
     }
 }

@@ -86,6 +86,29 @@ final class Batch {
         }
     }
 
+    /// Appends rows of another batch, from `first` on, each as often as `counts` says. The caller must increase `rowCount`.
+    func append(from first: Int, of other: Batch, _ slots: [Slot], counts: ContiguousArray<Int>) {
+        if slots.isEmpty { return }
+        let total = counts.reduce(0, &+)
+        for slot in slots {
+            guard slot.isID else {
+                for (index, count) in counts.enumerated() where count > 0 {
+                    let value = other.columns[slot.index].values[first + index]
+                    columns[slot.index].values.append(contentsOf: repeatElement(value, count: count))
+                }
+                continue
+            }
+            let source = other.columns[slot.index].ids
+            var place = columns[slot.index].ids.count
+            columns[slot.index].ids.overwrite(count: place + total) { target in
+                for (index, count) in counts.enumerated() {
+                    target[place..<place + count].update(repeating: source[first + index])
+                    place += count
+                }
+            }
+        }
+    }
+
     /// Appends `count` rows of null to these columns.
     func appendNull(_ slots: [Slot], count: Int = 1) {
         for slot in slots {
@@ -123,7 +146,10 @@ final class Batch {
     }
 
     private static func compact<T>(_ column: inout ContiguousArray<T>, _ selection: ContiguousArray<Int>) {
-        for (target, source) in selection.enumerated() where target != source { column[target] = column[source] }
+        precondition(selection.last ?? -1 < column.count, "a column lacks rows")
+        column.withUnsafeMutableBufferPointer { column in
+            for (target, source) in selection.enumerated() { column[target] = column[source] }
+        }
         column.removeLast(column.count - selection.count)
     }
 

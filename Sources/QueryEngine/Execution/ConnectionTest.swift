@@ -19,6 +19,7 @@ struct ConnectionTest {
     private var fromCount = 0
     private var toCount = 0
     private var neighbours: ContiguousArray<UInt64> = []
+    private lazy var hasLabel = Vector()
 
     init(_ direction: Direction, _ types: [Int]) {
         self.direction = direction
@@ -37,9 +38,32 @@ struct ConnectionTest {
     }
 
     /// The number of a node's relationships of this kind. Without a direction, one from the node to itself counts once.
-    mutating func degree(_ frame: Frame, of node: UInt64) -> Int {
+    ///
+    /// - Parameter labels: only relationships to nodes that have all of them count.
+    mutating func degree(_ frame: Frame, of node: UInt64, _ labels: [Int]) -> Int {
         guard node != noID, let types = types.resolve(frame) else { return 0 }
-        return frame.transaction.degree(NodeID(node), direction, types: types)
+        if labels.allSatisfy(frame.isLabelOfAll) {
+            return frame.transaction.degree(NodeID(node), direction, types: types)
+        }
+        neighbours.removeAll(keepingCapacity: true)
+        frame.transaction.expand(NodeID(node), direction, types: types, neighbours: &neighbours)
+        for label in labels.dropFirst() {
+            neighbours.removeAll { !frame.transaction.hasLabel(frame.token(label), NodeID($0)) }
+        }
+        frame.transaction.test(frame.token(labels[0]), of: neighbours, into: hasLabel)
+        let cells = hasLabel.cells
+        return cells.rows.reduce(0) { $0 &+ Int(cells.words[$1]) }
+    }
+
+    /// The same for many nodes.
+    mutating func degrees(_ frame: Frame, of nodes: ContiguousArray<UInt64>, _ labels: [Int], into result: Vector) {
+        guard labels.allSatisfy(frame.isLabelOfAll), let types = types.resolve(frame) else {
+            return result.produce(.integer, nodes.count) { Int64(degree(frame, of: nodes[$0], labels)) }
+        }
+        let transaction = frame.transaction
+        result.produce(.integer, nodes.count) { row in
+            nodes[row] == noID ? 0 : Int64(transaction.degree(NodeID(nodes[row]), direction, types: types))
+        }
     }
 
     mutating func holds(_ frame: Frame, from: UInt64, to: UInt64) -> Bool {
@@ -86,6 +110,6 @@ struct ConnectionTest {
         (lastFrom, lastTo) = (noID, noID)
         (fromCount, toCount) = (0, 0)
         table.reset()
-        if neighbours.capacity > 1 << 14 { neighbours = [] }
+        if neighbours.capacity > 1 << 14 { (neighbours, hasLabel) = ([], Vector()) }
     }
 }

@@ -30,7 +30,10 @@ struct DistinctWalkPlan: OperatorPlan {
     let isEndNeeded: Bool
     let carried: [Slot]
 
-    struct Reach: Sendable { let maximum: Int }
+    struct Reach: Sendable {
+        let maximum: Int
+        let hopTests: Step.HopTests?
+    }
 
     func make(_ frame: Frame, next: Operator) -> Operator { DistinctWalkOperator(frame, next: next, self) }
 }

@@ -22,7 +22,6 @@ private final class ExpandOperator: BatchingOperator {
     private var relationships: ContiguousArray<UInt64> = []
     private var counts: ContiguousArray<Int> = []
     private var types: TypeNumbers
-    private var wantsMore = true
     /// Enough rows for their look-ups to overlap, and few enough for the output to stay in the cache.
     private static let blockRowCount = 32
 
@@ -39,60 +38,38 @@ private final class ExpandOperator: BatchingOperator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         guard let types = types.resolve(frame) else { return true }
-        let transaction = frame.transaction
-        let direction = plan.expansion.direction
         let sources = batch.columns[fromColumn].ids
-        let needsRelationships = plan.isRelationshipNeeded
-        if !needsRelationships, try pushMany(batch, sources, types) { return wantsMore }
-        for row in 0..<batch.rowCount {
-            let node = sources[row]
-            if node == noID { continue }
-            let start = neighbours.count
-            if needsRelationships || mustCompare(batch, row, node) {
-                let relationshipStart = relationships.count
-                transaction.expand(
-                    NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
-                dropUsed(batch, row, node, start, relationshipStart)
-                if !needsRelationships { relationships.removeAll(keepingCapacity: true) }
-            } else {
-                transaction.expand(NodeID(node), direction, types: types, neighbours: &neighbours)
-            }
-            let found = neighbours.count - start
-            if found == 0 { continue }
-            output.append(row, of: batch, carried, count: found)
-            output.rowCount += found
+        var row = 0
+        while row < batch.rowCount {
+            let before = neighbours.count
+            counts.removeAll(keepingCapacity: true)
+            expand(row..<min(row + Self.blockRowCount, batch.rowCount), of: batch, sources, types)
+            output.append(from: row, of: batch, carried, counts: counts)
+            output.rowCount += neighbours.count - before
+            row += counts.count
             if output.rowCount >= frame.batchRowCount, try !handOn() { return false }
         }
         return true
     }
 
-    /// Expands the rows in blocks. That is possible when only the neighbours are needed, and no row has to compare
-    /// relationships. Returns false when it is not possible.
-    private func pushMany(
-        _ batch: Batch, _ sources: ContiguousArray<UInt64>, _ types: [TokenID]
-    ) throws(GraphError) -> Bool {
-        for row in 0..<batch.rowCount where sources[row] == noID || mustCompare(batch, row, sources[row]) {
-            return false
+    /// Expands the first of these rows, or all, and puts the number of each one's relationships into `counts`.
+    private func expand(_ rows: Range<Int>, of batch: Batch, _ sources: ContiguousArray<UInt64>, _ types: [TokenID]) {
+        let (transaction, direction) = (frame.transaction, plan.expansion.direction)
+        let needsRelationships = plan.isRelationshipNeeded
+        if !needsRelationships, rows.allSatisfy({ sources[$0] != noID && !mustCompare(batch, $0, sources[$0]) }) {
+            return transaction.expand(sources[rows], direction, types: types, neighbours: &neighbours, counts: &counts)
         }
-        wantsMore = true
-        for start in stride(from: 0, to: batch.rowCount, by: Self.blockRowCount) {
-            let rows = start..<min(start + Self.blockRowCount, batch.rowCount)
-            counts.removeAll(keepingCapacity: true)
-            let before = neighbours.count
-            frame.transaction.expand(
-                sources[rows], plan.expansion.direction, types: types, neighbours: &neighbours, counts: &counts)
-            if !carried.isEmpty {
-                for (index, row) in rows.enumerated() where counts[index] > 0 {
-                    output.append(row, of: batch, carried, count: counts[index])
-                }
+        for row in rows {
+            let (node, start, relationshipStart) = (sources[row], neighbours.count, relationships.count)
+            if node != noID {
+                transaction.expand(
+                    NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
+                dropUsed(batch, row, node, start, relationshipStart)
+                if !needsRelationships { relationships.removeAll(keepingCapacity: true) }
             }
-            output.rowCount += neighbours.count - before
-            if output.rowCount >= frame.batchRowCount, try !handOn() {
-                wantsMore = false
-                return true
-            }
+            counts.append(neighbours.count - start)
+            if neighbours.count >= frame.batchRowCount { return }
         }
-        return true
     }
 
     override func finish() throws(GraphError) {

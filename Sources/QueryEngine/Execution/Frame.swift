@@ -54,6 +54,8 @@ final class Frame {
     /// The number of rows that an operator collects before it passes them on. The relationships of a single node may
     /// exceed it.
     let batchRowCount: Int
+    /// From this many rows on, a batch is computed as vectors.
+    let vectorRowCountMinimum: Int
     private var current: Transaction?
     private(set) var parameters: ContiguousArray<Value> = []
     private(set) var control = noControl
@@ -109,6 +111,7 @@ final class Frame {
         self.running = running
         slotCount = plan.slotCount
         batchRowCount = plan.batchRowCount
+        vectorRowCountMinimum = plan.vectorRowCountMinimum
         missingPropertyIsError = plan.dialect.missingPropertyIsError
         textUnit = plan.dialect == .cypher18 ? .utf16 : .codePoint
         noBatch = Batch(slotCount: plan.slotCount)
@@ -148,6 +151,12 @@ final class Frame {
         profile = outer.profile
         instant = outer.statementInstant
         use(transaction)
+    }
+
+    /// Hands the frame to the calling thread, which has a stack and a control of its own.
+    func adopt(_ control: ExecutionControl) {
+        self.control = control
+        stackFloor = ThreadStack.floor
     }
 
     /// Lets everything from now on read another transaction. Returns the one before.

@@ -12,10 +12,7 @@ struct IDSet {
     private static let pageShift: UInt64 = 12
     private static let wordsPerPage = 64
 
-    private let usesPages: Bool
-
-    /// - Parameter usesPages: whether a large set moves to pages. That suits ids that lie close together.
-    init(usesPages: Bool = true) { self.usesPages = usesPages }
+    init() {}
 
     /// Memory of the set, in bytes.
     var byteCount: Int { (table.count + words.count) * 8 + directory.count * 4 }
@@ -24,7 +21,6 @@ struct IDSet {
     ///
     /// - Parameter expectedMaximum: about the highest id.
     init(expectedMaximum: Int) {
-        usesPages = true
         let pageCount = expectedMaximum >> Int(Self.pageShift) + 1
         directory = ContiguousArray(repeating: -1, count: min(max(pageCount, 1), 1 << 16))
         words.reserveCapacity(min(pageCount, 64) * Self.wordsPerPage)
@@ -124,14 +120,13 @@ struct IDSet {
     /// Makes room in the table. Returns true when the set has moved to pages instead.
     private mutating func grow() -> Bool {
         let old = table
-        if usesPages, old.count >= Self.tableCountMaximum {
+        if old.count >= Self.tableCountMaximum {
             table = []
             count = 0
             for id in old where id != noID { insertIntoPages(id) }
             return true
         }
-        let factor = old.count < Self.tableCountMaximum ? 4 : 2
-        table = ContiguousArray(repeating: noID, count: max(16, old.count * factor))
+        table = ContiguousArray(repeating: noID, count: max(16, old.count * 4))
         count = 0
         for id in old where id != noID { insertIntoTable(id) }
         return false
@@ -139,88 +134,5 @@ struct IDSet {
 
     static func hash(_ id: UInt64) -> Int {
         Int(truncatingIfNeeded: (id &* 0x9E37_79B9_7F4A_7C15) >> 32)
-    }
-}
-
-/// Gives each id a number, in the order in which the ids first appear. For groups by a node or relationship.
-struct IDNumbering {
-    private(set) var ids: ContiguousArray<UInt64> = []
-    private var table: ContiguousArray<Int32> = ContiguousArray(repeating: -1, count: 64)
-    /// The number for null, which forms a group of its own.
-    private var numberOfNone: Int?
-
-    mutating func number(_ id: UInt64) -> Int {
-        if id == noID {
-            if let numberOfNone { return numberOfNone }
-            numberOfNone = ids.count
-            ids.append(id)
-            return ids.count - 1
-        }
-        if ids.count * 2 >= table.count { grow() }
-        let mask = table.count - 1
-        var place = IDSet.hash(id) & mask
-        while table[place] >= 0 {
-            if ids[Int(table[place])] == id { return Int(table[place]) }
-            place = (place + 1) & mask
-        }
-        table[place] = Int32(ids.count)
-        ids.append(id)
-        return ids.count - 1
-    }
-
-    private mutating func grow() {
-        table = ContiguousArray(repeating: -1, count: table.count * 4)
-        let mask = table.count - 1
-        for (number, id) in ids.enumerated() where id != noID {
-            var place = IDSet.hash(id) & mask
-            while table[place] >= 0 { place = (place + 1) & mask }
-            table[place] = Int32(number)
-        }
-    }
-}
-
-/// Gives each combination of values a number, in the order in which they first appear.
-struct ValueNumbering {
-    let width: Int
-    /// The values of all combinations, `width` for each.
-    private(set) var values: ContiguousArray<Value> = []
-    private var hashes: ContiguousArray<Int> = []
-    private var table: ContiguousArray<Int32> = ContiguousArray(repeating: -1, count: 64)
-
-    init(width: Int) { self.width = width }
-
-    var count: Int { hashes.count }
-
-    mutating func number(_ key: ContiguousArray<Value>) -> Int {
-        if hashes.count * 2 >= table.count { grow() }
-        var hasher = Hasher()
-        for value in key { value.hash(into: &hasher) }
-        let hash = hasher.finalize()
-        let mask = table.count - 1
-        var place = hash & mask
-        while table[place] >= 0 {
-            let number = Int(table[place])
-            if hashes[number] == hash, isEqual(number, key) { return number }
-            place = (place + 1) & mask
-        }
-        table[place] = Int32(hashes.count)
-        hashes.append(hash)
-        values.append(contentsOf: key)
-        return hashes.count - 1
-    }
-
-    private func isEqual(_ number: Int, _ key: ContiguousArray<Value>) -> Bool {
-        for index in 0..<width where values[number * width + index] != key[index] { return false }
-        return true
-    }
-
-    private mutating func grow() {
-        table = ContiguousArray(repeating: -1, count: table.count * 4)
-        let mask = table.count - 1
-        for (number, hash) in hashes.enumerated() {
-            var place = hash & mask
-            while table[place] >= 0 { place = (place + 1) & mask }
-            table[place] = Int32(number)
-        }
     }
 }

@@ -39,11 +39,14 @@ final class LevelWalk {
     private let filterBatch: Batch
     private var isKept: ContiguousArray<Bool> = []
     private var stepCount = 0
+    private var rowFilter = RowFilter()
+    private let hopFilter: HopFilter?
     private static let keptByteCount = 1 << 20
 
     init(_ frame: Frame, _ plan: DistinctWalkPlan) {
         self.frame = frame
         self.plan = plan
+        hopFilter = plan.reach?.hopTests.map { HopFilter($0, frame) }
         levels = (0...(plan.reach == nil ? plan.hops.count : 0)).map { _ in Level() }
         types = plan.hops.map { TypeNumbers($0.types) }
         resolved = plan.hops.map { _ in [] }
@@ -79,6 +82,8 @@ final class LevelWalk {
             level.nodes.removeAll(keepingAtMost: Self.keptByteCount)
             if level.ends.capacity > Self.keptByteCount / 8 { level.ends = [] }
         }
+        rowFilter.reset()
+        hopFilter?.reset()
         union.removeAll(keepingAtMost: Self.keptByteCount)
         frontier.removeAll(keepingAtMost: Self.keptByteCount)
     }
@@ -220,16 +225,20 @@ final class LevelWalk {
         let count = level.nodes.count
         if count == 0 || hop.filters.allSatisfy({ $0.label.map(frame.isLabelOfAll) ?? false }) { return }
         let column = hop.slot.index
-        filterBatch.columns[column].ids.removeAll(keepingCapacity: true)
-        level.nodes.append(0..<count, to: &filterBatch.columns[column].ids)
-        filterBatch.rowCount = count
-        frame.batch = filterBatch
         isKept.removeAll(keepingCapacity: true)
-        for row in 0..<count {
-            if row & 0x3FF == 0 { try frame.checkControl() }
-            var passes = true
-            for filter in hop.filters where passes { passes = try filter.test(frame, row) == .true }
-            isKept.append(passes)
+        for start in stride(from: 0, to: count, by: 1024) {
+            try frame.checkControl()
+            let places = start..<min(start + 1024, count)
+            filterBatch.columns[column].ids.removeAll(keepingCapacity: true)
+            level.nodes.append(places, to: &filterBatch.columns[column].ids)
+            filterBatch.rowCount = places.count
+            for filter in hop.filters { try rowFilter.keep(filterBatch, [hop.slot], where: filter, frame) }
+            let kept = filterBatch.columns[column].ids
+            var next = 0
+            for place in places {
+                isKept.append(next < kept.count && kept[next] == level.nodes[place])
+                if isKept[place] { next += 1 }
+            }
         }
         level.nodes.filter { isKept[$0] }
         // Corrects the counts for the nodes that were removed.
@@ -261,10 +270,28 @@ final class LevelWalk {
         while depth < reach.maximum, !frontier.isEmpty {
             try frame.checkControl()
             let before = union.count
-            frame.transaction.expandDistinct(frontier, hop.direction, types: types, into: &union)
+            if let hopFilter {
+                try expandFrontier(hop.direction, types, hopFilter)
+            } else {
+                frame.transaction.expandDistinct(frontier, hop.direction, types: types, into: &union)
+            }
             frontier.removeAll()
             for place in before..<union.count { frontier.insert(NodeID(union[place])) }
             depth += 1
+        }
+    }
+
+    private func expandFrontier(_ direction: Direction, _ types: [TokenID], _ filter: HopFilter) throws(GraphError) {
+        var (neighbours, relationships) = (ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
+        for place in 0..<frontier.count {
+            frame.transaction.expand(
+                NodeID(frontier[place]), direction, types: types, neighbours: &neighbours, relationships: &relationships
+            )
+            try frame.step(neighbours.count)
+            try filter.keep(from: frontier[place], &neighbours, &relationships, outer: nil)
+            for neighbour in neighbours { union.insert(NodeID(neighbour)) }
+            neighbours.removeAll(keepingCapacity: true)
+            relationships.removeAll(keepingCapacity: true)
         }
     }
 

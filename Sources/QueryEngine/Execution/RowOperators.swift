@@ -18,103 +18,64 @@ struct FilterPlan: OperatorPlan {
 }
 
 private final class FilterOperator: Operator {
-    private struct Condition {
-        let test: Predicate
-        let label: Int?
-        let node: Slot?
-        let comparison: CompiledPredicate.Comparison?
-        let isLenient: Bool
-        let slots: [Slot]
-    }
-    private let conditions: [Condition]
-    private var selection: ContiguousArray<Int> = []
-    private var columns = IntegerColumns()
-    /// From this many rows on it is worthwhile to read columns of integers.
-    private static let columnRowCount = 16
+    private let conditions: [FilterPlan.Condition]
+    private var filter = RowFilter()
 
     init(_ frame: Frame, next: Operator, _ plan: FilterPlan) {
-        conditions = plan.conditions.map { condition in
-            Condition(
-                test: condition.predicate.test, label: condition.predicate.label, node: condition.predicate.slots.first,
-                comparison: condition.predicate.comparison, isLenient: condition.isLenient, slots: condition.slots)
-        }
+        conditions = plan.conditions
         super.init(frame, next: next)
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        frame.batch = batch
         for condition in conditions where batch.rowCount > 0 {
             try frame.checkControl()
-            try keep(batch, condition)
+            try filter.keep(batch, condition.slots, where: condition.predicate, isLenient: condition.isLenient, frame)
         }
         return try pass(batch)
     }
 
-    private func keep(_ batch: Batch, _ condition: Condition) throws(GraphError) {
-        selection.removeAll(keepingCapacity: true)
-        if let label = condition.label, let node = condition.node {
-            if frame.isLabelOfAll(label), !batch.columns[node.index].ids.contains(noID) { return }
-            let token = frame.token(label)
-            if token != noToken {
-                frame.transaction.select(token, among: batch.columns[node.index].ids, into: &selection)
-            }
-            batch.keep(selection, condition.slots)
+    override func reset() {
+        filter.reset()
+        super.reset()
+    }
+}
+
+/// Removes the rows of a batch for which a condition is not true.
+struct RowFilter {
+    private var selection: ContiguousArray<Int> = []
+    private var vectors = VectorEvaluator()
+
+    /// - Parameters:
+    ///   - slots: those that are needed afterwards.
+    ///   - isLenient: whether rows stay for which the condition fails with an error.
+    mutating func keep(
+        _ batch: Batch, _ slots: [Slot], where predicate: CompiledPredicate, isLenient: Bool = false, _ frame: Frame
+    ) throws(GraphError) {
+        if case .label(let node, let label)? = predicate.vector, frame.isLabelOfAll(label),
+            !batch.columns[node.index].ids.contains(noID)
+        {
             return
         }
-        if let comparison = condition.comparison, batch.rowCount >= Self.columnRowCount, try select(comparison) {
-            batch.keep(selection, condition.slots)
-            return
-        }
-        let test = condition.test
-        if condition.isLenient {
+        frame.batch = batch
+        vectors.begin()
+        if let truths = vectors.evaluate(predicate.vector, frame), truths.kind == .boolean {
+            truths.select(into: &selection)
+        } else {
+            selection.removeAll(keepingCapacity: true)
+            let test = predicate.test
             for row in 0..<batch.rowCount {
                 do throws(GraphError) {
                     if try test(frame, row) == .true { selection.append(row) }
                 } catch {
+                    guard isLenient else { throw error }
                     selection.append(row)
                 }
             }
-        } else {
-            for row in 0..<batch.rowCount where try test(frame, row) == .true { selection.append(row) }
         }
-        batch.keep(selection, condition.slots)
-    }
-}
-
-extension FilterOperator {
-    /// Selects rows by comparing integers. Returns false, and selects none, when any of the values is something else.
-    fileprivate func select(_ comparison: CompiledPredicate.Comparison) throws(GraphError) -> Bool {
-        guard case .integer(let bound) = try comparison.bound(frame, 0) else { return false }
-        let hitCount = frame.hitCount
-        columns.begin()
-        guard let column = columns.column(comparison.property, frame) else {
-            // The rows are read again, one by one.
-            frame.hitCount = hitCount
-            return false
-        }
-        switch comparison.operation {
-        case .equal: select(column) { $0 == bound }
-        case .notEqual: select(column) { $0 != bound }
-        case .less: select(column) { $0 < bound }
-        case .lessOrEqual: select(column) { $0 <= bound }
-        case .greater: select(column) { $0 > bound }
-        case .greaterOrEqual: select(column) { $0 >= bound }
-        }
-        return true
+        batch.keep(selection, slots)
     }
 
-    @inline(__always)
-    private func select(_ column: ContiguousArray<Int64>, where isWanted: (Int64) -> Bool) {
-        for row in 0..<column.count where isWanted(column[row]) { selection.append(row) }
-    }
-}
-
-extension CompiledPredicate {
-    /// The label that is tested, if the condition tests nothing else.
-    ///
-    /// Not inlined: the compiler (6.3) fails on `LevelWalk.filter` otherwise.
-    @inline(never) var label: Int? { if case .label(_, let name) = shape { name } else { nil } }
-    var comparison: Comparison? { if case .comparison(let comparison) = shape { comparison } else { nil } }
+    mutating func reset() { vectors.reset() }
 }
 
 extension Frame {
@@ -137,22 +98,24 @@ struct ProjectPlan: OperatorPlan {
 }
 
 private final class ProjectOperator: Operator {
-    /// From this many rows on it is worthwhile to read columns of integers.
-    private static let columnRowCount = 16
     private struct Item {
         let evaluate: Evaluator
-        let shape: Compiled.Shape
+        let vector: VectorExpression?
         let target: Int
     }
     private let parts: [[Item]]
-    private var columns = IntegerColumns()
+    private var vectors = VectorEvaluator()
     /// When the values of a batch take more bytes than this, their memory is accounted for until the batch has been
     /// passed on.
     private static let largeByteCount = 1 << 20
 
     init(_ frame: Frame, next: Operator, _ plan: ProjectPlan) {
         parts = plan.parts.map { items in
-            items.map { Item(evaluate: $0.expression.evaluate, shape: $0.expression.shape, target: $0.slot.index) }
+            items.map { expression, slot in
+                Item(
+                    evaluate: expression.evaluate, vector: expression.vector.flatMap { $0.isGiven ? nil : $0 },
+                    target: slot.index)
+            }
         }
         super.init(frame, next: next)
     }
@@ -165,22 +128,26 @@ private final class ProjectOperator: Operator {
         return try pass(batch)
     }
 
+    override func reset() {
+        vectors.reset()
+        super.reset()
+    }
+
     private func compute(_ items: [Item], _ batch: Batch, _ heldByteCount: inout Int) throws(GraphError) {
-        columns.begin()
+        vectors.begin()
         var byteCount = 0
         for item in items {
             let index = item.target
             batch.columns[index].values.removeAll(keepingCapacity: true)
             batch.columns[index].values.reserveCapacity(batch.rowCount)
-            if batch.rowCount >= Self.columnRowCount, item.shape.isProperty,
-                let column = columns.column(item.shape, frame)
-            {
-                for integer in column { batch.columns[index].values.append(.integer(integer)) }
+            let vector = vectors.evaluate(item.vector, frame)
+            if let vector, vector.kind != .text {
+                batch.columns[index].values.append(contentsOf: vector.cells.rows.lazy.map { vector.value($0) })
                 continue
             }
             let evaluate = item.evaluate
             for row in 0..<batch.rowCount {
-                let value = try evaluate(frame, row)
+                let value = if let vector { vector.value(row) } else { try evaluate(frame, row) }
                 batch.columns[index].values.append(value)
                 byteCount = addSaturating(byteCount, value.byteCount)
                 if byteCount > Self.largeByteCount {

@@ -19,7 +19,12 @@ private final class ScanOperator: BatchingOperator {
         super.init(frame, next: next, carried: plan.carried, produced: [plan.slot])
     }
 
-    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+    override func push(_ batch: Batch) throws(GraphError) -> Bool { try scan(plan, for: batch) }
+}
+
+extension BatchingOperator {
+    /// Pairs each row with all that a scan finds. Returns false when no more rows are wanted.
+    func scan(_ plan: ScanPlan, for batch: Batch) throws(GraphError) -> Bool {
         var label: TokenID?
         if let name = plan.name {
             let token = frame.token(name)

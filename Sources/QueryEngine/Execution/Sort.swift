@@ -1,4 +1,6 @@
+internal import Cypher
 internal import GraphModel
+internal import Storage
 
 /// Sorts all rows. With a limit it keeps only those that can still be among the first.
 struct SortPlan: OperatorPlan {
@@ -10,10 +12,25 @@ struct SortPlan: OperatorPlan {
     /// The slots that are passed on.
     let carried: [Slot]
 
+    /// The projection before a sort with a limit. It runs only for rows whose first key can still be among the first.
+    var deferred: Deferred?
+
+    struct Deferred: Sendable {
+        let projection: ProjectPlan
+        /// The slots that the rows have before it.
+        let inputs: [Slot]
+        let firstKey: VectorExpression
+    }
+
     func make(_ frame: Frame, next: Operator) -> Operator { SortOperator(frame, next: next, self) }
 }
 
-private final class SortOperator: BatchingOperator {
+private final class SortOperator: BatchingOperator, Gathering {
+    private let projection: Operator?
+    /// True for the rows whose first key comes after those of enough other rows.
+    private var isTooLate: VectorExpression?
+    private var vectors = VectorEvaluator()
+    private var selection: ContiguousArray<Int> = []
     private let plan: SortPlan
     private var rows: Batch
     private var keys: SortKeys
@@ -28,11 +45,28 @@ private final class SortOperator: BatchingOperator {
     init(_ frame: Frame, next: Operator, _ plan: SortPlan) {
         self.plan = plan
         rows = Batch(slotCount: frame.slotCount)
+        projection = plan.deferred?.projection.make(frame, next: Operator(frame, next: nil))
         keys = SortKeys(plan.keys, by: frame.textUnit)
         super.init(frame, next: next, carried: plan.carried, produced: [])
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        frame.batch = batch
+        vectors.begin()
+        if let truths = vectors.evaluate(isTooLate, frame) {
+            truths.select(false, into: &selection)
+            if selection.isEmpty { return true }
+            batch.keep(selection, plan.deferred?.inputs ?? plan.slots)
+        }
+        _ = try projection?.push(batch)
+        return try take(batch)
+    }
+
+    func absorb(_ other: Operator) throws(GraphError) {
+        if let other = other as? SortOperator { _ = try take(other.rows) }
+    }
+
+    private func take(_ batch: Batch) throws(GraphError) -> Bool {
         if !isWantedKnown {
             if let limit = plan.limit {
                 let skipped = if let skip = plan.skip { try frame.rowCount(skip, "SKIP") } else { 0 }
@@ -46,7 +80,9 @@ private final class SortOperator: BatchingOperator {
         rows.append(all: batch, plan.slots)
         keys.append(batch)
         if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder, keys.isComplete(first: wanted) { return false }
-        if let wanted, rows.rowCount > max(2 * wanted, 4 * frame.batchRowCount) { try keepFirst() }
+        if let wanted, rows.rowCount > max(2 * wanted, (plan.keys[0].isIndexOrder ? 16 : 1) * frame.batchRowCount / 4) {
+            try keepFirst()
+        }
         return true
     }
 
@@ -80,6 +116,13 @@ private final class SortOperator: BatchingOperator {
         kept.rowCount = first.count
         rows = kept
         keys.keep(first)
+        // With an index the first row that is too late ends the search, so it has to be seen.
+        if case let key = plan.keys[0], !key.isIndexOrder, !key.slot.isID,
+            let last = rows.columns[key.slot.index].values.last
+        {
+            isTooLate = .compare(
+                key.isDescending ? .less : .greater, plan.deferred?.firstKey ?? .column(key.slot), .literal(last))
+        }
         try hold(byteCount(rows))
     }
 
@@ -101,6 +144,9 @@ private final class SortOperator: BatchingOperator {
         wanted = nil
         heldByteCount = 0
         rows.trim()
+        isTooLate = nil
+        vectors.reset()
+        projection?.reset()
         super.reset()
     }
 }

@@ -33,6 +33,35 @@ struct SortKeys {
             }
         }
 
+        /// For each row a number. Where those of two rows differ, the row with the lower one comes first. nil when the
+        /// values are of several kinds.
+        func ranks(_ unit: TextUnit) -> ContiguousArray<Int128>? {
+            if isPlain { return ContiguousArray(integers.lazy.map { Int128($0) }) }
+            var ranks: ContiguousArray<Int128> = []
+            var (hasNumbers, hasTexts) = (false, false)
+            for value in values {
+                var rank = Int128.max
+                switch value {
+                case .null: break
+                case .integer(let integer): (rank, hasNumbers) = (Int128(Double(integer).orderedBits), true)
+                case .float(let float): (rank, hasNumbers) = (Int128((float == 0 ? 0 : float).orderedBits), true)
+                case .string(let string):
+                    var (text, bytes) = (string.text, UInt128.zero)
+                    text.withUTF8 { utf8 in
+                        withUnsafeMutableBytes(of: &bytes) {
+                            $0.copyMemory(from: .init(start: utf8.baseAddress, count: min(16, utf8.count)))
+                        }
+                    }
+                    // Characters from U+E000 on have another place by UTF-16.
+                    if unit == .utf16, text.utf8.prefix(16).contains(where: { $0 >= 0xEE }) { return nil }
+                    (rank, hasTexts) = (Int128(bytes.bigEndian >> 1), true)
+                default: return nil
+                }
+                ranks.append(isDescending ? ~rank : rank)
+            }
+            return hasNumbers && hasTexts ? nil : ranks
+        }
+
         func isEqual(_ a: Int, _ b: Int) -> Bool { isPlain ? integers[a] == integers[b] : values[a] == values[b] }
 
         mutating func append(_ batch: Batch) {
@@ -125,17 +154,17 @@ struct SortKeys {
             return gaveUp
         }
         let wanted = min(wanted ?? rowCount, rowCount)
-        guard keys.first?.isPlain == true else {
+        guard let ranks = keys.first?.ranks(textUnit) else {
             var rows = ContiguousArray(0..<rowCount)
             rows.sort(first: wanted) { a, b in givesUp() ? false : isBefore(a, b, fromKey: 0) }
             return rows
         }
-        var rows: ContiguousArray<(integer: Int64, row: Int)> = []
+        var rows: ContiguousArray<(rank: Int128, row: Int)> = []
         rows.reserveCapacity(rowCount)
-        for row in 0..<rowCount { rows.append((keys[0].integers[row], row)) }
+        for row in 0..<rowCount { rows.append((ranks[row], row)) }
         rows.sort(first: wanted) { a, b in
             if givesUp() { return false }
-            return a.integer != b.integer ? a.integer < b.integer : isBefore(a.row, b.row, fromKey: 1)
+            return a.rank != b.rank ? a.rank < b.rank : isBefore(a.row, b.row, fromKey: 0)
         }
         return ContiguousArray(rows.map(\.row))
     }

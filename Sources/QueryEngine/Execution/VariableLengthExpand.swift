@@ -7,7 +7,6 @@ struct VariableLengthExpandPlan: OperatorPlan {
     let types: [Int]
     let isRelationshipNeeded: Bool
     let isEndNeeded: Bool
-    let properties: [(key: Int, value: Evaluator)]
     let carried: [Slot]
 
     func make(_ frame: Frame, next: Operator) -> Operator { VariableLengthExpandOperator(frame, next: next, self) }
@@ -29,7 +28,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private var path = RelationshipTrail()
     /// Relationships that other parts of the pattern use.
     private var used = RelationshipTrail()
-    private var wanted: [(key: TokenID, value: Value)] = []
+    private let hopFilter: HopFilter?
     private var stepCount = 0
     private var types: [TokenID] = []
 
@@ -37,6 +36,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         self.plan = plan
         minimum = plan.expansion.length?.minimum ?? 1
         maximum = plan.expansion.length?.maximum ?? Int.max
+        hopFilter = plan.expansion.hopTests.map { HopFilter($0, frame) }
         var produced = [plan.expansion.relationship]
         // Even when the end node is already known, it is written here and not copied from the row. Both are the same.
         produced.append(plan.expansion.to)
@@ -51,7 +51,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             if start == noID { continue }
             let end = plan.expansion.isInto ? batch.columns[plan.expansion.to.index].ids[row] : noID
             if plan.expansion.isInto && end == noID { continue }
-            try prepare(batch, row)
+            used.removeAll()
+            for other in plan.expansion.unique { used.append(contentsOf: other.slot, row, batch) }
             path.removeAll()
             if minimum == 0, try !emit(start, end, row, batch) { return false }
             if maximum == 0 || types == nil { continue }
@@ -60,20 +61,9 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         return true
     }
 
-    private func prepare(_ batch: Batch, _ row: Int) throws(GraphError) {
-        used.removeAll()
-        for other in plan.expansion.unique { used.append(contentsOf: other.slot, row, batch) }
-        guard !plan.properties.isEmpty else { return }
-        frame.batch = batch
-        wanted.removeAll(keepingCapacity: true)
-        for property in plan.properties {
-            wanted.append((frame.token(property.key), try property.value(frame, row)))
-        }
-    }
-
     private func walk(from start: UInt64, to end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
         var depth = 0
-        open(start, depth)
+        try open(start, depth, row, batch)
         while depth >= 0 {
             stepCount += 1
             if stepCount & 0xFFF == 0 { try frame.checkControl() }
@@ -85,13 +75,13 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             }
             levels[depth].next = index + 1
             let relationship = levels[depth].relationships[index]
-            if path.contains(relationship) || used.contains(relationship) || !matches(relationship) { continue }
+            if path.contains(relationship) || used.contains(relationship) { continue }
             let node = levels[depth].neighbours[index]
             path.append(relationship)
             if path.count >= minimum, try !emit(node, end, row, batch) { return false }
             if path.count < maximum {
                 depth += 1
-                open(node, depth)
+                try open(node, depth, row, batch)
             } else {
                 path.removeLast()
             }
@@ -99,7 +89,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         return true
     }
 
-    private func open(_ node: UInt64, _ depth: Int) {
+    private func open(_ node: UInt64, _ depth: Int, _ row: Int, _ batch: Batch) throws(GraphError) {
         if levels.count == depth { levels.append(Level()) }
         levels[depth].neighbours.removeAll(keepingCapacity: true)
         levels[depth].relationships.removeAll(keepingCapacity: true)
@@ -109,17 +99,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         frame.transaction.expand(
             NodeID(node), plan.expansion.direction, types: types, neighbours: &level.neighbours,
             relationships: &level.relationships)
+        try hopFilter?.keep(from: node, &level.neighbours, &level.relationships, outer: (row, batch))
         swap(&level, &levels[depth])
-    }
-
-    private func matches(_ relationship: UInt64) -> Bool {
-        for property in wanted {
-            guard property.key != noToken,
-                let value = frame.transaction.property(property.key, ofRelationship: RelationshipID(relationship)),
-                Comparing.equal(value, property.value) == .true
-            else { return false }
-        }
-        return true
     }
 
     private func emit(_ node: UInt64, _ end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
@@ -142,7 +123,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         }
         path = RelationshipTrail()
         used = RelationshipTrail()
-        wanted.removeAll(keepingCapacity: true)
+        hopFilter?.reset()
         super.reset()
     }
 

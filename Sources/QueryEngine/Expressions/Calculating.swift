@@ -64,7 +64,8 @@ enum Calculating {
         return .integer(result.partialValue)
     }
 
-    private static func floats(_ operation: Expression.Arithmetic, _ x: Double, _ y: Double) -> Double {
+    @inline(__always)
+    static func floats(_ operation: Expression.Arithmetic, _ x: Double, _ y: Double) -> Double {
         switch operation {
         case .add: x + y
         case .subtract: x - y

@@ -8,7 +8,7 @@ typealias Predicate = @Sendable (Frame, Int) throws(GraphError) -> Truth
 
 /// A compiled expression, and the facts about it that the planner needs.
 struct Compiled: Sendable {
-    /// Forms that operators can compute for many rows at once.
+    /// Forms that planners and operators treat in ways of their own.
     enum Shape: Sendable {
         case slot(Slot)
         /// A property of a node. The number is that of its name in the plan's ``References``.
@@ -29,28 +29,29 @@ struct Compiled: Sendable {
     let slots: Set<Slot>
     let text: String
     var shape = Shape.other
+    /// The same for many rows at once, if that is possible.
+    var vector: VectorExpression?
     /// Whether the same row can give another value the next time.
     var isRandom = false
+
+    /// The content of a slot.
+    static func reading(_ slot: Slot) -> Compiled {
+        Compiled(
+            evaluate: { frame, row in frame.batch.value(slot, row) }, slots: [slot], text: "#\(slot.index)",
+            shape: .slot(slot), vector: slot.isID ? nil : .column(slot))
+    }
 }
 
 struct CompiledPredicate: Sendable {
-    /// Forms that operators can test for many rows at once.
-    enum Shape: Sendable {
-        /// A label of a node. The number is that of its name in the plan's ``References``.
-        case label(Slot, Int)
-        case comparison(Comparison)
-        case other
-    }
-    /// A comparison of a property with a literal or a parameter.
-    struct Comparison: Sendable {
-        let property: Compiled.Shape
-        let operation: Expression.Comparison
-        let bound: Evaluator
-    }
     let test: Predicate
     let slots: Set<Slot>
     let text: String
-    var shape = Shape.other
+    /// The same for many rows at once, if that is possible.
+    var vector: VectorExpression?
+    /// The label that is tested, if the condition tests nothing else.
+    ///
+    /// Not inlined: the compiler (6.3) fails on `LevelWalk.filter` otherwise.
+    @inline(never) var label: Int? { if case .label(_, let name)? = vector { name } else { nil } }
     /// Whether the same row can give another answer the next time.
     var isRandom = false
 }

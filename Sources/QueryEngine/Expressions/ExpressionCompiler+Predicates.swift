@@ -43,7 +43,11 @@ extension ExpressionCompiler {
             case .quantifier(let quantifier, let variable, let list, let predicate):
                 return try withMissingRule(try quantified(quantifier, variable, list, predicate), list)
             case .pattern(let part): return try exists(part, expression.offset)
-            case .subquery(.exists, let body): return try exists(body)
+            case .subquery(.exists, let body):
+                if let part = expression.barePattern, part.selector == nil, let test = try connection(part) {
+                    return test
+                }
+                return try exists(body)
             case .function(let name, _, let arguments) where name == "has" || name == "exists":
                 return try has(name, arguments, expression)
             default: break

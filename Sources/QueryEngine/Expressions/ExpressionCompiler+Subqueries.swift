@@ -70,7 +70,7 @@ extension ExpressionCompiler {
 
     /// A faster test for a single relationship between two known nodes, or between a known node and any other. Of the
     /// relationship only types may be given. nil for other patterns.
-    private mutating func connection(_ part: PatternPart) throws(GraphError) -> Predicate? {
+    mutating func connection(_ part: PatternPart) throws(GraphError) -> Predicate? {
         guard part.shortest == .none, part.pathVariable == nil, part.relationships.count == 1,
             part.conditions.isEmpty, unboundMessage == nil
         else { return nil }

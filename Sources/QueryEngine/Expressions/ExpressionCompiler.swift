@@ -104,6 +104,7 @@ struct ExpressionCompiler {
         let evaluate = try evaluator(expression)
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
+            vector: vector(expression),
             isRandom: context.randomCallCount > randomCallCount)
     }
 
@@ -112,8 +113,20 @@ struct ExpressionCompiler {
         let randomCallCount = context.randomCallCount
         let test = try predicate(expression)
         return CompiledPredicate(
-            test: test, slots: slots, text: expression.text, shape: try predicateShape(expression),
+            test: test, slots: slots, text: expression.text, vector: vector(expression),
             isRandom: context.randomCallCount > randomCallCount)
+    }
+
+    private func shape(_ expression: Expression) throws(GraphError) -> Compiled.Shape {
+        if let slot = substitution(expression) { return .slot(slot) }
+        switch expression.kind {
+        case .variable(let name): return .slot(try variable(name, expression.offset).slot)
+        case .property(let entity, let key, _):
+            guard let slot = try entitySlot(entity) else { return .other }
+            let name = context.references.name(.propertyKey, key)
+            return slot.holding == .node ? .nodeProperty(slot, name) : .relationshipProperty(slot, name)
+        default: return .other
+        }
     }
 
     // MARK: Values

@@ -36,20 +36,53 @@ extension MatchPlanner {
                 direction: fromStart ? edge.pattern.direction : edge.pattern.direction.reversed, types: types,
                 isInto: bound.contains(far), unique: uniqueness(index, near), length: edge.pattern.length)
             expansion.isReversed = !fromStart
-            if edge.pattern.length != nil, case .map(let entries) = edge.pattern.properties?.kind {
-                for entry in entries {
-                    let isKnown = entry.value.variables.allSatisfy { available.contains($0) || !isOfPattern($0) }
-                    if isKnown {
-                        expansion.properties.append((entry.key, try planner.compile(entry.value)))
-                    } else {
-                        conditions.append(everyRelationship(of: edge, has: entry))
-                    }
-                }
+            if edge.pattern.length != nil {
+                let context = planner.context
+                var tests = Step.HopTests(
+                    from: context.slot(.node), relationship: context.slot(.relationship), to: context.slot(.node))
+                try settle(&tests, of: edge, from: expansion.from)
+                if !tests.conditions.isEmpty { expansion.hopTests = tests }
             }
             planner.steps.append(.expand(expansion))
         }
         markFollowed(index)
         try test(isEnd: false)
+    }
+
+    /// Takes the conditions on each relationship or node of a variable length, such as `all(x IN r WHERE …)`. The walk
+    /// then ends where one fails.
+    ///
+    /// - Parameter start: the first node, for which a filter is added. With nil only the conditions of the pattern itself
+    ///   are taken.
+    mutating func settle(_ tests: inout Step.HopTests, of edge: PatternGraph.Edge, from start: Slot?) throws(GraphError)
+    {
+        guard planner.context.dialect == .cypher9 else { return }
+        if case .map(let entries)? = edge.pattern.properties?.kind {
+            for entry in entries { conditions.append(everyRelationship(of: edge, has: entry)) }
+        }
+        let path = graph.paths.first { $0.edges.contains { graph.edges[$0].slot == edge.slot } }
+        let foundLater = graph.names.subtracting(available)
+        for (index, condition) in conditions.enumerated()
+        where !condition.isSettled && (condition.isOfPattern || start != nil && planner.options.mergesRows) {
+            guard let each = condition.expression.testOfEach(path: path?.name, relationships: edge.name),
+                each.predicate.variables.subtracting([each.variable]).isDisjoint(with: foundLater)
+            else { continue }
+            func compile(_ slot: Slot) throws(GraphError) -> CompiledPredicate {
+                var scope = planner.scope
+                scope.add(Variable(name: each.variable, slot: slot, type: each.isNode ? .node : .relationship))
+                var compiler = ExpressionCompiler(planner.context, scope)
+                try compiler.require(each.predicate, .boolean, "WHERE takes a condition")
+                return try compiler.compilePredicate(each.predicate)
+            }
+            // What is wrong with the condition shows when it is compiled as it stands.
+            guard let test = try? compile(each.isNode ? tests.to : tests.relationship), !test.isRandom else { continue }
+            tests.conditions.append(test)
+            if each.isNode {
+                guard let start else { continue }
+                planner.steps.append(.filter(try compile(start), isLenient: false))
+            }
+            conditions[index].isSettled = path?.edges.count == 1 || condition.names.contains(edge.name)
+        }
     }
 
     /// Notes that an edge and its ends have values now.

@@ -60,7 +60,9 @@ extension MatchPlanner {
             from: isReversed ? to : from, to: isReversed ? from : to, relationship: relationship,
             direction: isReversed ? edge.pattern.direction.reversed : edge.pattern.direction,
             types: uniqueTypes(edge.pattern), isInto: false, unique: [], length: nil)
-        var tests = try settleTestsOfEach(edge, relationship)
+        var hop = Step.HopTests(from: expansion.from, relationship: relationship, to: expansion.to)
+        if edge.pattern.length != nil { try settle(&hop, of: edge, from: nil) }
+        var tests = hop.conditions
         if edge.pattern.length == nil {
             let own = [
                 Variable(name: graph.vertices[edge.from].name, slot: from, type: .node),
@@ -79,29 +81,6 @@ extension MatchPlanner {
             maximum: edge.pattern.length.map { $0.maximum ?? .max } ?? 1,
             relationships: edge.isBound ? context.slot(.relationship) : edge.slot, groups: [],
             to: graph.vertices[far].slot, isInto: bound.contains(far))
-    }
-
-    /// Takes the conditions of the pattern on each relationship of a variable length, which is in `slot` for them.
-    private mutating func settleTestsOfEach(
-        _ edge: PatternGraph.Edge, _ slot: Slot
-    ) throws(GraphError) -> [CompiledPredicate] {
-        guard edge.pattern.length != nil else { return [] }
-        if case .map(let entries)? = edge.pattern.properties?.kind {
-            for entry in entries { conditions.append(everyRelationship(of: edge, has: entry)) }
-        }
-        let foundLater = graph.names.subtracting(available)
-        var tests: [CompiledPredicate] = []
-        for (index, condition) in conditions.enumerated() where !condition.isSettled && condition.isOfPattern {
-            guard let each = condition.expression.testOfEach(path: nil, relationships: edge.name),
-                each.predicate.variables.subtracting([each.variable]).isDisjoint(with: foundLater)
-            else { continue }
-            conditions[index].isSettled = true
-            var scope = planner.scope
-            scope.add(Variable(name: each.variable, slot: slot, type: .relationship))
-            var compiler = ExpressionCompiler(planner.context, scope)
-            tests.append(try compiler.compilePredicate(each.predicate))
-        }
-        return tests
     }
 
     /// The much faster search of `shortestPath`, if the selection asks no more than that; else nil. That search finds

@@ -263,6 +263,10 @@ struct MatchPlanner {
                 let sum = Double(found.reduce(0) { $0 + count($1) })
                 if sum < cost { (cost, labels) = (sum, found) }
             }
+            // A join scans once for all rows. An index for the same equality is still better.
+            if !equalities(of: vertex).isEmpty {
+                cost = min(cost, max(cost / 100, seek(vertex: vertex)?.rowCount ?? 0))
+            }
             // Of two equal scans, the one with the stricter conditions is better.
             cost += selectivity(vertex)
             if best.map({ cost < $0.cost }) ?? true { best = (vertex, cost, labels) }
@@ -282,11 +286,12 @@ struct MatchPlanner {
             return try bind(bestSeek.vertex)
         }
         let slot = graph.vertices[best.vertex].slot
-        if !bound.isEmpty { hasCartesianProduct = true }
+        let join = best.labels.count > 1 ? nil : try join(best.vertex, label: best.labels.first)
+        if !bound.isEmpty, join == nil { hasCartesianProduct = true }
         if best.labels.count > 1 {
             try scan(best.vertex, labels: best.labels)
         } else if let label = best.labels.first {
-            planner.steps.append(.nodesByLabel(slot, label: label))
+            planner.steps.append(join ?? .nodesByLabel(slot, label: label))
             // The scan already satisfies a condition that asks only for this label.
             for index in conditions.indices where conditions[index].names == [graph.vertices[best.vertex].name] {
                 if case .hasLabels(let subject, [label]) = conditions[index].expression.kind, subject.isVariable {
@@ -294,7 +299,7 @@ struct MatchPlanner {
                 }
             }
         } else {
-            planner.steps.append(.allNodes(slot))
+            planner.steps.append(join ?? .allNodes(slot))
         }
         try bind(best.vertex)
     }

@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import Storage
 
 extension Planner {
     /// Uses the numbers that the store keeps for a `count(*)` over all nodes, the nodes with a label, or the
@@ -42,26 +43,68 @@ extension Planner {
         }
     }
 
+    /// The same for relationships between nodes with labels that all nodes have. Each execution checks that they still
+    /// do, and counts one by one if not.
+    func answerLabelledCountFromStore() {
+        guard options.mergesRows, steps.count > 2, case .nodesByLabel(_, let first) = steps[0],
+            case .expand(let expansion) = steps[1], expansion.length == nil, !expansion.isInto,
+            expansion.direction != .both, expansion.types.count <= 1
+        else { return }
+        var (end, names) = (2, [context.references.name(.label, first)])
+        while end < steps.count - 1, case .filter(let predicate, _) = steps[end], let label = predicate.label {
+            names.append(label)
+            end += 1
+        }
+        let labels = names
+        let tokens = labels.map { transaction.token(.label, context.references.names[$0].text) }
+        guard case .aggregate(let keys, let aggregates) = steps[end], keys.isEmpty, aggregates.count == 1,
+            let count = aggregates.first, count.function == .count, !count.isDistinct,
+            count.argument == nil || count.argumentSlot != nil,
+            tokens.allSatisfy({ $0.map(transaction.nodeCount(label:)) == transaction.nodeCount() })
+        else { return }
+        func branch(_ areOfAll: Bool, _ counting: [Step]) -> Step.Branch {
+            let test = CompiledPredicate(
+                test: { frame, _ in Truth(labels.allSatisfy(frame.isLabelOfAll) == areOfAll) }, slots: [],
+                text: areOfAll ? "all nodes have the labels" : "some node lacks a label")
+            return .init(steps: [.filter(test, isLenient: false)] + counting, columns: [count.slot])
+        }
+        let part = context.slot(.value)
+        let stored = Step.count(.relationships(type: expansion.types.first), [count.slot])
+        let sum = Step.Aggregate(
+            function: .sum, argument: .reading(part), argumentSlot: part, isDistinct: false, slot: count.slot,
+            text: count.text)
+        steps[...end] = [
+            .union([branch(true, [stored]), branch(false, Array(steps[...end]))], outputs: [part]),
+            .aggregate(keys: [], aggregates: [sum]),
+        ]
+    }
+
     /// Counts relationships by the degrees of nodes, where an expansion makes rows only to be counted. There is then a
     /// row for each node, not one for each relationship.
     func countDegrees() {
         guard options.mergesRows else { return }
-        for index in steps.indices.dropFirst() {
-            guard case .aggregate(let keys, let aggregates) = steps[index],
-                case .expand(let expansion) = steps[index - 1],
-                let counted = replacement(expansion, keys, aggregates)
+        for index in steps.indices.dropFirst().reversed() {
+            guard case .aggregate(let keys, let aggregates) = steps[index] else { continue }
+            var (start, labels) = (index - 1, [CompiledPredicate]())
+            while start > 0, case .filter(let predicate, false) = steps[start], predicate.label != nil {
+                labels.append(predicate)
+                start -= 1
+            }
+            guard case .expand(let expansion) = steps[start], labels.allSatisfy({ $0.slots == [expansion.to] }),
+                let counted = replacement(expansion, to: labels.compactMap(\.label), keys, aggregates)
             else { continue }
-            steps.replaceSubrange(index - 1...index, with: counted)
-            return
+            steps.replaceSubrange(start...index, with: counted)
+            return countDegrees()
         }
     }
 
     /// The steps that count by degrees; nil unless the expansion's rows are needed for nothing but their number.
     private func replacement(
-        _ expansion: Step.Expansion, _ keys: [(expression: Compiled, slot: Slot)], _ aggregates: [Step.Aggregate]
+        _ expansion: Step.Expansion, to labels: [Int], _ keys: [(expression: Compiled, slot: Slot)],
+        _ aggregates: [Step.Aggregate]
     ) -> [Step]? {
         let found = [expansion.to, expansion.relationship]
-        guard expansion.length == nil, !expansion.isInto, expansion.unique.isEmpty, expansion.properties.isEmpty,
+        guard expansion.length == nil, !expansion.isInto, expansion.unique.isEmpty,
             !aggregates.isEmpty,
             keys.allSatisfy({ !$0.expression.isRandom && $0.expression.slots.isDisjoint(with: found) }),
             aggregates.allSatisfy({ aggregate in
@@ -70,32 +113,44 @@ extension Planner {
                         || aggregate.argumentSlot.map { found.contains($0) || $0 == expansion.from } ?? false)
             })
         else { return nil }
-        let degree = context.slot(.value)
         let number = context.connection(
             expansion.direction, expansion.types.map { context.references.name(.relationshipType, $0) })
-        let (node, column) = (expansion.from.index, degree.index)
-        let text = "degree(#\(node))"
-        let count = Compiled(
-            evaluate: { frame, row in
-                .integer(Int64(frame.connections[number].degree(frame, of: frame.batch.columns[node].ids[row])))
-            }, slots: [expansion.from], text: text)
+        let node = expansion.from
+        @Sendable func degree(_ frame: Frame, _ row: Int) -> Int {
+            frame.connections[number].degree(frame, of: frame.batch.columns[node.index].ids[row], labels)
+        }
+        let (text, vector) = (
+            "degree(#\(node.index))", VectorExpression.degree(node, connection: number, labels: labels)
+        )
+        let count = Compiled(evaluate: { .integer(Int64(degree($0, $1))) }, slots: [node], text: text, vector: vector)
+        // A node without relationships makes no group.
         let isConnected = CompiledPredicate(
-            test: { frame, row in
-                if case .integer(0) = frame.batch.columns[column].values[row] { return .false }
-                return .true
-            }, slots: [degree], text: "\(text) > 0")
-        let sum = Compiled(
-            evaluate: { frame, row in frame.batch.columns[column].values[row] }, slots: [degree], text: text,
-            shape: .slot(degree))
-        return [
-            .project([(count, degree)]), .filter(isConnected, isLenient: false),
-            .aggregate(
-                keys: keys,
-                aggregates: aggregates.map { aggregate in
-                    Step.Aggregate(
-                        function: .sum, argument: sum, argumentSlot: degree, isDistinct: false, slot: aggregate.slot,
-                        text: aggregate.text)
-                }),
+            test: { Truth(degree($0, $1) > 0) }, slots: [node], text: "\(text) > 0",
+            vector: .compare(.greater, vector, .literal(.integer(0))))
+        let sums = aggregates.map { aggregate in
+            Step.Aggregate(
+                function: .sum, argument: count, argumentSlot: nil, isDistinct: false, slot: aggregate.slot,
+                text: "\(aggregate.text) from \(text)")
+        }
+        return (keys.isEmpty ? [] : [.filter(isConnected, isLenient: false)]) + [
+            .aggregate(keys: keys, aggregates: sums)
         ]
+    }
+}
+
+extension Clause {
+    /// Whether it is a RETURN that only counts rows or variables. Earlier writes need not have ended for that.
+    var onlyReturnsCounts: Bool {
+        guard case .return(let projection) = kind, !projection.includesAll, projection.limit == nil else {
+            return false
+        }
+        return projection.items.allSatisfy { item in
+            switch item.expression.kind {
+            case .countAll: true
+            case .function("count", _, let arguments):
+                if case .variable? = arguments.first?.kind { true } else { false }
+            default: false
+            }
+        }
     }
 }

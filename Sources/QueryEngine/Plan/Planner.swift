@@ -54,6 +54,7 @@ final class Planner {
         case .query(let body):
             try planner.plan(body)
             planner.answerCountsFromStore()
+            planner.answerLabelledCountFromStore()
             planner.countDegrees()
             planner.takeOrderFromIndex()
         }
@@ -161,7 +162,7 @@ final class Planner {
             }
             // All reading ends before writing begins, and all writing ends before reading goes on.
             let isEndangered = readsPending || propertyReadsPending && clause.changesEntities
-            if writes != wroteBefore || writes, isEndangered || wroteBefore {
+            if writes != wroteBefore || writes, isEndangered || wroteBefore, !clause.onlyReturnsCounts {
                 steps.append(.eager)
                 readsPending = false
                 propertyReadsPending = false

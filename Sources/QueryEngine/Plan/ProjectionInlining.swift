@@ -3,7 +3,7 @@ internal import GraphModel
 
 extension [Step] {
     /// Lets an aggregation read properties itself, if the projection before it does nothing else. `WITH n.age
-    /// AS age RETURN age, count(age)` then groups columns of integers, and makes no values.
+    /// AS age RETURN age, count(age)` then groups vectors, and makes no values.
     func inliningProjections() -> [Step] {
         var result: [Step] = []
         for step in self {
@@ -25,7 +25,11 @@ extension [Step] {
     ) -> Step? {
         var known: [Slot: Compiled] = [:]
         for item in items {
-            guard item.expression.shape.isProperty else { return nil }
+            // A calculation may fail, so it must not be left out.
+            let isUsed = (keys.map(\.expression) + aggregates.compactMap(\.argument)).contains {
+                $0.slots.contains(item.slot)
+            }
+            guard item.expression.shape.isProperty || isUsed && item.expression.vector != nil else { return nil }
             known[item.slot] = item.expression
         }
         /// The expression, with the slots of the projection replaced by their expressions; nil when that is not

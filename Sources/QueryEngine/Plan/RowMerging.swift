@@ -94,7 +94,7 @@ struct RowMerging {
                 else { break }
                 hops[last].filters.append(predicate)
             } else if case .expand(let expansion) = steps[index], expansion.from == from, !expansion.isInto,
-                expansion.properties.isEmpty, let length = lengths(expansion),
+                expansion.hopTests == nil, let length = lengths(expansion),
                 let comparable = comparable(expansion, hopOfRelationship)
             {
                 if expansion.hasSeveralLengths && index > start { break }
@@ -164,7 +164,8 @@ struct RowMerging {
     /// direction the way back to the start could use a relationship twice.
     private func reach(_ expansion: Step.Expansion, _ index: Int) -> Step.DistinctWalk? {
         guard let length = expansion.length, (length.minimum ?? 1) <= 1, expansion.direction != .both,
-            !expansion.isInto, expansion.unique.isEmpty, expansion.properties.isEmpty, merges[index + 1],
+            !expansion.isInto, expansion.unique.isEmpty, expansion.hopTests?.imports.isEmpty ?? true,
+            steps[index].isRowByRow, merges[index + 1],
             length.maximum ?? 1 >= 1, length.maximum != 1 || length.minimum == 0,
             !live[index + 1].contains(expansion.relationship)
         else { return nil }
@@ -174,7 +175,7 @@ struct RowMerging {
         return Step.DistinctWalk(
             from: expansion.from, to: expansion.to, hops: [hop], reportsStart: length.minimum == 0,
             reach: length.maximum ?? Int.max, gathers: isGathered(from: index + 1),
-            carriesNothing: live[index + 1].subtracting([expansion.to]).isEmpty)
+            carriesNothing: live[index + 1].subtracting([expansion.to]).isEmpty, hopTests: expansion.hopTests)
     }
 
     /// Whether all rows will be needed: no LIMIT comes before a step that collects them anyway.
@@ -193,8 +194,16 @@ struct RowMerging {
 extension [Step] {
     /// Steps that return the same rows with less work. Plans inside a step stay as they are.
     func rewritten(needed: Set<Slot>, _ options: QueryEngine.Options) -> [Step] {
-        let steps = inliningProjections()
+        let steps = inliningProjections().withoutUnreadPaths(needed: needed).simplifyingRepetitions(needed: needed)
         return options.mergesRows ? RowMerging.rewrite(steps, needed: needed) : steps
+    }
+
+    /// A path may have a name only for conditions that the walk tests itself.
+    private func withoutUnreadPaths(needed: Set<Slot>) -> [Step] {
+        guard contains(where: { if case .path = $0 { true } else { false } }) else { return self }
+        return zip(self, liveSlots(after: needed).dropFirst()).compactMap { step, after in
+            if case .path(let slot, _) = step, !after.contains(slot) { nil } else { step }
+        }
     }
 }
 
@@ -237,12 +246,13 @@ extension Step {
     }
 
     /// Whether the step handles each row on its own, turns equal rows into equal rows, and has no side effects.
-    fileprivate var isRowByRow: Bool {
+    var isRowByRow: Bool {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .expand,
+        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .join,
             .endpoints,
             .entity, .path, .unwind, .unwindRange:
             true
+        case .expand(let expansion): expansion.hopTests?.conditions.allSatisfy(\.isRepeatable) ?? true
         case .shortestPath(let step): step.tests?.isRepeatable ?? true
         case .filter(let predicate, _): predicate.isRepeatable
         case .project(let items): items.allSatisfy { !$0.expression.isRandom }

@@ -1,3 +1,5 @@
+internal import Cypher
+
 // The steps for quantified path patterns and path selectors.
 extension Step {
     /// A part of a path: a pattern of a fixed length that is matched several times in a row.
@@ -28,6 +30,18 @@ extension Step {
         var text: String { "{\(minimum),\(maximum == .max ? "" : String(maximum))} #\(to.index)" }
     }
 
+    /// Conditions on one hop of a walk, and the slots from which they read it.
+    struct HopTests: Sendable {
+        let from: Slot
+        let relationship: Slot
+        let to: Slot
+        var conditions: [CompiledPredicate] = []
+
+        /// What they read of the row beside the hop.
+        var imports: Set<Slot> { Set(conditions.flatMap(\.slots)).subtracting([from, relationship, to]) }
+        var text: String { " where " + conditions.map(\.text).joined(separator: ", ") }
+    }
+
     /// Finds all paths along one stretch.
     struct Repetition: Sendable {
         let from: Slot
@@ -55,5 +69,40 @@ extension Step {
             for test in endTests.joined() { slots.formUnion(test.slots) }
             return slots.subtracting(writes)
         }
+    }
+}
+
+extension [Step] {
+    /// Replaces repetitions of a single relationship by variable lengths, which are faster, if nothing reads their nodes.
+    func simplifyingRepetitions(needed: Set<Slot>) -> [Step] {
+        guard contains(where: { if case .repetition = $0 { true } else { false } }) else { return self }
+        return zip(self, liveSlots(after: needed).dropFirst()).flatMap { step, after in
+            guard case .repetition(let repetition) = step else { return [step] }
+            return repetition.asVariableLength(needed: after) ?? [step]
+        }
+    }
+}
+
+extension Step.Repetition {
+    fileprivate func asVariableLength(needed: Set<Slot>) -> [Step]? {
+        var (hops, conditions) = ([Step.Expansion](), [CompiledPredicate]())
+        for step in stretch.steps {
+            switch step {
+            case .expand(let hop): hops.append(hop)
+            case .filter(let condition, false): conditions.append(condition)
+            default: return nil
+            }
+        }
+        let lists = stretch.groups.filter { needed.contains($0.slot) }
+        guard hops.count == 1, let hop = hops.first, !hop.isInto, lists.allSatisfy({ $0.element == 1 }) else {
+            return nil
+        }
+        let tests = Step.HopTests(from: hop.from, relationship: hop.relationship, to: hop.to, conditions: conditions)
+        let expansion = Step.Expansion(
+            from: from, to: stretch.to, relationship: stretch.relationships, direction: hop.direction, types: hop.types,
+            isInto: stretch.isInto, unique: unique.map { .init(slot: $0, onlyWhereFromIs: nil, onlyWhereToIs: nil) },
+            length: .init(minimum: stretch.minimum, maximum: stretch.maximum == .max ? nil : stretch.maximum),
+            hopTests: conditions.isEmpty ? nil : tests, isReversed: stretch.isReversed)
+        return [.expand(expansion)] + lists.map { .project([(.reading(stretch.relationships), $0.slot)]) }
     }
 }

@@ -38,8 +38,8 @@ extension Step {
                 if let node = other.onlyWhereFromIs { slots.insert(node) }
                 if let node = other.onlyWhereToIs { slots.insert(node) }
             }
-            for property in expansion.properties { slots.formUnion(property.value.slots) }
-            return slots
+            return slots.union(expansion.hopTests?.imports ?? [])
+        case .join(let join): return Set(join.rowKeys.flatMap(\.slots))
         case .distinctWalk(let walk): return [walk.from]
         case .endpoints(let ends):
             var slots = Set(ends.unique).union([ends.relationship])
@@ -84,6 +84,7 @@ extension Step {
         case .repetition(let step): return step.stretch.writes
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
+        case .join(let join): return [join.slot]
         case .distinctWalk(let walk): return [walk.to]
         case .expand(let expansion):
             return expansion.isInto ? [expansion.relationship] : [expansion.relationship, expansion.to]

@@ -12,6 +12,7 @@ indirect enum Step: Sendable {
     case allRelationships(Slot)
     case relationshipsByID(Slot, Compiled)
     case indexSeek(IndexSeek)
+    case join(Join)
     case expand(Expansion)
     case distinctWalk(DistinctWalk)
     case endpoints(Endpoints)
@@ -73,6 +74,14 @@ indirect enum Step: Sendable {
 
         var takesList: Bool { self == .list || self == .elementIDList }
         var takesElementIDs: Bool { self == .equalElementID || self == .elementIDList }
+    }
+
+    /// A scan of nodes that may leave out those whose keys differ from the row's.
+    struct Join: Sendable {
+        let slot: Slot
+        let label: String?
+        var nodeKeys: [Compiled] = []
+        var rowKeys: [Compiled] = []
     }
 
     struct Branch: Sendable {
@@ -214,8 +223,8 @@ indirect enum Step: Sendable {
         let isInto: Bool
         let unique: [UniqueAgainst]
         let length: PatternRelationship.VariableLength?
-        /// Properties that every relationship of a variable length must have.
-        var properties: [(key: String, value: Compiled)] = []
+        /// What every hop of a variable length must meet.
+        var hopTests: HopTests?
         /// Whether the pattern is followed against the order in which it is written.
         var isReversed = false
     }
@@ -245,6 +254,8 @@ indirect enum Step: Sendable {
         let gathers: Bool
         /// Whether no other column of the rows is needed later.
         let carriesNothing: Bool
+        /// With a `reach`, what every hop must meet. These tests read nothing of the rows.
+        var hopTests: HopTests?
     }
 
     /// A relationship of the same MATCH, or a list of them, that must not be used again.

@@ -81,7 +81,7 @@ extension Step {
     /// Whether each row that it passes on was read from the store.
     var readsRows: Bool {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .expand,
+        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .expand, .join,
             .distinctWalk,
             .endpoints, .shortestPath, .startIndex, .count:
             true
@@ -101,8 +101,11 @@ extension Step {
             let order = seek.order.map { $0 == .ascending ? " in order" : " in descending order" } ?? ""
             return
                 "\(kind) #\(seek.slot.index) :\(seek.name)(\(seek.keys.joined(separator: ", "))) \(seek.test?.text ?? "")\(order)"
-        case .expand(let expansion): return expansion.text
-        case .distinctWalk(let walk): return walk.text
+        case .join(let join):
+            let keys = zip(join.nodeKeys, join.rowKeys).map { "\($0.text) = \($1.text)" }.joined(separator: ", ")
+            return "ValueHashJoin #\(join.slot.index) \(join.label.map { ":\($0) " } ?? "")\(keys)"
+        case .expand(let expansion): return expansion.text + (expansion.hopTests?.text ?? "")
+        case .distinctWalk(let walk): return walk.text + (walk.hopTests?.text ?? "")
         case .endpoints(let ends):
             return "ProjectEndpoints #\(ends.relationship.index) to #\(ends.from.index), #\(ends.to.index)"
         case .entity(let from, let to): return "Convert #\(from.index) to #\(to.index)"

@@ -10,6 +10,7 @@ enum SignatureType: String, Sendable {
     case map = "MAP"
     case node = "NODE"
     case relationship = "RELATIONSHIP"
+    case path = "PATH"
     case duration = "DURATION"
     case zonedDateTime = "ZONED DATETIME"
     case list = "LIST<ANY>"

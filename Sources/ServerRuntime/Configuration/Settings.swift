@@ -155,6 +155,9 @@ public enum Settings {
     public static let queryThreads = Setting<Int>(
         "martlet.query.threads", default: "0", allowed: "0 (as many as cores) to 1024",
         "Threads that run queries", parse: Parse.integer(0...1024))
+    public static let queryParallelism = Setting<Int>(
+        "martlet.query.parallelism", default: "0", allowed: "0 (all query threads) to 1024",
+        "Most threads that share one large query while they have nothing else to do", parse: Parse.integer(0...1024))
     public static let queryNiceness = Setting<Int>(
         "martlet.query.niceness", default: "8", allowed: "0 to 19",
         "How much threads that run queries let heartbeats, status and the log go first when processors are short (nice)",
@@ -353,44 +356,4 @@ public enum Settings {
         "ha.store_copy_rate", default: "64M", allowed: "bytes a second, 1M or more, or with k, M, G; 0 is no limit",
         "What all store copies and backups together may read and send here in a second",
         parse: { text in Parse.byteCount(text).flatMap { $0 == 0 || $0 >= 1 << 20 ? $0 : nil } })
-
-    /// Those that may change while a server runs.
-    static let changeable: [SettingKey] = [
-        logLevel.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key, queryMemory.key, dialect.key,
-        bookmarkTimeout.key, lockTimeout.key,
-        transactionLimit.key,
-    ]
-
-    /// All of them, in the order of the documentation.
-    public static let all: [SettingKey] = [
-        mode.key, location.key, webAddress.key, webPort.key, secureEnabled.key,
-        securePort.key, certificate.key, certificateKey.key,
-        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key,
-        tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
-        allowedOrigins.key, consoleEngines.key, activityLocation.key, drainDelay.key, stopLimit.key, logLevel.key,
-        logFile.key, logFormat.key,
-        logByteCount.key, logPeriod.key, logFileCount.key, requestLogEnabled.key, requestLogFile.key,
-        requestLogFormat.key, requestLogPeriod.key, dumpsConfiguration.key,
-        queryThreads.key, queryNiceness.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key,
-        queryMemory.key,
-        dialect.key,
-        importDirectory.key, csvSources.key, documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
-        relationshipAutoIndexing.key,
-        relationshipKeys.key, readOnly.key, lockTimeout.key,
-        transactionLimit.key, checkpointThreshold.key, logRotation.key,
-        logRetention.key, serverID.key, haServer.key, coordinators.key,
-        coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,
-        etcdCertificate.key, etcdKey.key, etcdUser.key, etcdPassword.key,
-        peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key,
-        clusterName.key, commitMode.key, pushFactor.key, pushStrategy.key,
-        pullInterval.key, branchedDataPolicy.key, comparisonInterval.key,
-        heartbeatInterval.key,
-        leaseTime.key, syncTimeout.key, writeTimeout.key,
-        syncSetMinimum.key, slaveOnly.key,
-        updateMode.key, protocolVersion.key, bookmarkTimeout.key,
-        agentCheckPort.key,
-        backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,
-        authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordCost.key, secretFile.key,
-        securityRules.key, auditLog.key, auditLogLength.key, auditLogCount.key,
-    ]
 }

@@ -92,6 +92,7 @@ extension Server {
         database?.change { current in
             current.queryTimeout = options.queryTimeout
             current.queryByteCountMaximum = options.queryByteCountMaximum
+            current.threadCountOfOneQuery = options.threadCountOfOneQuery
             current.dialect = options.dialect
             current.bookmarkTimeout = options.bookmarkTimeout
             current.lockTimeout = options.lockTimeout

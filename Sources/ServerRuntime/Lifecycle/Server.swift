@@ -246,6 +246,7 @@ extension Database.Options {
     public init(_ configuration: Configuration) {
         self.init()
         queryThreadCount = configuration.value(Settings.queryThreads)
+        threadCountOfOneQuery = configuration.value(Settings.queryParallelism)
         queryNiceness = configuration.value(Settings.queryNiceness)
         queryTimeout = configuration.value(Settings.queryTimeout)
         queryByteCountMaximum = Int(clamping: configuration.value(Settings.queryMemory))

@@ -32,7 +32,7 @@ final class Base: @unchecked Sendable {
     /// For each range of nodes the label set of each slot; 0 means that there is no node. nil where the range has no
     /// segment.
     private let labelSets: UnsafeMutablePointer<UnsafePointer<UInt16>?>
-    /// The property columns of all ranges of nodes, one range after the other. Those of range `n` begin at
+    /// The property columns of all ranges of nodes, then of all ranges of relationships. The `n`th range's begin at
     /// `columnStarts[n]` and end before `columnStarts[n + 1]`.
     private let columns: UnsafeMutablePointer<ColumnSet.Column>
     private let columnStarts: UnsafeMutablePointer<Int>
@@ -61,22 +61,26 @@ final class Base: @unchecked Sendable {
         rangeCount = UInt64(nodeSegments.count)
         adjacencies = .allocate(capacity: nodeSegments.count * 2)
         labelSets = .allocate(capacity: nodeSegments.count)
-        let allColumns = nodeSegments.map { $0?.columns.columns ?? [] }
+        let allColumns = (nodeSegments.map { $0?.columns } + relationshipSegments.map { $0?.columns }).map {
+            $0?.columns ?? []
+        }
         columns = .allocate(capacity: max(1, allColumns.reduce(0) { $0 + $1.count }))
-        columnStarts = .allocate(capacity: nodeSegments.count + 1)
+        columnStarts = .allocate(capacity: allColumns.count + 1)
         columnStarts.initialize(to: 0)
         verified = .allocate(capacity: nodeSegments.count)
         for (range, segment) in nodeSegments.enumerated() {
             (adjacencies + range * 2).initialize(to: segment?.outgoing ?? Adjacency())
             (adjacencies + range * 2 + 1).initialize(to: segment?.incoming ?? Adjacency())
             (labelSets + range).initialize(to: segment?.labelSetOfNode)
+            (verified + range).initialize(to: Atomic(segment?.file.isVerified ?? true))
+        }
+        for range in allColumns.indices {
             var end = columnStarts[range]
             for column in allColumns[range] {
                 (columns + end).initialize(to: column)
                 end += 1
             }
             (columnStarts + range + 1).initialize(to: end)
-            (verified + range).initialize(to: Atomic(segment?.file.isVerified ?? true))
         }
     }
 
@@ -263,7 +267,7 @@ final class Base: @unchecked Sendable {
         return nil
     }
 
-    /// Where the properties of a node are stored: its range, for ``integers(_:range:)``, and its slot there.
+    /// Where the properties of a node are stored: its range, and its slot there.
     @inline(__always)
     func place(ofNode id: UInt64) -> (range: Int, slot: Int)? {
         let range = id >> nodeShift
@@ -274,25 +278,16 @@ final class Base: @unchecked Sendable {
         return (Int(range), slot)
     }
 
-    /// The column with the integers of a property key in a range of nodes; nil when there is none.
-    func integers(_ key: TokenID, range: Int) -> ColumnSet.Column? {
-        for number in columnStarts[range]..<columnStarts[range + 1]
-        where columns[number].key == key && columns[number].kind == .integer { return columns[number] }
-        return nil
-    }
-
-    /// The column of a property key in a range of nodes where each different string is stored once; nil when there is
-    /// none. Valid while this object exists.
-    func repeatedStrings(_ key: TokenID, range: Int) -> UnsafePointer<ColumnSet.Column>? {
-        for number in columnStarts[range]..<columnStarts[range + 1]
-        where columns[number].key == key && columns[number].kind == .repeatedString {
-            return UnsafePointer(columns + number)
+    /// The property columns of a range of nodes or of relationships. Valid while this object exists.
+    func columns(range: UInt64, ofNodes: Bool) -> UnsafeBufferPointer<ColumnSet.Column> {
+        guard ofNodes ? place(ofNode: range << nodeShift) != nil : relationship(range << relationshipShift) != nil
+        else {
+            return UnsafeBufferPointer(start: nil, count: 0)
         }
-        return nil
+        let index = Int(ofNodes ? range : rangeCount + range)
+        return UnsafeBufferPointer(
+            start: columns + columnStarts[index], count: columnStarts[index + 1] - columnStarts[index])
     }
-
-    /// How many slots a range of nodes has.
-    func slotCount(range: Int) -> Int { adjacencies[range * 2].slotCount }
 
     /// Starts loading the memory that ``hasNode(_:)`` will read, without waiting for it.
     @inline(__always)

@@ -106,13 +106,6 @@ final class StoreView: Sendable {
 
     // MARK: Relationships
 
-    /// Whether an overlay may have changed this relationship. False only when no overlay has one with an id near it.
-    @inline(__always)
-    func mayHaveChanged(relationship id: UInt64) -> Bool {
-        for index in 0..<layers.count where layers[index].relationships.mayHaveGroup(of: id) { return true }
-        return false
-    }
-
     func relationship(_ id: UInt64, at transaction: UInt64) -> RelationshipRecord? {
         for layer in layers {
             guard let entry = layer.relationship(id) else { continue }

@@ -36,12 +36,31 @@ struct IDTable: ~Copyable, @unchecked Sendable {
     }
 
     /// The layout of a table: word 0 is the mask, word 1 the address of the table before, then key and address of each
-    /// slot.
+    /// slot, then the marks.
     private static func makeTable(_ capacity: Int) -> UnsafeMutablePointer<Word> {
-        let words = UnsafeMutablePointer<Word>.allocate(capacity: 2 + 2 * capacity)
+        let wordCount = 2 + 2 * capacity + capacity / 2
+        let words = UnsafeMutablePointer<Word>.allocate(capacity: wordCount)
         (words + 0).initialize(to: Atomic(UInt64(capacity - 1)))
-        for index in 1..<(2 + 2 * capacity) { (words + index).initialize(to: Atomic(0)) }
+        for index in 1..<wordCount { (words + index).initialize(to: Atomic(0)) }
         return words
+    }
+
+    /// The word with the mark of an id: a bit, which distant ids share. Neighbours have theirs in the same word.
+    @inline(__always)
+    private static func markIndex(_ id: UInt64, mask: UInt64) -> Int {
+        Int(truncatingIfNeeded: 4 &+ 2 &* mask &+ (id >> 6) & (mask >> 1))
+    }
+
+    /// Calls `body` with the positions of the ids that the table has, and of about one in 50 of the others.
+    @inline(__always)
+    func forEachPossible(among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
+        let table = self.table
+        let mask = table[0].load(ordering: .relaxed)
+        for row in ids.indices {
+            let id = ids[row]
+            let isMarked = table[Self.markIndex(id, mask: mask)].load(ordering: .relaxed) &>> id & 1 != 0
+            if isMarked, id != .max, mayHaveGroup(of: id) { body(row) }
+        }
     }
 
     /// The number of ids. A reader sees at least those of all transactions in its snapshot.
@@ -110,6 +129,8 @@ struct IDTable: ~Copyable, @unchecked Sendable {
         let mask = table[0].load(ordering: .relaxed)
         var slot = hash(id) & mask
         while table[2 + 2 * Int(slot)].load(ordering: .relaxed) != 0 { slot = (slot + 1) & mask }
+        let marks = table + markIndex(id, mask: mask)
+        marks.pointee.store(marks.pointee.load(ordering: .relaxed) | 1 &<< id, ordering: .relaxed)
         table[3 + 2 * Int(slot)].store(UInt64(address), ordering: .relaxed)
         table[2 + 2 * Int(slot)].store(id &+ 1, ordering: .releasing)
     }
@@ -134,5 +155,5 @@ struct IDTable: ~Copyable, @unchecked Sendable {
     func forEach(_ body: (UInt64, UInt) -> Void) { Self.forEach(table, body) }
 
     /// Memory of the current table, in bytes.
-    var byteCount: Int { (Int(table[0].load(ordering: .relaxed)) + 2) * 16 }
+    var byteCount: Int { (Int(table[0].load(ordering: .relaxed)) + 2) * 20 }
 }

@@ -1,5 +1,3 @@
-internal import CPrefetch
-
 /// A list of unsigned integers that is stored in few bits, and of which each can be read on its own.
 ///
 /// The integers are in blocks of 256. A block stores the distance of each value from the smallest one, in as many bits
@@ -82,7 +80,7 @@ struct BlockIntegers {
     private static func load(_ bits: UnsafeRawPointer, _ place: Int, _ width: Int) -> UInt64 {
         let bit = place &* width
         let word = UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: bit >> 3, as: UInt64.self))
-        return width == 64 ? word : word >> UInt64(bit & 7) & ((1 << UInt64(width)) &- 1)
+        return width == 64 ? word : word &>> (bit & 7) & ((1 &<< width) &- 1)
     }
 
     @inline(__always)
@@ -91,16 +89,7 @@ struct BlockIntegers {
         let block = index >> Self.blockShift
         let place = index & (Self.blockLength - 1)
         let start = base(block) &+ slope(block) &* UInt64(truncatingIfNeeded: place)
-        let width = self.width(block)
-        return width == 0 ? start : start &+ Self.load(bits + offset(block), place, width)
-    }
-
-    /// Starts loading the memory of one value.
-    @inline(__always)
-    func prefetch(_ index: Int) {
-        guard index >= 0 && index < count else { return }
-        let block = index >> Self.blockShift
-        martlet_prefetch(bits + offset(block) + ((index & (Self.blockLength - 1)) &* width(block)) >> 3)
+        return start &+ Self.load(bits + offset(block), place, width(block))
     }
 
     /// Writes a range of values to `target`, with the bits of `mask` inverted.

@@ -53,8 +53,11 @@ struct ColumnSet {
             return slots.firstIndex(of: UInt64(slot), in: 0..<slots.count)
         }
 
+        /// The bytes of a string.
         @inline(__always)
-        func integer(at index: Int) -> Int64 { Int64(bitPattern: values[index] ^ (1 << 63)) }
+        func text(at index: Int) -> UnsafeRawBufferPointer {
+            kind == .string ? slice(values, index) : slice(repeated, Int(truncatingIfNeeded: values[index]))
+        }
 
         /// Whether every slot in a range has a value in this column.
         func hasAll(_ range: Range<Int>) -> Bool {
@@ -77,9 +80,7 @@ struct ColumnSet {
             case .boolean: return .boolean(values[index] != 0)
             case .integer: return .integer(Int64(bitPattern: values[index] ^ (1 << 63)))
             case .float: return .float(Double(bitPattern: values[index]))
-            case .string: return .string(String(decoding: slice(values, index), as: UTF8.self))
-            case .repeatedString:
-                return .string(String(decoding: slice(repeated, Int(truncatingIfNeeded: values[index])), as: UTF8.self))
+            case .string, .repeatedString: return .string(String(decoding: text(at: index), as: UTF8.self))
             case .encoded:
                 var reader = ByteReader(Array(slice(values, index)))
                 // The checksum of the section is right, so only a fault of the program that wrote it can lead to an
@@ -89,7 +90,7 @@ struct ColumnSet {
         }
 
         @inline(__always)
-        private func slice(_ starts: BlockIntegers, _ index: Int) -> UnsafeRawBufferPointer {
+        func slice(_ starts: BlockIntegers, _ index: Int) -> UnsafeRawBufferPointer {
             UnsafeRawBufferPointer(
                 rebasing: blob[Int(truncatingIfNeeded: starts[index])..<Int(truncatingIfNeeded: starts[index + 1])])
         }

@@ -2,31 +2,38 @@ public import GraphModel
 
 extension Transaction {
     /// Appends the positions of those nodes that have a label, in ascending order. The id `UInt64.max` stands for no
-    /// node. The memory for later nodes is loaded in advance, so the waiting times overlap.
+    /// node.
     public func select(
         _ label: TokenID, among nodes: ContiguousArray<UInt64>, into positions: inout ContiguousArray<Int>
     ) {
-        let isUnchanged = isReadOnly && !hasChangedNodes
-        var known: (range: Int, labelSet: UInt16, hasLabel: Bool)?
-        for position in 0..<nodes.count {
-            if position + Self.lookAhead < nodes.count { base.prefetchNode(nodes[position + Self.lookAhead]) }
-            let node = nodes[position]
-            if node == .max { continue }
-            guard isUnchanged || !mayHaveChanged(node) else {
-                if hasLabel(label, NodeID(node)) { positions.append(position) }
-                continue
-            }
-            guard let (range, labelSet) = base.labelSet(ofNode: node) else { continue }
-            if let known, known.range == range && known.labelSet == labelSet {
-                if known.hasLabel { positions.append(position) }
-                continue
-            }
-            let hasLabel = base.labelSet(labelSet, range: range, contains: label)
-            known = (range, labelSet, hasLabel)
-            if hasLabel { positions.append(position) }
-        }
+        let vector = Vector()
+        test(label, of: nodes, into: vector)
+        for row in nodes.indices where vector.cells.words[row] != 0 { positions.append(row) }
     }
 
-    /// The memory for this many nodes further on is loaded in advance. That is enough to hide the time it takes.
-    static let lookAhead = 8
+    /// Tells for each node whether it has a label. The id `UInt64.max` gives null.
+    package func test(_ label: TokenID, of nodes: ContiguousArray<UInt64>, into vector: Vector) {
+        vector.begin(.boolean, count: nodes.count)
+        let (cells, base) = (vector.cells, base)
+        // The answers for some label sets: the range and the number of the set, with the answer as the lowest bit.
+        withUnsafeTemporaryAllocation(of: Int.self, capacity: 64) { known in
+            known.initialize(repeating: -1)
+            for row in cells.rows {
+                guard let (range, labelSet) = base.labelSet(ofNode: nodes[row]) else {
+                    if nodes[row] == .max { vector.setNull(row) } else { cells.words[row] = 0 }
+                    continue
+                }
+                let (key, place) = (range &<< 16 | Int(labelSet), (range &+ 13 &* Int(labelSet)) & 63)
+                if known[place] >> 1 != key {
+                    known[place] = key << 1 | (base.labelSet(labelSet, range: range, contains: label) ? 1 : 0)
+                }
+                cells.words[row] = Int64(known[place] & 1)
+            }
+        }
+        nodes.withUnsafeBufferPointer { nodes in
+            forEachChanged(among: nodes, areNodes: true) {
+                cells.words[$0] = hasLabel(label, NodeID(nodes[$0])) ? 1 : 0
+            }
+        }
+    }
 }

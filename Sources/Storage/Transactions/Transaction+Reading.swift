@@ -84,6 +84,17 @@ extension Transaction {
 
     // MARK: Expansion
 
+    /// A node's relationships, if they lie side by side in the base and nothing has changed them.
+    @inline(__always)
+    private func storedRun(
+        _ node: UInt64, _ direction: Direction, _ types: [TokenID]
+    ) -> (UnsafePointer<Adjacency>, Range<Int>)? {
+        guard isReadOnly, direction != .both, !hasChangedAdjacency || !view.mayHaveChanged(node),
+            let (adjacency, slot) = base.adjacency(node, isIncoming: direction == .incoming)
+        else { return nil }
+        return adjacency.pointee.run(slot, types: types).map { (adjacency, $0) }
+    }
+
     /// Appends the neighbours of a node and the ids of the relationships that lead to them, to two parallel arrays.
     ///
     /// An empty `types` means all types. A relationship from a node to itself appears once for `.outgoing`, once for
@@ -93,6 +104,10 @@ extension Transaction {
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>,
         relationships: inout ContiguousArray<UInt64>
     ) {
+        if let (adjacency, entries) = storedRun(node.rawValue, direction, types) {
+            adjacency.pointee.append(entries, to: &neighbours)
+            return adjacency.pointee.relationshipIDs.append(entries, to: &relationships)
+        }
         // The two arrays may have different lengths at the beginning, because some callers keep only one of them.
         let (start, neighbourStart) = (relationships.count, neighbours.count)
         view.expand(
@@ -125,10 +140,11 @@ extension Transaction {
     /// depends on the changes at the node, not on its degree. Only `.both` reads all neighbours, to find such
     /// relationships.
     public func degree(_ node: NodeID, _ direction: Direction, types: [TokenID]) -> Int {
-        let changed = writes.map {
-            $0.nodesWithRemovals.contains(node.rawValue) || $0.edges[node.rawValue] != nil
-        }
-        guard changed ?? false else { return view.degree(node.rawValue, direction, types: types, at: at) }
+        if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
+        let isChanged =
+            !isReadOnly
+            && (writes?.nodesWithRemovals.contains(node.rawValue) ?? false || writes?.edges[node.rawValue] != nil)
+        guard isChanged else { return view.degree(node.rawValue, direction, types: types, at: at) }
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []
         expand(node, direction, types: types, neighbours: &neighbours, relationships: &relationships)

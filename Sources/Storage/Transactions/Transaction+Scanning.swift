@@ -9,8 +9,15 @@ extension Transaction {
     public func scanNodes(
         label: TokenID?, cursor: inout UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
+        scanNodes(label: label, cursor: &cursor, below: .max, limit: limit, into: &ids)
+    }
+
+    /// The same for the nodes with lower ids than `bound`.
+    package func scanNodes(
+        label: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
+    ) -> Bool {
         let drafts = isReadOnly ? IDGroups() : writes?.nodes.groups ?? IDGroups()
-        let end = max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0)
+        let end = min(bound, max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0))
         var found = 0
         while cursor < end, found < limit {
             let rangeEnd = base.endOfNodeRange(cursor, upTo: end)
@@ -19,11 +26,22 @@ extension Transaction {
                 found += scanBase(label: label, cursor: &cursor, end: settled, limit: limit - found, into: &ids)
                 continue
             }
+            if let label {
+                let candidates = ContiguousArray(cursor..<min(rangeEnd, cursor + UInt64(min(limit - found, 1024))))
+                let vector = Vector()
+                test(label, of: candidates, into: vector)
+                for row in candidates.indices where vector.cells.words[row] != 0 {
+                    ids.append(candidates[row])
+                    found += 1
+                }
+                cursor += UInt64(candidates.count)
+                continue
+            }
             let groupEnd = min((cursor | 63) + 1, rangeEnd)
             while cursor < groupEnd, found < limit {
                 let id = NodeID(cursor)
                 cursor += 1
-                if label.map({ hasLabel($0, id) }) ?? nodeExists(id) {
+                if nodeExists(id) {
                     ids.append(id.rawValue)
                     found += 1
                 }
@@ -127,11 +145,5 @@ extension Transaction {
             cursor += 1
         }
         return found
-    }
-
-    /// Whether an overlay or this transaction may have changed a node. If not, the base can be read directly.
-    @inline(__always)
-    func mayHaveChanged(_ node: UInt64) -> Bool {
-        view.mayHaveChanged(node) || !isReadOnly && writes?.nodes.groups.mayHave(node) ?? false
     }
 }

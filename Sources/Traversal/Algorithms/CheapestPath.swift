@@ -69,10 +69,15 @@ public struct CheapestPath: PathFinder {
             }
             expansion.removeAll()
             try expander.expand(known.graph.node(slot), in: transaction, into: &expansion)
+            let stored = cost.stored(expansion.relationships, in: transaction)
             for place in expansion.neighbours.indices {
                 if steps.step() { try control.require(known.byteCount) }
                 let relationship = expansion.relationships[place]
-                let sum = known.costs[slot] + (try cost.cost(RelationshipID(relationship), in: transaction))
+                let price =
+                    if let stored { stored.float(place) } else {
+                        try cost.cost(RelationshipID(relationship), in: transaction)
+                    }
+                let sum = known.costs[slot] + price
                 let neighbour = NodeID(expansion.neighbours[place])
                 let other = try meet(neighbour, at: sum, toward: end, in: transaction, &known)
                 if sum < known.costs[other] || known.graph.firstEdge(other) < 0 && other != 0 {
@@ -125,6 +130,7 @@ public struct CheapestPath: PathFinder {
 private struct ResolvedCost {
     private let evaluator: CostEvaluator
     private let token: TokenID?
+    private let vector = Vector()
 
     init(_ evaluator: CostEvaluator, in transaction: Transaction) {
         self.evaluator = evaluator
@@ -133,6 +139,16 @@ private struct ResolvedCost {
         } else {
             token = nil
         }
+    }
+
+    /// The costs of many relationships as floats; nil unless each has a number of at least 0 in the property.
+    func stored(_ ids: ContiguousArray<UInt64>, in transaction: Transaction) -> Vector.Cells? {
+        guard let token, transaction.read(token, of: ids, areNodes: false, into: vector), !vector.hasNulls,
+            vector.kind == .float || vector.kind == .integer
+        else { return nil }
+        let cells = vector.cells
+        if vector.kind == .integer { for row in cells.rows { cells.set(row, Double(cells.words[row])) } }
+        return cells.rows.allSatisfy { cells.float($0) >= 0 } ? cells : nil
     }
 
     func cost(_ id: RelationshipID, in transaction: Transaction) throws(GraphError) -> Double {

@@ -58,6 +58,7 @@ struct DifferentialRun {
         options.usesIndexes = usesIndexes
         options.mergesRows = mergesRows
         options.forcedStart = start
+        options.vectorRowCountMinimum = start == nil ? .max : 1
         return QueryEngine(options)
     }
 

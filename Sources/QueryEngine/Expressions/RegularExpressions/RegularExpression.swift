@@ -62,6 +62,7 @@ final class RegularExpression {
 
     private let pattern: String
     private let program: Program
+    private lazy var automaton = ASCIIAutomaton(program.instructions)
 
     init(_ pattern: String) throws(GraphError) {
         self.pattern = pattern
@@ -90,6 +91,12 @@ final class RegularExpression {
             machine.read(text.scalars[position], before: position + 1, in: text)
         }
         return machine.isMatched
+    }
+
+    /// The same for UTF-8 bytes. It is much faster from the first few texts on.
+    func matchesAll(of bytes: UnsafeRawBufferPointer, _ control: ExecutionControl) throws(GraphError) -> Bool {
+        if let matches = automaton?.matchesAll(of: bytes) { return matches }
+        return try matchesAll(of: String(decoding: bytes, as: UTF8.self), control)
     }
 
     /// The places where a look-ahead or look-behind holds. The machine begins anew at each place, and knows there

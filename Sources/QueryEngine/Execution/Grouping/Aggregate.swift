@@ -1,0 +1,146 @@
+internal import GraphModel
+internal import Storage
+
+/// Groups rows and computes aggregates for each group.
+struct AggregatePlan: OperatorPlan {
+    let keys: [(expression: Compiled, slot: Slot)]
+    let aggregates: [Step.Aggregate]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { AggregateOperator(frame, next: next, self) }
+}
+
+private final class AggregateOperator: BatchingOperator, Gathering {
+    private let keys: [Compiled]
+    private let aggregators: [(aggregator: Aggregator, slot: Slot)]
+    private var numbering: RowNumbering
+    /// A row for each group, with the keys of its first row.
+    private let groups: Batch
+    private var vectors = VectorEvaluator()
+
+    init(_ frame: Frame, next: Operator, _ plan: AggregatePlan) {
+        keys = plan.keys.map(\.expression)
+        aggregators = plan.aggregates.map {
+            (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame.textUnit), $0.slot)
+        }
+        numbering = RowNumbering(keyCount: keys.count)
+        groups = Batch(slotCount: keys.isEmpty ? 0 : frame.slotCount)
+        super.init(frame, next: next, carried: plan.keys.map(\.slot), produced: plan.aggregates.map(\.slot))
+        grow(to: keys.isEmpty ? 1 : 0)
+    }
+
+    private func grow(to count: Int) {
+        groups.rowCount = count
+        for (aggregator, _) in aggregators { aggregator.grow(to: count) }
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        let numbers = try group(batch, by: keys)
+        for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
+        return true
+    }
+
+    /// The group of each row; nil when there are no keys. Makes the groups that are new.
+    private func group(_ batch: Batch, by keys: [Compiled]) throws(GraphError) -> ContiguousArray<Int>? {
+        frame.batch = batch
+        try frame.checkControl()
+        vectors.begin()
+        if keys.isEmpty { return nil }
+        try numbering.number(keys, frame, &vectors)
+        try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
+        for (key, slot) in carried.enumerated() {
+            let values = numbering.newRows.lazy.map { [self] in numbering.value(ofKey: key, $0, frame) }
+            if slot.isID {
+                groups.columns[slot.index].ids.append(contentsOf: values.map(\.entityID))
+            } else {
+                groups.columns[slot.index].values.append(contentsOf: values)
+            }
+        }
+        grow(to: numbering.count)
+        return numbering.numbers
+    }
+
+    func absorb(_ other: Operator) throws(GraphError) {
+        guard let other = other as? AggregateOperator else { return }
+        let numbers = try group(other.groups, by: carried.map(Compiled.reading)) ?? [0]
+        for (own, theirs) in zip(aggregators, other.aggregators) {
+            try own.aggregator.absorb(theirs.aggregator, numbers, frame)
+        }
+    }
+
+    override func finish() throws(GraphError) {
+        for start in stride(from: 0, to: groups.rowCount, by: frame.batchRowCount) {
+            let part = start..<min(start + frame.batchRowCount, groups.rowCount)
+            for slot in carried {
+                if slot.isID {
+                    output.columns[slot.index].ids.append(contentsOf: groups.columns[slot.index].ids[part])
+                } else {
+                    output.columns[slot.index].values.append(contentsOf: groups.columns[slot.index].values[part])
+                }
+            }
+            for (aggregator, slot) in aggregators {
+                try aggregator.appendResults(part, to: &output.columns[slot.index].values)
+            }
+            output.rowCount = part.count
+            if try !flush() { break }
+        }
+        try super.finish()
+    }
+
+    override func reset() {
+        numbering.removeAll()
+        vectors.reset()
+        groups.clear(carried)
+        groups.trim()
+        for (aggregator, _) in aggregators { aggregator.reset() }
+        grow(to: keys.isEmpty ? 1 : 0)
+        super.reset()
+    }
+}
+
+extension Value {
+    /// The id of a node or relationship; `noID` for any other value.
+    var entityID: UInt64 {
+        switch self {
+        case .node(let id): id.rawValue
+        case .relationship(let id): id.rawValue
+        default: noID
+        }
+    }
+}
+
+/// Passes on each combination of values once.
+struct DistinctPlan: OperatorPlan {
+    let keys: [Compiled]
+    let slots: [Slot]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { DistinctOperator(frame, next: next, self) }
+}
+
+private final class DistinctOperator: Operator {
+    private let keys: [Compiled]
+    private let slots: [Slot]
+    private var numbering: RowNumbering
+    private var vectors = VectorEvaluator()
+
+    init(_ frame: Frame, next: Operator, _ plan: DistinctPlan) {
+        // Rows without any column are all equal.
+        keys = plan.keys.isEmpty ? [Compiled(evaluate: { _, _ in .null }, slots: [], text: "null")] : plan.keys
+        slots = plan.slots
+        numbering = RowNumbering(keyCount: keys.count)
+        super.init(frame, next: next)
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        frame.batch = batch
+        vectors.begin()
+        try numbering.number(keys, frame, &vectors)
+        batch.keep(numbering.newRows, slots)
+        return try pass(batch)
+    }
+
+    override func reset() {
+        numbering.removeAll()
+        vectors.reset()
+        super.reset()
+    }
+}

@@ -1,0 +1,235 @@
+internal import GraphModel
+internal import Storage
+
+/// The group of each row; nil when all rows belong to group 0.
+typealias Groups = ContiguousArray<Int>?
+
+/// Computes one aggregate, such as `sum(n.age)`, for all groups at the same time.
+class Aggregator {
+    /// Makes room for this many groups.
+    func grow(to count: Int) {}
+    /// Adds the rows of the frame's batch.
+    func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {}
+    /// Adds what another one has made of later rows. Not for aggregates with DISTINCT.
+    ///
+    /// - Parameter groups: the group here for each group there.
+    func absorb(_ other: Aggregator, _ groups: ContiguousArray<Int>, _ frame: Frame) throws(GraphError) {}
+    func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {}
+    /// Forgets all groups, for the next execution.
+    func reset() {}
+
+    static func make(_ aggregate: Step.Aggregate, isGrouped: Bool, _ unit: TextUnit) -> Aggregator {
+        func make<State: Accumulation>(_ empty: State) -> Aggregator { ValueAggregator(aggregate, isGrouped, empty) }
+        switch aggregate.function {
+        case .count:
+            if aggregate.isDistinct, !isGrouped, let slot = aggregate.argumentSlot, slot.isID {
+                return DistinctIDCounter(slot)
+            }
+            return Counter(aggregate, isGrouped)
+        case .sum: return make(Sum())
+        case .avg: return make(Average())
+        case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: unit))
+        case .collect: return make(Collected())
+        case .stdev, .stdevp: return make(Deviation(isSample: aggregate.function == .stdev))
+        case .percentileDisc, .percentileCont:
+            return make(Percentile(interpolates: aggregate.function == .percentileCont))
+        }
+    }
+}
+
+/// The memory for this many groups is kept from one execution to the next.
+private let keptCount = 1 << 12
+
+/// What an aggregate knows of one group. It never gets null.
+protocol Accumulation {
+    /// Whether it keeps all values until the end.
+    static var keepsValues: Bool { get }
+    mutating func add(_ value: Value) throws(GraphError)
+    mutating func add(integer: Int64) throws(GraphError)
+    mutating func add(float: Double)
+    /// Adds what another one has made of later rows.
+    mutating func absorb(_ other: Self) throws(GraphError)
+    /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
+    mutating func result(_ parameter: Value?) throws(GraphError) -> Value
+}
+
+extension Accumulation {
+    static var keepsValues: Bool { false }
+}
+
+/// An aggregate over the values of an expression. With DISTINCT each value counts once in a group.
+private final class ValueAggregator<State: Accumulation>: Aggregator {
+    private let aggregate: Step.Aggregate
+    private let empty: State
+    private var states: ContiguousArray<State> = []
+    private var seen: RowNumbering
+    private var parameter: Value?
+    private var heldByteCount = 0
+
+    init(_ aggregate: Step.Aggregate, _ isGrouped: Bool, _ empty: State) {
+        self.aggregate = aggregate
+        self.empty = empty
+        seen = RowNumbering(for: aggregate, isGrouped)
+    }
+
+    override func grow(to count: Int) { states.append(contentsOf: repeatElement(empty, count: count - states.count)) }
+
+    override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
+        guard let argument = aggregate.argument else { return }
+        if parameter == nil { parameter = try aggregate.parameter?.evaluate(frame, 0) }
+        if aggregate.isDistinct {
+            try seen.number([argument], within: groups, frame, &vectors)
+            for row in seen.newRows { try add(seen.value(ofKey: 0, row, frame), groups?[row] ?? 0, frame) }
+        } else if let vector = vectors.evaluate(argument.vector, frame) {
+            try add(vector, groups, frame)
+        } else {
+            for row in 0..<frame.batch.rowCount { try add(try argument.evaluate(frame, row), groups?[row] ?? 0, frame) }
+        }
+    }
+
+    private func add(_ value: Value, _ group: Int, _ frame: Frame) throws(GraphError) {
+        switch value {
+        case .null: return
+        case .integer(let integer): try states[group].add(integer: integer)
+        case .float(let float): states[group].add(float: float)
+        default: try states[group].add(value)
+        }
+        try hold(value.byteCount, frame)
+    }
+
+    private func add(_ vector: Vector, _ groups: Groups, _ frame: Frame) throws(GraphError) {
+        let (cells, areFloats) = (vector.cells, vector.kind == .float)
+        guard vector.isNumeric else {
+            for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
+            return
+        }
+        try hold(cells.count * MemoryLayout<Value>.stride, frame)
+        try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
+            for row in cells.rows where !cells.isNull[row] {
+                let group = groups?[row] ?? 0
+                if areFloats {
+                    states[group].add(float: cells.float(row))
+                } else {
+                    try states[group].add(integer: cells.words[row])
+                }
+            }
+        }
+    }
+
+    private func hold(_ byteCount: @autoclosure () -> Int, _ frame: Frame) throws(GraphError) {
+        guard State.keepsValues else { return }
+        let byteCount = byteCount()
+        heldByteCount = addSaturating(heldByteCount, byteCount)
+        try frame.hold(byteCount)
+    }
+
+    override func absorb(_ other: Aggregator, _ groups: ContiguousArray<Int>, _ frame: Frame) throws(GraphError) {
+        guard let other = other as? Self else { return }
+        parameter = parameter ?? other.parameter
+        try hold(other.heldByteCount, frame)
+        for (index, group) in groups.enumerated() { try states[group].absorb(other.states[index]) }
+    }
+
+    override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
+        for group in groups { values.append(try states[group].result(parameter)) }
+    }
+
+    override func reset() {
+        states.removeAll(keepingCapacity: states.count < keptCount)
+        seen.removeAll()
+        (parameter, heldByteCount) = (nil, 0)
+    }
+}
+
+extension RowNumbering {
+    /// For the values that an aggregate with DISTINCT has seen in each group.
+    fileprivate init(for aggregate: Step.Aggregate, _ isGrouped: Bool) {
+        self.init(keyCount: aggregate.isDistinct ? (isGrouped ? 2 : 1) : 0)
+    }
+}
+
+/// `count`, which only needs to know which rows are null.
+private final class Counter: Aggregator {
+    private let aggregate: Step.Aggregate
+    private var counts: ContiguousArray<Int> = []
+    private var seen: RowNumbering
+    /// Whether a constraint guarantees that each row has a value of its own; nil until the first row.
+    private var isIdentified: Bool?
+
+    init(_ aggregate: Step.Aggregate, _ isGrouped: Bool) {
+        self.aggregate = aggregate
+        seen = RowNumbering(for: aggregate, isGrouped)
+    }
+
+    override func grow(to count: Int) { counts.append(contentsOf: repeatElement(0, count: count - counts.count)) }
+
+    override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
+        let rows = 0..<frame.batch.rowCount
+        if isIdentified == nil { isIdentified = aggregate.identification.map(frame.isIdentified) ?? false }
+        guard let argument = aggregate.argument, isIdentified == false else { return count(rows, groups) { _ in true } }
+        if aggregate.isDistinct {
+            try seen.number([argument], within: groups, frame, &vectors)
+            count(seen.newRows, groups) { !seen.isNull(key: 0, $0, frame) }
+        } else if let slot = aggregate.argumentSlot, slot.isID {
+            let ids = frame.batch.columns[slot.index].ids
+            count(rows, groups) { ids[$0] != noID }
+        } else if let cells = vectors.evaluate(argument.vector, frame)?.cells {
+            count(rows, groups) { !cells.isNull[$0] }
+        } else {
+            for row in rows where try !argument.evaluate(frame, row).isNull { counts[groups?[row] ?? 0] += 1 }
+        }
+    }
+
+    @inline(__always)
+    private func count(_ rows: some Sequence<Int>, _ groups: Groups, where counted: (Int) -> Bool) {
+        guard let groups else { return counts[0] += rows.reduce(0) { $0 &+ (counted($1) ? 1 : 0) } }
+        counts.withUnsafeMutableBufferPointer { counts in
+            for row in rows where counted(row) { counts[groups[row]] &+= 1 }
+        }
+    }
+
+    override func absorb(_ other: Aggregator, _ groups: ContiguousArray<Int>, _ frame: Frame) {
+        for (group, count) in zip(groups, (other as? Self)?.counts ?? []) { counts[group] += count }
+    }
+
+    override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) {
+        for count in counts[groups] { values.append(.integer(Int64(count))) }
+    }
+
+    override func reset() {
+        counts.removeAll(keepingCapacity: counts.count < keptCount)
+        seen.removeAll()
+        isIdentified = nil
+    }
+}
+
+extension Frame {
+    fileprivate func isIdentified(by identification: Step.Identification) -> Bool {
+        let key = token(identification.key)
+        return key != noToken && transaction.identifies(key, nodesWithLabels: identification.labels.map { token($0) })
+    }
+}
+
+/// Counts the different entities of all rows, with a bit for each.
+private final class DistinctIDCounter: Aggregator {
+    private let slot: Slot
+    /// It is kept for later executions.
+    private var ids: IDSet?
+
+    init(_ slot: Slot) { self.slot = slot }
+
+    override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) {
+        if ids == nil {
+            let transaction = frame.transaction
+            ids = IDSet(
+                expectedMaximum: slot.holding == .node ? transaction.nodeCount() : transaction.relationshipCount())
+        }
+        ids?.insert(contentsOf: frame.batch.columns[slot.index].ids, count: frame.batch.rowCount)
+    }
+
+    override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) {
+        values.append(.integer(Int64(ids?.count ?? 0)))
+    }
+
+    override func reset() { ids?.removeAll() }
+}

@@ -1,0 +1,284 @@
+internal import Cypher
+internal import GraphModel
+internal import Storage
+
+/// Turns steps into operators. Each operator passes on only the columns that a later one reads.
+struct PhysicalPlanner {
+    let context: PlanContext
+    /// Set for EXPLAIN and PROFILE.
+    var recorder: PlanRecorder?
+
+    func operators(_ steps: [Step], needed: Set<Slot>) -> [any OperatorPlan] {
+        // The steps of the whole plan have been rewritten before. Those of plans inside it are rewritten here.
+        let steps = steps.rewritten(needed: needed, context.options)
+        let live = steps.liveSlots(after: needed)
+        var result: [any OperatorPlan] = []
+        var index = 0
+        recorder?.beginPlan()
+        defer { recorder?.endPlan() }
+        while index < steps.count {
+            // EXPLAIN and PROFILE show each step on its own.
+            if recorder == nil, let fused = intersection(steps, live, index) {
+                result.append(fused)
+                index += 2
+                continue
+            }
+            if recorder == nil, let filters = filters(steps, live, index) {
+                result.append(filters)
+                index += filters.conditions.count
+                continue
+            }
+            if recorder == nil, let projections = projections(steps, index) {
+                let end = index + projections.parts.count
+                let deferred = deferring(
+                    projections, inputs: live[index], steps[end...].first, live[end...].dropFirst().first ?? [])
+                result += deferred ?? [projections]
+                index = deferred == nil ? end : end + 1
+                continue
+            }
+            let after = live[index + 1]
+            let carried = Self.sorted(after.subtracting(steps[index].writes))
+            if let recorder {
+                let number = recorder.beginOperator()
+                let plan = make(steps[index], after, carried: carried)
+                recorder.endOperator(number, steps[index].text)
+                result.append(
+                    recorder.profiles
+                        ? ProfiledPlan(plan: plan, number: number, readsRows: steps[index].readsRows) : plan)
+            } else {
+                result.append(make(steps[index], after, carried: carried))
+            }
+            index += 1
+        }
+        return result
+    }
+
+    /// Makes a single operator for conditions that follow one another.
+    private func filters(_ steps: [Step], _ live: [Set<Slot>], _ index: Int) -> FilterPlan? {
+        var conditions: [FilterPlan.Condition] = []
+        while index + conditions.count < steps.count,
+            case .filter(let predicate, let isLenient) = steps[index + conditions.count]
+        {
+            let slots = Self.sorted(live[index + conditions.count + 1])
+            conditions.append(.init(predicate: predicate, isLenient: isLenient, slots: slots))
+        }
+        return conditions.isEmpty ? nil : FilterPlan(conditions: conditions)
+    }
+
+    /// Makes a single operator for projections that follow one another.
+    private func projections(_ steps: [Step], _ index: Int) -> ProjectPlan? {
+        var parts: [[(expression: Compiled, slot: Slot)]] = []
+        while index + parts.count < steps.count, case .project(let items) = steps[index + parts.count] {
+            parts.append(items)
+        }
+        return parts.isEmpty ? nil : ProjectPlan(parts: parts)
+    }
+
+    /// Operators for a projection and the step after it, if that drops most rows and can do so first. Values are then made
+    /// only for the rows that stay.
+    private func deferring(
+        _ projection: ProjectPlan, inputs: Set<Slot>, _ step: Step?, _ after: Set<Slot>
+    ) -> [any OperatorPlan]? {
+        func key(_ slot: Slot) -> Compiled? {
+            guard let item = projection.parts.joined().first(where: { $0.slot == slot }) else { return .reading(slot) }
+            return item.expression.vector != nil && item.expression.slots.isSubset(of: inputs) ? item.expression : nil
+        }
+        guard let step, context.options.mergesRows, context.dialect == .cypher9 else { return nil }
+        switch step {
+        case .sort(let keys, _, .some):
+            guard let first = key(keys[0].slot)?.vector, var sort = make(step, after, carried: []) as? SortPlan else {
+                return nil
+            }
+            sort.deferred = .init(projection: projection, inputs: Self.sorted(inputs), firstKey: first)
+            return [sort]
+        case .distinct(let slots):
+            let keys = slots.compactMap(key)
+            return keys.count == slots.count ? [DistinctPlan(keys: keys, slots: Self.sorted(inputs)), projection] : nil
+        default: return nil
+        }
+    }
+
+    /// Lets threads share the beginning of a query, from its scan to an aggregation or a sort with a limit.
+    func sharingScan(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan] {
+        guard let scan = operators.first as? ScanPlan, scan.slot.holding == .node,
+            let end = operators.prefix(64).firstIndex(where: { $0 is AggregatePlan || $0 is SortPlan })
+        else { return operators }
+        let shared = SharedScanPlan(
+            scan: scan, between: Array(operators[1..<end]), gathering: operators[end],
+            helpAfterNanoseconds: context.options.helpAfterNanoseconds)
+        for step in steps {
+            switch step {
+            case .aggregate(_, let aggregates):
+                return aggregates.contains(where: \.isDistinct) ? operators : [shared] + operators[(end + 1)...]
+            case .sort(_, _, let limit): return limit == nil ? operators : [shared] + operators[(end + 1)...]
+            // Each morsel would make the table again.
+            case .join: return operators
+            default: if !step.isRowByRow { return operators }
+            }
+        }
+        return operators
+    }
+
+    /// Makes a single operator for an expansion and the one after it, if the second closes a triangle.
+    private func intersection(_ steps: [Step], _ live: [Set<Slot>], _ index: Int) -> (any OperatorPlan)? {
+        guard index + 1 < steps.count, case .expand(let first) = steps[index], first.length == nil, !first.isInto,
+            case .expand(let closing) = steps[index + 1], closing.length == nil, closing.isInto
+        else { return nil }
+        let after = live[index + 2]
+        guard closing.from == first.to || closing.to == first.to, closing.from != closing.to,
+            !after.contains(first.relationship), !after.contains(closing.relationship)
+        else { return nil }
+        let carried = Self.sorted(after.subtracting([first.to]))
+        return ExpandIntersectPlan(
+            expansion: first, types: types(first.types), closing: closing, closingTypes: types(closing.types),
+            isEndNeeded: after.contains(first.to), carried: carried, inputs: Self.sorted(live[index]),
+            plain: (index...index + 1).map { step in
+                make(
+                    steps[step], live[step + 1], carried: Self.sorted(live[step + 1].subtracting(steps[step].writes)))
+            })
+    }
+
+    private static func sorted(_ slots: Set<Slot>) -> [Slot] { slots.sorted { $0.index < $1.index } }
+
+    private func make(_ step: Step, _ after: Set<Slot>, carried: [Slot]) -> any OperatorPlan {
+        let all = Self.sorted(after)
+        switch step {
+        case .allNodes(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
+        case .nodesByLabel(let slot, let label):
+            return ScanPlan(slot: slot, name: context.references.name(.label, label), carried: carried)
+        case .join(let join):
+            let label = join.label.map { context.references.name(.label, $0) }
+            return JoinedScanPlan(scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join)
+        case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
+        case .nodesByID(let slot, let ids, let mode):
+            return IDSeekPlan(slot: slot, ids: ids.evaluate, mode: mode, carried: carried)
+        case .relationshipsByID(let slot, let ids):
+            return IDSeekPlan(slot: slot, ids: ids.evaluate, mode: .start, carried: carried)
+        case .indexSeek(let seek):
+            return IndexSeekPlan(
+                seek: seek,
+                name: context.references.name(seek.slot.holding == .node ? .label : .relationshipType, seek.name),
+                keys: seek.keys.map { context.references.name(.propertyKey, $0) }, carried: carried)
+        case .expand(let expansion): return expand(expansion, after, carried)
+        case .distinctWalk(let walk): return distinctWalk(walk, after, carried)
+        case .endpoints(let ends): return EndpointsPlan(ends: ends, types: types(ends.types), carried: carried)
+        case .entity(let from, let to): return EntityPlan(from: from, to: to)
+        case .filter(let predicate, let isLenient):
+            return FilterPlan(conditions: [.init(predicate: predicate, isLenient: isLenient, slots: all)])
+        case .path(let slot, let shape): return PathPlan(slot: slot, shape: shape)
+        case .optional(let inner, let nulls, let row):
+            let innerNeeded = after.intersection(nulls).union([row])
+            let inside = inner.liveSlots(after: innerNeeded).first ?? []
+            return OptionalPlan(
+                inner: operators(inner, needed: innerNeeded), row: row, inside: Self.sorted(inside.subtracting([row])),
+                carried: carried, nulls: nulls.filter { after.contains($0) })
+        case .unwind(let list, let slot): return UnwindPlan(list: list.evaluate, slot: slot, carried: carried)
+        case .unwindRange(let bounds, let slot):
+            return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
+        case .project(let items): return ProjectPlan(parts: [items])
+        case .aggregate(let keys, let aggregates): return AggregatePlan(keys: keys, aggregates: aggregates)
+        case .distinct(let slots): return DistinctPlan(keys: slots.map(Compiled.reading), slots: all)
+        case .sort(let keys, let skip, let limit):
+            return SortPlan(
+                keys: keys, skip: skip?.evaluate, limit: limit?.evaluate,
+                slots: Self.sorted(after.union(keys.map(\.slot))), carried: all)
+        case .skip(let count): return SkipPlan(count: count.evaluate, slots: all)
+        case .limit(let count): return LimitPlan(count: count.evaluate, slots: all)
+        case .eager: return EagerPlan(slots: all)
+        case .create(let creations):
+            if creations.count == 1, let each = CreateEachPlan(creations[0], carried: carried) { return each }
+            return CreatePlan(creations: creations)
+        case .update(let updates): return UpdatePlan(updates: updates)
+        case .delete(let targets, let detach): return DeletePlan(targets: targets.map(\.evaluate), detaches: detach)
+        case .count(let count, let slots): return StoredCountPlan(count: count, slots: slots)
+        case .apply(let inner, let outputs, let isUnit):
+            let needed = outputs.filter { after.contains($0) }
+            return ApplyPlan(subplan: subplan(inner, needed), outputs: needed, isUnit: isUnit, carried: carried)
+        case .inTransactions(let call):
+            let needed = call.outputs.filter { after.contains($0) }
+            return InTransactionsPlan(
+                call: call, subplan: subplan(call.steps, needed), outputs: needed,
+                status: call.status.flatMap { after.contains($0) ? $0 : nil }, carried: carried)
+        case .union(let branches, let outputs):
+            return UnionPlan(
+                branches: branches.map { .init(subplan: subplan($0.steps, $0.columns), columns: $0.columns) },
+                outputs: outputs, carried: carried)
+        case .merge(let merge): return self.merge(merge, after)
+        case .createUnique(let pattern): return CreateUniquePlan(pattern: pattern)
+        case .forEach(let list, let element, let inner):
+            return ForEachPlan(list: list.evaluate, element: element, subplan: subplan(inner, []))
+        case .call(let call):
+            return CallPlan(
+                procedure: call.procedure, arguments: call.arguments.map(\.evaluate), outputs: call.outputs,
+                isUnit: call.isUnit, carried: carried)
+        case .shortestPath(let step):
+            let types = self.types(step.types)
+            guard let tests = step.tests else { return ShortestPathPlan(step: step, types: types, carried: carried) }
+            return TestedShortestPathPlan(step: step, tests: tests, types: types, carried: carried)
+        case .repetition(let step):
+            return RepetitionPlan(
+                from: step.from, stretch: stretch(step.stretch), unique: step.unique, carried: carried,
+                produced: Self.sorted(after.intersection(step.stretch.writes)))
+        case .pathSelection(let step):
+            return PathSelectionPlan(
+                step: step, stretches: step.stretches.map(stretch),
+                wholeTests: step.wholeTests.isEmpty ? nil : subplan(step.wholeTests, []), carried: carried,
+                produced: Self.sorted(after.intersection(step.writes)))
+        case .schema(let command): return SchemaChangePlan(command: command)
+        case .accounts(let action, let texts):
+            return AccountChangePlan(action: action, texts: texts.map(\.evaluate))
+        case .startIndex(let slot, let name, let key, let value):
+            return StartIndexPlan(slot: slot, name: name, key: key?.evaluate, value: value.evaluate, carried: carried)
+        }
+    }
+
+    private func types(_ names: [String]) -> [Int] { names.map { context.references.name(.relationshipType, $0) } }
+
+    private func subplan(_ steps: [Step], _ needed: [Slot]) -> Subplan {
+        Subplan(steps, needed: Set(needed), context: context, recorder: recorder)
+    }
+
+    private func stretch(_ step: Step.Stretch) -> StretchPlan {
+        StretchPlan(step: step, subplan: subplan(step.steps, step.elements))
+    }
+
+    private func distinctWalk(_ walk: Step.DistinctWalk, _ after: Set<Slot>, _ carried: [Slot]) -> DistinctWalkPlan {
+        DistinctWalkPlan(
+            from: walk.from, to: walk.to,
+            hops: walk.hops.map { hop in
+                .init(
+                    direction: hop.direction, types: types(hop.types), patternStart: hop.patternStart,
+                    comparable: hop.comparable, filters: hop.filters, slot: hop.slot, isReported: hop.isReported)
+            },
+            reportsStart: walk.reportsStart, reach: walk.reach.map { .init(maximum: $0, hopTests: walk.hopTests) },
+            gathers: walk.gathers,
+            isEndNeeded: after.contains(walk.to), carried: carried)
+    }
+
+    private func merge(_ merge: Step.Merge, _ after: Set<Slot>) -> MergePlan {
+        let updates = (merge.onCreate + merge.onMatch).reduce(into: Set<Slot>()) { $0.formUnion($1.reads) }
+        let wanted = merge.creations.reduce(into: updates) { $0.formUnion($1.reads) }
+        return MergePlan(
+            match: subplan(merge.match, merge.produced), creations: merge.creations, onCreate: merge.onCreate,
+            onMatch: merge.onMatch, produced: merge.produced,
+            carried: Self.sorted(after.union(wanted).subtracting(merge.produced)))
+    }
+
+    private func expand(_ expansion: Step.Expansion, _ after: Set<Slot>, _ carried: [Slot]) -> any OperatorPlan {
+        let types = self.types(expansion.types)
+        let isRelationshipNeeded = after.contains(expansion.relationship)
+        if expansion.length != nil {
+            return VariableLengthExpandPlan(
+                expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded,
+                isEndNeeded: after.contains(expansion.to),
+                carried: carried.filter { $0 != expansion.to })
+        }
+        if expansion.isInto {
+            return ExpandIntoPlan(
+                expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded, carried: carried)
+        }
+        return ExpandPlan(
+            expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded,
+            isEndNeeded: after.contains(expansion.to), carried: carried)
+    }
+}

@@ -1,0 +1,114 @@
+/// Maps integers to numbers. Small integers, such as ages and the ids of most of a graph, index an array. Others are
+/// hashed.
+struct IntegerTable {
+    /// -1 for an integer without a number.
+    private var direct: ContiguousArray<Int32> = []
+    /// A hash table with open addressing; the number -1 marks a free entry.
+    private var entries: ContiguousArray<(key: Int64, number: Int32)> = []
+    private var shift: UInt64 = 0
+    private var hashedCount = 0
+    private var count = 0
+
+    /// The number of an integer; -1 when it has none.
+    @inline(__always)
+    func find(_ key: Int64) -> Int {
+        if UInt64(bitPattern: key) < UInt64(truncatingIfNeeded: direct.count) { return Int(direct[Int(key)]) }
+        return hashedCount == 0 ? -1 : Int(entries[place(of: key)].number)
+    }
+
+    @inline(__always)
+    private func place(of key: Int64) -> Int {
+        var place = Int(truncatingIfNeeded: (UInt64(bitPattern: key) &* 0x9E37_79B9_7F4A_7C15) &>> shift)
+        while entries[place].key != key, entries[place].number >= 0 { place = (place &+ 1) & (entries.count &- 1) }
+        return place
+    }
+
+    /// Adds an integer that has no number yet.
+    mutating func insert(_ key: Int64, _ number: Int) {
+        count += 1
+        if hashedCount * 2 >= entries.count || key >= direct.count && key < 256 { grow(including: key) }
+        put(key, Int32(truncatingIfNeeded: number))
+    }
+
+    private mutating func put(_ key: Int64, _ number: Int32) {
+        guard key < 0 || key >= direct.count else { return direct[Int(key)] = number }
+        entries[place(of: key)] = (key, number)
+        hashedCount += 1
+    }
+
+    private mutating func grow(including key: Int64) {
+        let hashed = entries.filter { $0.number >= 0 }
+        let limit = Int64(max(256, 16 * count))
+        let highest = hashed.reduce(key < limit ? key : -1) { $1.key < limit ? max($0, $1.key) : $0 }
+        if highest >= direct.count {
+            direct.append(contentsOf: repeatElement(-1, count: max(256, Int(highest + highest / 2)) - direct.count))
+        }
+        let left = hashed.count { $0.key < 0 || $0.key >= direct.count }
+        shift = UInt64(max(32, 4 * left).leadingZeroBitCount)
+        entries = ContiguousArray(repeating: (0, -1), count: 1 << (64 - Int(shift)))
+        hashedCount = 0
+        for (key, number) in hashed { put(key, number) }
+    }
+
+    /// Keeps the memory of a small table.
+    mutating func removeAll() {
+        if count == 0 { return }
+        guard direct.count + 4 * entries.count <= 1 << 13 else { return self = IntegerTable() }
+        direct.withUnsafeMutableBufferPointer { $0.update(repeating: -1) }
+        if hashedCount > 0 { entries.withUnsafeMutableBufferPointer { $0.update(repeating: (0, -1)) } }
+        (count, hashedCount) = (0, 0)
+    }
+}
+
+/// Maps texts to numbers. It keeps a copy of their bytes.
+struct TextTable {
+    private struct Entry {
+        var hash: UInt32 = 0
+        /// The index in `texts`; -1 marks a free entry.
+        var index: Int32 = -1
+    }
+    private var entries: ContiguousArray<Entry> = []
+    private var texts: ContiguousArray<(start: Int, count: Int, number: Int)> = []
+    private var bytes: ContiguousArray<UInt8> = []
+    /// Nobody who does not know it can choose texts with the same hash.
+    private static let seedOfProcess = UInt64.random(in: 0 ... .max) | 1
+    private let seed = Self.seedOfProcess
+
+    var byteCount: Int { bytes.count }
+    var isEmpty: Bool { texts.isEmpty }
+
+    /// The number of a text. One that has none gets `next`, unless that is -1.
+    @inline(__always)
+    mutating func number(_ text: UnsafeRawBufferPointer, next: Int) -> Int {
+        if texts.count &* 2 >= entries.count { grow() }
+        let hash = UInt32(truncatingIfNeeded: text.hash(seed: seed))
+        var place = Int(hash) & (entries.count &- 1)
+        while entries[place].index >= 0 {
+            if entries[place].hash == hash {
+                let known = texts[Int(entries[place].index)]
+                let isSame = bytes.withUnsafeBytes {
+                    text.hasSameBytes(as: .init(start: $0.baseAddress?.advanced(by: known.start), count: known.count))
+                }
+                if isSame { return known.number }
+            }
+            place = (place &+ 1) & (entries.count &- 1)
+        }
+        if next >= 0 {
+            entries[place] = Entry(hash: hash, index: Int32(truncatingIfNeeded: texts.count))
+            texts.append((bytes.count, text.count, next))
+            bytes.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
+        }
+        return next
+    }
+
+    @inline(never)
+    private mutating func grow() {
+        let old = entries
+        entries = ContiguousArray(repeating: Entry(), count: max(64, old.count * 4))
+        for entry in old where entry.index >= 0 {
+            var place = Int(entry.hash) & (entries.count - 1)
+            while entries[place].index >= 0 { place = (place + 1) & (entries.count - 1) }
+            entries[place] = entry
+        }
+    }
+}

@@ -1,0 +1,145 @@
+internal import Cypher
+internal import FileSystem
+internal import GraphModel
+internal import Storage
+
+// Operations on texts, which work on their UTF-8 bytes.
+extension Vector {
+    func match(_ match: Expression.StringMatch, _ a: Vector, _ pattern: StringValue, _ frame: Frame) -> Bool {
+        guard a.kind == .text else { return false }
+        let x = a.cells
+        var (text, isDone) = (pattern.text, true)
+        text.withUTF8 { utf8 in
+            let part = UnsafeRawBufferPointer(utf8)
+            switch match {
+            case .startsWith: produce(truths: x.count) { x.text($0).has(part, at: 0) }
+            case .endsWith: produce(truths: x.count) { x.text($0).has(part, at: x.lengths[$0] - part.count) }
+            case .contains: produce(truths: x.count) { x.text($0).hasAnywhere(part) }
+            case .regularExpression:
+                isDone = (try? self.match(x, frame.patterns.expression(pattern), frame.control)) != nil
+            }
+        }
+        if isDone { takeNulls(of: a) }
+        return isDone
+    }
+
+    private func match(_ texts: Cells, _ expression: RegularExpression, _ control: ExecutionControl) throws(GraphError)
+    {
+        begin(.boolean, count: texts.count)
+        for row in texts.rows { cells.words[row] = try expression.matchesAll(of: texts.text(row), control) ? 1 : 0 }
+    }
+
+    /// - Parameters:
+    ///   - start: in characters.
+    ///   - length: likewise.
+    func cut(_ a: Vector, from start: Int, length: Int) -> Bool {
+        guard a.kind == .text, start >= 0, length >= 0 else { return false }
+        let x = a.cells
+        begin(.text, count: x.count)
+        for row in x.rows {
+            let text = x.text(row)
+            let first = text.offset(ofCharacter: start, from: 0)
+            cells.set(
+                row, UnsafeRawBufferPointer(rebasing: text[first..<text.offset(ofCharacter: length, from: first)]))
+        }
+        takeNulls(of: a)
+        return true
+    }
+
+    func changeCase(_ a: Vector, toUpper: Bool) -> Bool {
+        let x = a.cells
+        guard a.kind == .text, x.rows.reduce(0, { $0 + x.lengths[$1] }) < 4 << 20 else { return false }
+        begin(.text, count: x.count)
+        let firstLetter = UInt8(ascii: toUpper ? "a" : "A")
+        for row in x.rows {
+            let (source, target) = (x.text(row), makeText(row, byteCount: x.lengths[row]))
+            var bits: UInt8 = 0
+            for index in source.indices {
+                bits |= source[index]
+                target[index] = source[index] ^ (source[index] &- firstLetter < 26 ? 0x20 : 0)
+            }
+            if bits < 0x80 { continue }
+            let text = String(decoding: source, as: UTF8.self)
+            guard set(row, .string(toUpper ? text.uppercased() : text.lowercased())) else { return false }
+        }
+        return true
+    }
+}
+
+// Most texts are short. For them a call of the C library takes longer than these loops.
+extension UnsafeRawBufferPointer {
+    @inline(__always) private func word(_ offset: Int) -> UInt64 {
+        loadUnaligned(fromByteOffset: offset, as: UInt64.self)
+    }
+
+    /// The last eight bytes, or all of a shorter text, in some order.
+    @inline(__always) private var lastWord: UInt64 {
+        if count >= 8 { return word(count &- 8) }
+        if count >= 4 {
+            let high = UInt64(loadUnaligned(fromByteOffset: count &- 4, as: UInt32.self))
+            return high << 32 | UInt64(loadUnaligned(as: UInt32.self))
+        }
+        return isEmpty ? 0 : UInt64(self[0]) << 16 | UInt64(self[count >> 1]) << 8 | UInt64(self[count &- 1])
+    }
+
+    @inline(__always)
+    func hasSameBytes(as other: Self) -> Bool {
+        guard count == other.count, lastWord == other.lastWord else { return false }
+        var offset = 0
+        while offset &+ 8 < count, word(offset) == other.word(offset) { offset &+= 8 }
+        return offset &+ 8 >= count
+    }
+
+    @inline(__always)
+    func hash(seed: UInt64) -> UInt64 {
+        func mixed(_ value: UInt64) -> UInt64 {
+            let product = value.multipliedFullWidth(by: 0xA076_1D64_78BD_642F)
+            return product.high ^ product.low
+        }
+        var (hash, offset) = (seed &* UInt64(truncatingIfNeeded: count), 0)
+        while offset &+ 8 < count {
+            hash = mixed(hash ^ word(offset))
+            offset &+= 8
+        }
+        return mixed(hash ^ lastWord)
+    }
+
+    /// Negative, 0 or positive. The order of UTF-8 bytes is that of code points.
+    func order(_ other: Self) -> Int {
+        for index in 0..<Swift.min(count, other.count) where self[index] != other[index] {
+            return Int(self[index]) - Int(other[index])
+        }
+        return count - other.count
+    }
+
+    @inline(__always)
+    fileprivate func has(_ part: Self, at offset: Int) -> Bool {
+        offset >= 0 && offset &+ part.count <= count
+            && Self(start: baseAddress?.advanced(by: offset), count: part.count).hasSameBytes(as: part)
+    }
+
+    @inline(__always)
+    fileprivate func hasAnywhere(_ part: Self) -> Bool {
+        guard count <= 48, let first = part.first, let last = part.last else {
+            return firstOffset(of: part, in: self) != nil
+        }
+        var offset = count &- part.count
+        while offset >= 0 {
+            if (self[offset] ^ first) | (self[offset &+ part.count &- 1] ^ last) == 0, has(part, at: offset) {
+                return true
+            }
+            offset &-= 1
+        }
+        return false
+    }
+
+    /// Where the text goes on after so many characters, or its end.
+    fileprivate func offset(ofCharacter number: Int, from start: Int) -> Int {
+        var left = number
+        for offset in start..<count where !UTF8.isContinuation(self[offset]) {
+            if left == 0 { return offset }
+            left -= 1
+        }
+        return count
+    }
+}

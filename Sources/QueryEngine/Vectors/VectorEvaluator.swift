@@ -1,0 +1,145 @@
+internal import Cypher
+internal import GraphModel
+internal import Storage
+
+/// Computes expressions for all rows of the frame's batch at once. Each operator has its own.
+///
+/// It gives up at values of mixed or other kinds, and at anything that would be an error. The operator then computes
+/// that batch row by row, so what an expression means is decided in one place only.
+struct VectorEvaluator {
+    /// The first `usedCount` hold results for this batch.
+    private var vectors: [Vector] = []
+    private var usedCount = 0
+    /// The properties that have been read for this batch.
+    private var properties: [(slot: Slot, key: Int, vector: Vector)] = []
+    /// The lists that IN has looked into.
+    private var sets: [ListSet] = []
+    private static let keptCapacity = 1 << 12
+
+    /// Begins with other rows. Earlier results are no longer valid.
+    mutating func begin() {
+        if usedCount == 0 { return }
+        usedCount = 0
+        properties.removeAll(keepingCapacity: true)
+    }
+
+    /// Forgets the execution, and frees unusual amounts of memory.
+    mutating func reset() {
+        if vectors.isEmpty { return }
+        begin()
+        sets = []
+        if vectors.reduce(0, { $0 + $1.capacity }) > Self.keptCapacity { vectors = [] }
+    }
+
+    /// The values for all rows; nil when they have to be computed one by one. The caller must not change them.
+    mutating func evaluate(_ expression: VectorExpression?, _ frame: Frame) -> Vector? {
+        guard frame.batch.rowCount >= frame.vectorRowCountMinimum, let expression else { return nil }
+        let hitCount = frame.hitCount
+        let vector = compute(expression, frame)
+        if vector == nil { frame.hitCount = hitCount }
+        return vector
+    }
+
+    private mutating func compute(_ expression: VectorExpression, _ frame: Frame) -> Vector? {
+        if case .property(let slot, let key) = expression {
+            for known in properties where known.slot == slot && known.key == key { return known.vector }
+        }
+        if usedCount == vectors.count { vectors.append(Vector()) }
+        let result = vectors[usedCount]
+        usedCount += 1
+        guard fill(result, expression, frame) else { return nil }
+        // Cypher 1.8 has rules of its own for null.
+        if result.hasNulls, frame.missingPropertyIsError { return nil }
+        if case .property(let slot, let key) = expression { properties.append((slot, key, result)) }
+        return result
+    }
+
+    private mutating func fill(_ result: Vector, _ expression: VectorExpression, _ frame: Frame) -> Bool {
+        func one(_ a: VectorExpression, _ body: (Vector) -> Bool) -> Bool { compute(a, frame).map(body) ?? false }
+        func two(_ a: VectorExpression, _ b: VectorExpression, _ body: (Vector, Vector) -> Bool) -> Bool {
+            guard let x = compute(a, frame), let y = compute(b, frame) else { return false }
+            return body(x, y)
+        }
+        switch expression {
+        case .constant(let evaluate):
+            return (try? evaluate(frame, 0)).map { result.fill(with: $0, count: frame.batch.rowCount) } ?? false
+        case .column(let slot):
+            guard slot.isID else { return result.assign(frame.batch.columns[slot.index].values) }
+            result.assign(ids: frame.batch.columns[slot.index].ids)
+            return true
+        case .property(let slot, let key):
+            frame.hitCount &+= frame.batch.rowCount
+            return frame.transaction.read(
+                frame.token(key), of: frame.batch.columns[slot.index].ids, areNodes: slot.holding == .node, into: result
+            )
+        case .label(let slot, let name):
+            frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
+            return true
+        case .degree(let slot, let number, let labels):
+            frame.connections[number].degrees(frame, of: frame.batch.columns[slot.index].ids, labels, into: result)
+            return true
+        case .compare(let comparison, let a, let b):
+            return two(a, b) { result.compare(comparison, $0, $1, frame.textUnit) }
+        case .arithmetic(let operation, let a, let b): return two(a, b) { result.calculate(operation, $0, $1) }
+        case .not(let a): return one(a, result.negate)
+        case .and(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 0) }
+        case .or(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 1) }
+        case .isNull(let a): return one(a, result.findNulls)
+        case .choice(let condition, let a, let b):
+            guard let test = compute(condition, frame), test.kind == .boolean else { return false }
+            return two(a, b) { x, y in result.choose(x, y) { test.cells.words[$0] != 0 } }
+        case .coalesce(let a, let b): return two(a, b) { x, y in result.choose(x, y) { !x.cells.isNull[$0] } }
+        case .match(let match, let a, let evaluate):
+            guard case .string(let pattern)? = try? evaluate(frame, 0) else { return false }
+            return one(a) { result.match(match, $0, pattern, frame) }
+        case .contained(let a, let list):
+            guard let set = set(of: list, frame) else { return false }
+            return one(a) { set.test($0, into: result) }
+        case .function(let function, let a): return one(a) { result.apply(function, $0) }
+        case .substring(let a, let start, let length):
+            guard case .integer(let start)? = try? start(frame, 0), case .integer(let length)? = try? length(frame, 0)
+            else { return false }
+            return one(a) { result.cut($0, from: Int(start), length: Int(length)) }
+        }
+    }
+
+    /// The elements of a list that all rows have; nil when they have different ones.
+    private mutating func set(of expression: VectorExpression, _ frame: Frame) -> ListSet? {
+        var values: ContiguousArray<Value> = []
+        if case .constant(let evaluate) = expression, let value = try? evaluate(frame, 0) { values = [value] }
+        if case .column(let slot) = expression, !slot.isID { values = frame.batch.columns[slot.index].values }
+        guard case .list(let list)? = values.first,
+            values.allSatisfy({ if case .list(let other) = $0 { other === list } else { false } })
+        else { return nil }
+        if let known = sets.first(where: { $0.list === list }) { return known }
+        if sets.count == 16 { sets.removeFirst() }
+        sets.append(ListSet(list))
+        return sets.last
+    }
+}
+
+/// The elements of a list, for IN.
+private final class ListSet {
+    let list: ListValue
+    private var elements = ValueNumbering()
+    private var numbers: ContiguousArray<Int> = []
+    private var hasNull = false
+
+    init(_ list: ListValue) {
+        self.list = list
+        for element in list.elements {
+            if element.isNull { hasNull = true } else if Comparing.isPlain(element) { _ = elements.number(element) }
+        }
+        elements.isClosed = true
+    }
+
+    func test(_ values: Vector, into result: Vector) -> Bool {
+        elements.number(values, into: &numbers)
+        result.begin(.boolean, count: numbers.count)
+        let cells = result.cells
+        for row in cells.rows { cells.words[row] = numbers[row] >= 0 ? 1 : 0 }
+        if hasNull { for row in cells.rows where numbers[row] < 0 { result.setNull(row) } }
+        if !list.elements.isEmpty { result.takeNulls(of: values) }
+        return true
+    }
+}

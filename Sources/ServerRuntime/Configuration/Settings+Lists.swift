@@ -1,0 +1,42 @@
+extension Settings {
+    /// Those that may change while a server runs.
+    static let changeable: [SettingKey] = [
+        logLevel.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key, queryMemory.key, dialect.key,
+        bookmarkTimeout.key, lockTimeout.key,
+        transactionLimit.key, queryParallelism.key,
+    ]
+
+    /// All of them, in the order of the documentation.
+    public static let all: [SettingKey] = [
+        mode.key, location.key, webAddress.key, webPort.key, secureEnabled.key,
+        securePort.key, certificate.key, certificateKey.key,
+        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key,
+        tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
+        allowedOrigins.key, consoleEngines.key, activityLocation.key, drainDelay.key, stopLimit.key, logLevel.key,
+        logFile.key, logFormat.key,
+        logByteCount.key, logPeriod.key, logFileCount.key, requestLogEnabled.key, requestLogFile.key,
+        requestLogFormat.key, requestLogPeriod.key, dumpsConfiguration.key,
+        queryThreads.key, queryParallelism.key, queryNiceness.key, queryTimeout.key, slowQueryThreshold.key,
+        slowQueryParameters.key,
+        queryMemory.key,
+        dialect.key,
+        importDirectory.key, csvSources.key, documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
+        relationshipAutoIndexing.key,
+        relationshipKeys.key, readOnly.key, lockTimeout.key,
+        transactionLimit.key, checkpointThreshold.key, logRotation.key,
+        logRetention.key, serverID.key, haServer.key, coordinators.key,
+        coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,
+        etcdCertificate.key, etcdKey.key, etcdUser.key, etcdPassword.key,
+        peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key,
+        clusterName.key, commitMode.key, pushFactor.key, pushStrategy.key,
+        pullInterval.key, branchedDataPolicy.key, comparisonInterval.key,
+        heartbeatInterval.key,
+        leaseTime.key, syncTimeout.key, writeTimeout.key,
+        syncSetMinimum.key, slaveOnly.key,
+        updateMode.key, protocolVersion.key, bookmarkTimeout.key,
+        agentCheckPort.key,
+        backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,
+        authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordCost.key, secretFile.key,
+        securityRules.key, auditLog.key, auditLogLength.key, auditLogCount.key,
+    ]
+}

@@ -1,0 +1,140 @@
+import FileSystem
+import GraphModel
+import QueryEngine
+import Storage
+import Synchronization
+import TestSupport
+import Testing
+
+/// Vectors and helper threads give what one thread gives row by row.
+@Suite struct VectorTests {
+    /// Columns of each kind, with gaps; `m` has several kinds. Some entities have changed since the checkpoint.
+    private static func makeGraph(isChanged: Bool) throws -> Graph {
+        let graph = try Graph(
+            """
+            UNWIND range(0, 299) AS k CREATE (:P {
+                k: k, i: CASE WHEN k % 11 > 0 THEN k * 37 % 23 - 9 END, f: CASE WHEN k % 7 > 0 THEN (k % 19 - 6) / 4.0 END,
+                big: [9223372036854775807, 9007199254740993, -9223372036854775807 - 1, 0][k % 4],
+                odd: [0.0 / 0.0, -0.0, 0.0, 1.0 / 0.0, 9007199254740992.0][k % 5], b: [true, false, null][k % 3],
+                s: ['ab', 'Ab', '', 'äb', 'b😀a', 'b\\uFFFD', null][k % 7], t: 'name number ' + k * 7 % 250,
+                m: [1, 1.0, 'ab', true, [1], null][k / 50]})
+            """)
+        try graph.run(
+            """
+            MATCH (a:P), (b:P) WHERE (a.k * 31 + b.k * b.k) % 97 < 1
+            CREATE (a)-[:R {i: a.i, f: b.f, s: b.s}]->(b) FOREACH (x IN range(1, 1 - a.k % 4) | SET a:Q)
+            """)
+        try graph.store.checkpoint()
+        guard isChanged else { return graph }
+        try graph.run("MATCH (n:P) WHERE n.k % 13 = 0 SET n.i = n.k, n.s = 'new', n.f = null REMOVE n:Q")
+        try graph.run("MATCH (n:P) WHERE n.k % 41 = 0 CREATE (:P:Q {k: -n.k, i: 2.5})-[:R {i: 3}]->() DETACH DELETE n")
+        try graph.run("MATCH (n)-[r]->() WHERE n.k % 17 = 0 SET r.i = 100")
+        return graph
+    }
+
+    private struct Expressions {
+        var generator: SeededGenerator
+
+        private static let forms: [Character: [String]] = [
+            "№": [
+                "(№ + №)", "(№ - №)", "(№ * №)", "(№ / 4)", "(№ % 3)", "(№ % №)", "(-№)", "abs(№)", "floor(№)",
+                "ceil(№)",
+                "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
+            ],
+            "¶": ["toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)"],
+            "¿": [
+                "(№ < №)", "(№ = №)", "(№ >= №)", "(¶ <> ¶)", "(¶ > ¶)", "(¶ = №)", "(¿ AND ¿)", "(¿ OR ¿)", "(NOT ¿)",
+                "(№ IS NULL)", "(¶ CONTAINS 'b')", "(¶ ENDS WITH '1')", "(¶ STARTS WITH '')", "(№ IN [1, 2.0, 0])",
+                "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')", "(n.m = №)",
+            ],
+        ]
+        private static let leaves: [Character: [String]] = [
+            "№": [
+                "n.i", "n.i", "n.f", "n.k", "r.i", "r.f", "2", "0.5", "n.big", "n.odd", "n.no", "COUNT { (n)-->(:Q) }",
+            ],
+            "¶": ["n.s", "n.t", "r.s", "a.s", "'ab'"], "¿": ["n.b", "n:Q", "(a = n)", "EXISTS { (n)-[:R]->() }"],
+        ]
+
+        /// Puts a number for each `№`, a text for each `¶` and a condition for each `¿`.
+        mutating func filled(_ text: String, depth: Int = 2) -> String {
+            text.map { mark in
+                let choices = Int.random(in: 0...depth, using: &generator) == 0 ? Self.leaves : Self.forms
+                return choices[mark]?.randomElement(using: &generator).map { filled($0, depth: max(0, depth - 1)) }
+                    ?? String(mark)
+            }.joined()
+        }
+    }
+
+    private static let endings = [
+        "WHERE ¿ RETURN id(r)", "RETURN №, ¶ AS t, ¿ AS c", "RETURN ¶, ¿, count(*), sum(n.i), avg(r.f), collect(n.k)",
+        "RETURN №, min(№), max(¶), count(DISTINCT ¶)", "RETURN DISTINCT №, ¶",
+        "RETURN n.m, count(¿), collect(DISTINCT №)",
+        "RETURN id(r), ¶ ORDER BY № DESC, id(r) SKIP 2 LIMIT 9", "RETURN id(r) ORDER BY ¶, №, id(r)",
+        "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3",
+        "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
+    ]
+
+    /// Takes some morsels before the query's thread goes on, and competes with it for the others.
+    private final class Helpers: QueryHelping {
+        let settings: [SettingDescription] = []
+        let servers: [ServerDescription] = []
+        let helperCountMaximum = 1
+        let hasIdleCore = true
+        let threads = Mutex<[DedicatedThread]>([])
+
+        func wait(_ control: ExecutionControl, untilSchema isMet: (Transaction) throws(GraphError) -> Bool) {}
+
+        func help(_ work: @escaping @Sendable () -> Bool) {
+            for _ in 0..<3 { _ = work() }
+            threads.withLock { $0.append(DedicatedThread(name: "helper") { while work() {} }) }
+        }
+    }
+
+    @Test(arguments: 1...8 as ClosedRange<UInt64>)
+    func randomExpressions(seed: UInt64) throws {
+        let graph = try Self.makeGraph(isChanged: seed % 2 == 0)
+        var expressions = Expressions(generator: SeededGenerator(seed: seed))
+        let helpers = Helpers()
+        func lines(_ query: String, vectorsFrom rowCount: Int, _ helpers: Helpers? = nil) throws -> [String] {
+            var options = QueryEngine.Options()
+            (options.batchRowCount, options.vectorRowCountMinimum, options.helpAfterNanoseconds) = (40, rowCount, 0)
+            let transaction = graph.store.beginRead()
+            let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
+            return (try? Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers)).lines) ?? [
+                "error"
+            ]
+        }
+        for ending in repeatElement(Self.endings, count: 12).joined() {
+            let query = "MATCH (a:P)-[r:R]->(n) " + expressions.filled(ending)
+            let expected = try lines(query, vectorsFrom: .max)
+            for found in [try lines(query, vectorsFrom: 1), try lines(query, vectorsFrom: 20, helpers)] {
+                let difference = zip(found + ["end"], expected + ["end"]).first { $0 != $1 }
+                #expect(difference == nil, "seed \(seed): \(query)")
+            }
+        }
+        let threads = helpers.threads.withLock { $0 }
+        for thread in threads { thread.join() }
+        #expect(threads.count > 20)
+    }
+
+    @Test(arguments: ["a.i = b.f", "a.s = b.s AND a.i + 1 = b.i", "a.m = b.m", "a.odd = b.odd", "a.big = b.odd"])
+    func equalityJoinsByHashing(condition: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        let query = "MATCH (a:Q), (b:P) WHERE \(condition) RETURN a.k, b.k"
+        #expect(try graph.lines("EXPLAIN " + query).joined().contains("ValueHashJoin"))
+        let product = "MATCH (a:Q), (b:P) WHERE [\(condition)][0] RETURN a.k, b.k"
+        #expect(try graph.sorted(query).elementsEqual(graph.sorted(product)))
+    }
+
+    @Test(
+        arguments: [
+            "all(x IN r WHERE x.i > 0)", "none(x IN relationships(p) WHERE x.f < a.f)",
+            "all(x IN nodes(p) WHERE x.i <> 3)",
+        ], ["a.k, b.k", "DISTINCT a.k, b.k"])
+    func conditionsOnEachHopEndTheWalk(condition: String, result: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        let query = { (condition: String) in "MATCH p = (a:Q)-[r:R*0..3]->(b) WHERE \(condition) RETURN \(result)" }
+        #expect(try graph.lines("EXPLAIN " + query(condition)).joined().contains(" where "))
+        #expect(try graph.sorted(query(condition)).elementsEqual(graph.sorted(query("[\(condition)][0]"))))
+    }
+}
