@@ -9,7 +9,7 @@ public struct CommitRequest: Sendable {
     /// Holds the transaction's explicit locks in the whole cluster; nil if it has none. If these locks are lost, the outcome
     /// is `.masterChanged`, and nothing is applied.
     public let authority: (any LockAuthority)?
-    /// Whether the caller's thread waits for the outcome. The pipeline may then use this thread for the work.
+    /// Whether the caller's thread may wait for the outcome. The pipeline may then use this thread for the work.
     public let callerWaits: Bool
     /// Gets the transaction's id as soon as the commit is acknowledged *and* readable on this member, or an error. The
     /// pipeline calls it once, on any thread; it must not block.

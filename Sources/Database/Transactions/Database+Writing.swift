@@ -1,6 +1,7 @@
 internal import FileSystem
 public import GraphModel
 public import Storage
+internal import Synchronization
 
 extension Database {
     /// Runs `body` in a write transaction on a query thread, commits it, and returns once the commit is acknowledged and
@@ -115,8 +116,11 @@ extension Database {
         do throws(TryFailure) {
             let (value, ready) = try work()
             guard let ready else { return done(.done(value, nil, nil)) }
+            // A commit that has no other to share a sync with need not wake the log's thread, while a core is free.
+            let isAlone = openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && workers.idleCoreCount > 0
             pipeline.commit(
-                CommitRequest(ready.writeSet, under: session.authority) { outcome in
+                CommitRequest(ready.writeSet, under: session.authority, callerWaits: isAlone) { [self] outcome in
+                    openCommitCount.subtract(1, ordering: .relaxed)
                     switch outcome {
                     case .success(let transactionID):
                         // Those who wait need not wait for the task to get its turn.
