@@ -6,9 +6,7 @@ package typealias BodyPieces = () async throws -> [ByteBuffer]?
 extension HTTPConnection {
     /// Answers the request. Returns when the client has taken the answer, or at once if the answer is short.
     package func answer(_ response: consuming HTTPResponse, _ body: [UInt8] = []) async throws(ConnectionEnds) {
-        var bytes = begin(response, byteCount: body.count)
-        if !isBodyLeftOut { bytes.writeBytes(body) }
-        try await end(bytes)
+        try await end(begin(response, byteCount: body.count, body: isBodyLeftOut ? [] : body))
     }
 
     /// The same for a body in several pieces.
@@ -44,12 +42,10 @@ extension HTTPConnection {
 
     /// Answers something that is not a valid request.
     func answer(_ refusal: HTTPRefusal) {
-        let body = refusal.message + "\n"
-        var response = HTTPResponse(refusal.status, bodyByteCount: body.utf8.count)
+        let body = Array("\(refusal.message)\n".utf8)
+        var response = HTTPResponse(refusal.status)
         response.add(.contentType, "text/plain; charset=utf-8")
-        var bytes = response.finished(isOld: false, isLast: true, .bytes(body.utf8.count))
-        bytes.writeString(body)
-        write(bytes)
+        write(response.finish(isOld: false, isLast: true, .bytes(body.count), body: body))
     }
 
     // MARK: Writing
@@ -57,7 +53,7 @@ extension HTTPConnection {
     private var isBodyLeftOut: Bool { exchange?.isHead ?? false }
 
     /// - Parameter byteCount: nil when it is not known.
-    private func begin(_ response: consuming HTTPResponse, byteCount: Int?) -> ByteBuffer {
+    private func begin(_ response: consuming HTTPResponse, byteCount: Int?, body: [UInt8] = []) -> ByteBuffer {
         guard let exchange else { preconditionFailure("there is no request to answer") }
         precondition(!exchange.hasBegun, "a request is answered once")
         // A client that was not told to send its body may do so or not. So it is not known what comes next on the
@@ -70,10 +66,10 @@ extension HTTPConnection {
             if !response.status.allowsBody { .none } else if let byteCount { .bytes(byteCount) } else {
                 exchange.isOld ? .none : .chunks
             }
-        let head = response.finished(isOld: exchange.isOld, isLast: !isKept, length)
-        // It will be written with the rest.
-        bodyByteCount -= head.readableBytes
-        return head
+        let bytes = response.finish(isOld: exchange.isOld, isLast: !isKept, length, body: body)
+        // The head will be written with the rest.
+        bodyByteCount -= bytes.readableBytes - body.count
+        return bytes
     }
 
     func write(_ buffer: ByteBuffer) {

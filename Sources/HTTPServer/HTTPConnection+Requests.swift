@@ -26,7 +26,7 @@ extension HTTPConnection {
             isOld = head.version.minor == 0
             isHead = head.method == .HEAD
             isWaiting = !isOld && fields[.expect]?.lowercased() == "100-continue"
-            isKept = !isOld && head.isKeepAlive
+            isKept = !isOld && (fields[.connection] == nil || head.isKeepAlive)
         }
     }
 

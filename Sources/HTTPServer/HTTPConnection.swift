@@ -16,6 +16,8 @@ package final class HTTPConnection: @unchecked Sendable {
     package let client = ClientPresence()
     /// What the server remembers of the client from one request to the next.
     package var memory: AnyObject?
+    /// Gets each request without a body first, while no other request is being answered.
+    package var shortcut: (any HTTPShortcut)?
     /// The client's address without a port, or that of the proxy before it; empty when it is not known.
     package private(set) var clientAddress = ""
 
@@ -67,6 +69,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     func finishReceiving() {
         if incoming.isWithinRequest { idleWatch.progress(.now()) }
+        if takeShortcut(), incoming.isEmpty { return expectRequest() }
         wake()
     }
 
@@ -95,6 +98,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     func abandon() {
         context = nil
+        shortcut = nil
         hasInputEnded = true
         idleTimer?.cancel()
         incoming.removeAll()
@@ -168,6 +172,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     /// Closes the connection when the client has taken everything. Returns when it is closed.
     func finish() async {
+        shortcut = nil
         await untilSent()
         guard let context else { return }
         let isClosed = context.channel.closeFuture

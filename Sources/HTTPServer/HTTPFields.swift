@@ -26,6 +26,7 @@ extension HTTPField.Name {
     package static let allow = HTTPField.Name("Allow")
     package static let authenticate = HTTPField.Name("WWW-Authenticate")
     package static let authorization = HTTPField.Name("Authorization")
+    package static let connection = HTTPField.Name("Connection")
     package static let contentEncoding = HTTPField.Name("Content-Encoding")
     package static let contentLength = HTTPField.Name("Content-Length")
     package static let contentSecurityPolicy = HTTPField.Name("Content-Security-Policy")
@@ -63,6 +64,13 @@ package struct HTTPFields: Sendable {
             result = result.map { "\($0), \(value)" } ?? value
         }
         return result
+    }
+
+    /// Whether both have the same fields in the same order.
+    ///
+    /// - Parameter isEqual: compares two values, which may be secrets.
+    package func isSame(as other: HTTPFields, by isEqual: (String, String) -> Bool) -> Bool {
+        headers.elementsEqual(other.headers) { $0.name == $1.name && isEqual($0.value, $1.value) }
     }
 
     private static func bit(_ name: String) -> UInt64 { 1 << UInt64(truncatingIfNeeded: name.utf8.count & 63) }

@@ -55,53 +55,56 @@ package struct HTTPResponse: Sendable {
 
     package let status: Status
     /// The status line, and the fields that have been added.
-    private(set) var bytes: ByteBuffer
+    private var bytes: [UInt8] = []
 
-    /// - Parameter bodyByteCount: the room to reserve for a body after the head, in bytes.
-    package init(_ status: Status, bodyByteCount: Int = 0) {
+    package init(_ status: Status) {
         self.status = status
-        bytes = ByteBufferAllocator().buffer(capacity: 384 + bodyByteCount)
-        bytes.writeStaticString("HTTP/1.1 ")
-        bytes.writeString(String(status.code))
-        bytes.writeStaticString(" ")
-        bytes.writeStaticString(status.phrase)
-        bytes.writeStaticString("\r\n")
+        bytes.reserveCapacity(384)
+        append("HTTP/1.1 ")
+        append(text: String(status.code))
+        append(" ")
+        append(status.phrase)
+        append("\r\n")
     }
+
+    private mutating func append(_ literal: StaticString) { literal.withUTF8Buffer { bytes += $0 } }
+
+    private mutating func append(text: consuming String) { text.withUTF8 { bytes += $0 } }
 
     /// Adds a field. Control characters in the value become spaces.
     package mutating func add(_ name: HTTPField.Name, _ value: String) {
-        bytes.writeString(name.text)
-        bytes.writeStaticString(": ")
-        if value.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) {
-            bytes.writeString(value)
-        } else {
-            bytes.writeBytes(value.utf8.map { $0 >= 0x20 && $0 != 0x7F ? $0 : 0x20 })
-        }
-        bytes.writeStaticString("\r\n")
+        append(text: name.text)
+        append(": ")
+        let start = bytes.count
+        append(text: value)
+        for index in start..<bytes.count where bytes[index] < 0x20 || bytes[index] == 0x7F { bytes[index] = 0x20 }
+        append("\r\n")
     }
 
     package mutating func add(_ field: HTTPField) { add(field.name, field.value) }
 
-    /// Ends the head, and returns its bytes.
+    /// Ends the head, and returns its bytes with those of `body`.
     ///
     /// - Parameters:
     ///   - isOld: whether the client uses HTTP/1.0.
     ///   - isLast: whether the connection ends after this answer.
-    consuming func finished(isOld: Bool, isLast: Bool, _ length: Length) -> ByteBuffer {
-        var bytes = bytes
+    mutating func finish(isOld: Bool, isLast: Bool, _ length: Length, body: [UInt8]) -> ByteBuffer {
         // The version is at the beginning of the status line.
-        if isOld { bytes.setInteger(UInt8(ascii: "0"), at: bytes.readerIndex + 7) }
-        if isLast { bytes.writeStaticString("Connection: close\r\n") }
+        if isOld { bytes[7] = UInt8(ascii: "0") }
+        if isLast { append("Connection: close\r\n") }
         switch length {
         case .none: break
         case .bytes(let count):
-            bytes.writeStaticString("Content-Length: ")
-            bytes.writeString(String(count))
-            bytes.writeStaticString("\r\n")
-        case .chunks: bytes.writeStaticString("Transfer-Encoding: chunked\r\n")
+            append("Content-Length: ")
+            append(text: String(count))
+            append("\r\n")
+        case .chunks: append("Transfer-Encoding: chunked\r\n")
         }
-        bytes.writeStaticString("\r\n")
-        return bytes
+        append("\r\n")
+        var buffer = ByteBufferAllocator().buffer(capacity: bytes.count + body.count)
+        buffer.writeBytes(bytes)
+        buffer.writeBytes(body)
+        return buffer
     }
 
     /// How a client finds the end of a body.

@@ -21,6 +21,14 @@ struct IncomingParts {
     var isEmpty: Bool { parts.isEmpty }
     var isFull: Bool { byteCount >= Self.byteCountMaximum || parts.count >= Self.countMaximum }
 
+    /// The first request, if it is complete and has no body.
+    var firstWithoutBody: HTTPRequestHead? {
+        guard parts.count >= 2, case .head(let head) = parts[offset: 0], case .end = parts[offset: 1] else {
+            return nil
+        }
+        return head
+    }
+
     mutating func append(_ part: HTTPServerRequestPart) {
         switch part {
         case .head(let head):

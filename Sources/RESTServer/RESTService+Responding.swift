@@ -146,6 +146,7 @@ extension RESTService {
                 head: head, target: found.target, parameters: found.parameters, body: body,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
                 connection: origin.connection)
+            if case .lookup = handler { origin.connection.shortcut = RepeatedLookups(after: call, self) }
             return .success(try await handler.answer(call, database))
         } catch {
             if let first = error.committedTransaction { return .success(.repetition(of: first, error.message)) }
@@ -225,9 +226,9 @@ extension RESTService {
 
     // MARK: Writing
 
-    private func write(_ answer: Answer, _ connection: HTTPConnection) async throws {
-        let byteCount = if case .bytes(let bytes) = answer.body { bytes.count } else { 0 }
-        var response = HTTPResponse(answer.status, bodyByteCount: byteCount)
+    /// The status line and the header of an answer.
+    func head(of answer: Answer) -> HTTPResponse {
+        var response = HTTPResponse(answer.status)
         response.add(.date, dateHeader.text)
         response.add(.server, Self.serverName)
         if let contentType = answer.contentType { response.add(.contentType, contentType.rawValue) }
@@ -245,6 +246,11 @@ extension RESTService {
             response.add(.highAvailabilityEpoch, String(epoch.rawValue))
         }
         for field in answer.headers { response.add(field) }
+        return response
+    }
+
+    private func write(_ answer: Answer, _ connection: HTTPConnection) async throws {
+        let response = head(of: answer)
         switch answer.body {
         case .none: try await connection.answer(response)
         case .bytes(let bytes): try await connection.answer(response, bytes)

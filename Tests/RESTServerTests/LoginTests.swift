@@ -63,6 +63,28 @@ import Testing
         }
     }
 
+    /// Look-ups after the first of a connection take a shorter way.
+    @Test func repeatedLookupsAreCheckedAndKeepTheirOrder() async throws {
+        try await withUsers { client, users async throws in
+            @Sendable func get(_ node: Int, as user: String = "reader") -> String {
+                "GET /db/data/node/\(node) HTTP/1.1\r\nHost: h\r\n\(TestUsers.header(user))\r\n\r\n"
+            }
+            let rounds = [[get(0)], [get(0), get(0), get(99), get(0)], [get(0, as: "guest")], [get(0)], [get(0)]]
+            let replies = try await client.connected { connection throws(ClientError) -> [Reply] in
+                var replies: [Reply] = []
+                for (number, requests) in rounds.enumerated() {
+                    if number == 4 { try? users.change("reader") { $0.roles = [] } }
+                    try connection.write(Array(requests.joined().utf8))
+                    for _ in requests { replies.append(try connection.read()) }
+                }
+                return replies
+            }
+            #expect(replies.map(\.status) == [200, 200, 200, 404, 200, 403, 200, 403])
+            #expect(
+                replies[1].text == replies[0].text && replies[1].fields.map(\.name) == replies[0].fields.map(\.name))
+        }
+    }
+
     @Test func tokensStandForTheirUser() async throws {
         try await withUsers { client, users async throws in
             let (text, stored) = Authenticator.makeToken(for: "reader", expiresAt: .max)

@@ -7,7 +7,7 @@ internal import NIOCore
 enum Compression {
     private static let level = 2
     /// Below it a packet more or less is no gain; above it the packed answer beside the plain one is too much to hold.
-    private static let byteCounts = 1400...(64 << 20)
+    static let byteCounts = 1400...(64 << 20)
     /// What takes longer is packed and unpacked away from the event loop, which has other connections to serve.
     private static let inlineByteCountMaximum = 64 << 10
 

@@ -61,6 +61,21 @@ struct RequestAccess: Sendable {
         return origin
     }
 
+    /// Whether the sender of an earlier request on the connection may send this one, by the rights that hold now. False
+    /// also where only ``check(_:_:_:needs:)`` can tell.
+    func stillAllows(
+        _ origin: QueryOrigin?, _ segments: [String], _ connection: HTTPConnection, needs privilege: Privilege
+    ) -> Bool {
+        var access = Access.unrestricted
+        if let authenticator {
+            guard let known = connection.memory as? Known, known.origin === origin,
+                let present = try? authenticator.access(of: known.login)
+            else { return false }
+            access = present
+        }
+        return access.allows(privilege) && (try? checkRules(segments, connection, access)) != nil
+    }
+
     /// Throws when a rule closes a path, of the request or of a job in it.
     func checkRules(_ segments: [String], _ connection: HTTPConnection, _ access: Access) throws(GraphError) {
         if rules.isEmpty { return }

@@ -9,6 +9,10 @@ struct Target: Sendable {
     /// Throws `.invalidRequest` when an escape is malformed or what it stands for is not UTF-8. Empty segments count
     /// for nothing, so `/node/` is `/node`. A target in absolute form, as proxies send it, loses its origin.
     init(_ text: String) throws(GraphError) {
+        if let plain = text.utf8.withContiguousStorageIfAvailable(Self.plainSegments) ?? nil {
+            (segments, query) = (plain, "")
+            return
+        }
         var rest = text[...]
         for scheme in ["http://", "https://"] where rest.hasPrefix(scheme) {
             let origin = rest.dropFirst(scheme.count)
@@ -27,6 +31,25 @@ struct Target: Sendable {
             segments.append(try percentDecoded(Substring(segment)))
         }
         self.segments = segments
+    }
+
+    /// The segments of a path without origin, escapes, query and fragment; nil for any other.
+    private static func plainSegments(_ path: UnsafeBufferPointer<UInt8>) -> [String]? {
+        guard path.first == UInt8(ascii: "/") else { return nil }
+        var segments: [String] = []
+        segments.reserveCapacity(6)
+        var start = 0
+        for end in 0...path.count {
+            switch Unicode.Scalar(end < path.count ? path[end] : UInt8(ascii: "/")) {
+            case "%", "?", "#": return nil
+            case "/":
+                let segment = UnsafeBufferPointer(rebasing: path[start..<end])
+                if !segment.isEmpty { segments.append(String(decoding: segment, as: UTF8.self)) }
+                start = end + 1
+            default: break
+            }
+        }
+        return segments
     }
 
     /// The first value of a query parameter; empty when the parameter has none, nil when it is not there.

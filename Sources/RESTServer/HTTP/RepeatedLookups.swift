@@ -1,0 +1,45 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import HTTPServer
+internal import Security
+internal import Storage
+
+/// Answers look-ups that have the same header as an earlier one on their connection, without reading the header again.
+///
+/// It gives only plain successes. Every other request takes the usual way, which also explains and records refusals.
+final class RepeatedLookups: HTTPShortcut {
+    // The connection drops its shortcut when it closes, which ends the cycles through these two.
+    private let service: RESTService
+    private var call: Call
+    private let acceptsCompression: Bool
+
+    /// nil where each request has to be logged.
+    init?(after call: Call, _ service: RESTService) {
+        guard service.options.logRequest == nil else { return nil }
+        self.service = service
+        self.call = call
+        acceptsCompression = Compression.isAccepted(call.head.headerFields)
+    }
+
+    func answer(_ request: HTTPRequest, _ connection: HTTPConnection) -> (head: HTTPResponse, body: [UInt8])? {
+        let start = monotonicNanoseconds()
+        guard request.headerFields.isSame(as: call.head.headerFields, by: equalInConstantTime),
+            let target = try? Target(request.path), let (resource, parameters) = service.table.find(target.segments),
+            !service.table.resources[resource].isDirectory,
+            let route = service.table.resources[resource].route(.get), case .lookup(let work) = route.handler,
+            service.access.stillAllows(call.options.origin, target.segments, connection, needs: route.privilege),
+            service.database.isReady(for: call.options)
+        else { return nil }
+        call.target = target
+        call.parameters = parameters
+        let answer = try? service.database.readNow { transaction throws(GraphError) in try work(call, transaction) }
+        guard var answer, case .bytes(let body) = answer.body else { return nil }
+        if Compression.byteCounts.contains(body.count) {
+            if acceptsCompression { return nil }
+            answer.headers.append(HTTPField(name: .vary, value: "Accept-Encoding"))
+        }
+        service.metrics.record(route: resource, status: answer.status.code, nanoseconds: monotonicNanoseconds() - start)
+        return (service.head(of: answer), body)
+    }
+}
