@@ -26,6 +26,13 @@ import Testing
         return nil
     }
 
+    @Test func noSettingIsIgnored() throws {
+        for setting in Settings.all {
+            let warnings = (try? load(nil, [(setting.name, "x")]))?.warnings ?? []
+            #expect(!warnings.contains { $0.contains("no meaning") }, "\(setting.name)")
+        }
+    }
+
     @Test func laterSourcesWin() throws {
         let key = "org.neo4j.server.webserver.port"
         #expect(try load().value(Settings.webPort) == 7474)

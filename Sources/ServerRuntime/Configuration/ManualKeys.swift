@@ -40,9 +40,10 @@ enum ManualKeys {
         "tx_manager_impl", "grab_file_lock", "rebuild_idgenerators_fast",
         // Several connections to the master, and to ZooKeeper.
         "ha.max_concurrent_channels_per_slave", "ha.com_chunk_size", "ha.coordinator_fetch_info_timeout",
-        // Charts, consoles and paths of the old web page.
-        "org.neo4j.server.webadmin.rrdb.location", "org.neo4j.server.webadmin.data.uri",
-        "org.neo4j.server.webadmin.management.uri", "org.neo4j.server.manage.console_engines",
+        // Paths of the old web page.
+        "org.neo4j.server.webadmin.data.uri", "org.neo4j.server.webadmin.management.uri",
+        // The shell has no port of its own: it speaks Bolt.
+        "enable_remote_shell", "remote_shell_enabled", "remote_shell_port", "remote_shell_name",
         // Its settings stand beside the others now: martlet.http.log.
         "org.neo4j.server.http.log.config",
         // ZooKeeper's, in coord.cfg.
