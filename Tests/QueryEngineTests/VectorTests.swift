@@ -117,9 +117,14 @@ import Testing
         #expect(threads.count > 20)
     }
 
-    @Test(arguments: ["a.i = b.f", "a.s = b.s AND a.i + 1 = b.i", "a.m = b.m", "a.odd = b.odd", "a.big = b.odd"])
+    @Test(arguments: [
+        "a.i = b.f", "a.s = b.s AND a.i + 1 = b.i", "a.m = b.m", "a.odd = b.odd", "a.big = b.odd",
+        "a.i = b.i AND a.k < b.k",
+    ])
     func equalityJoinsByHashing(condition: String) throws {
         let graph = try Self.makeGraph(isChanged: true)
+        try graph.run("CREATE INDEX FOR (n:P) ON (n.k)")
+        try graph.committer.finishSchemaWork()
         let query = "MATCH (a:Q), (b:P) WHERE \(condition) RETURN a.k, b.k"
         #expect(try graph.lines("EXPLAIN " + query).joined().contains("ValueHashJoin"))
         let product = "MATCH (a:Q), (b:P) WHERE [\(condition)][0] RETURN a.k, b.k"

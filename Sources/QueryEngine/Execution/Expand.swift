@@ -56,8 +56,14 @@ private final class ExpandOperator: BatchingOperator {
     private func expand(_ rows: Range<Int>, of batch: Batch, _ sources: ContiguousArray<UInt64>, _ types: [TokenID]) {
         let (transaction, direction) = (frame.transaction, plan.expansion.direction)
         let needsRelationships = plan.isRelationshipNeeded
-        if !needsRelationships, rows.allSatisfy({ sources[$0] != noID && !mustCompare(batch, $0, sources[$0]) }) {
-            return transaction.expand(sources[rows], direction, types: types, neighbours: &neighbours, counts: &counts)
+        if rows.allSatisfy({ sources[$0] != noID && !mustCompare(batch, $0, sources[$0]) }) {
+            guard needsRelationships else {
+                return transaction.expand(
+                    sources[rows], direction, types: types, neighbours: &neighbours, counts: &counts)
+            }
+            return transaction.expand(
+                sources[rows], direction, types: types, limit: frame.batchRowCount, neighbours: &neighbours,
+                relationships: &relationships, counts: &counts)
         }
         for row in rows {
             let (node, start, relationshipStart) = (sources[row], neighbours.count, relationships.count)

@@ -80,7 +80,7 @@ private final class SortOperator: BatchingOperator, Gathering {
         rows.append(all: batch, plan.slots)
         keys.append(batch)
         if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder, keys.isComplete(first: wanted) { return false }
-        if let wanted, rows.rowCount > max(2 * wanted, (plan.keys[0].isIndexOrder ? 16 : 1) * frame.batchRowCount / 4) {
+        if let wanted, rows.rowCount > max(3 * wanted, (plan.keys[0].isIndexOrder ? 16 : 1) * frame.batchRowCount / 4) {
             try keepFirst()
         }
         return true

@@ -154,10 +154,16 @@ struct SortKeys {
             return gaveUp
         }
         let wanted = min(wanted ?? rowCount, rowCount)
-        guard let ranks = keys.first?.ranks(textUnit) else {
+        guard var ranks = keys.first?.ranks(textUnit) else {
             var rows = ContiguousArray(0..<rowCount)
             rows.sort(first: wanted) { a, b in givesUp() ? false : isBefore(a, b, fromKey: 0) }
             return rows
+        }
+        // Two integers fit one rank.
+        if keys.count > 1, keys[0].isPlain, keys[1].isPlain {
+            for (row, second) in keys[1].integers.enumerated() {
+                ranks[row] = ranks[row] &<< 64 | Int128(UInt64(bitPattern: second ^ .min))
+            }
         }
         var rows: ContiguousArray<(rank: Int128, row: Int)> = []
         rows.reserveCapacity(rowCount)

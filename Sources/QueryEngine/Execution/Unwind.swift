@@ -59,15 +59,18 @@ private final class UnwindRangeOperator: BatchingOperator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         for row in 0..<batch.rowCount {
             frame.batch = batch
-            var (number, end, step) = try Function.range(plan.bounds, frame, row)
-            while step > 0 ? number <= end : number >= end {
-                output.columns[plan.slot.index].values.append(.integer(number))
-                output.append(row, of: batch, carried)
-                output.rowCount += 1
+            let (first, last, step) = try Function.range(plan.bounds, frame, row)
+            var number = first
+            var left = (Int128(last) - Int128(first) + Int128(step)) / Int128(step)
+            while left > 0 {
+                let count = Int(min(left, Int128(max(1, frame.batchRowCount - output.rowCount))))
+                output.columns[plan.slot.index].values += (0..<count).lazy.map { [number] in
+                    Value.integer(number &+ Int64($0) &* step)
+                }
+                output.append(row, of: batch, carried, count: count)
+                output.rowCount += count
                 if try !flushIfFull() { return false }
-                let (next, overflow) = number.addingReportingOverflow(step)
-                if overflow { break }
-                number = next
+                (number, left) = (number &+ Int64(count) &* step, left - Int128(count))
             }
         }
         return true

@@ -265,7 +265,8 @@ struct MatchPlanner {
             }
             // A join scans once for all rows. An index for the same equality is still better.
             if !equalities(of: vertex).isEmpty {
-                cost = min(cost, max(cost / 100, seek(vertex: vertex)?.rowCount ?? 0))
+                let sought = if let seek = seek(vertex: vertex), case .equal = seek.probe { seek.rowCount } else { 0.0 }
+                cost = min(cost, max(cost / 100, sought))
             }
             // Of two equal scans, the one with the stricter conditions is better.
             cost += selectivity(vertex)

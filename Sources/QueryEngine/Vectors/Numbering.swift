@@ -60,10 +60,10 @@ struct ValueNumbering {
 
     /// A segment keeps a string that occurs often only once. Its address then tells its number.
     private mutating func number(texts cells: Vector.Cells, into numbers: UnsafeMutableBufferPointer<Int>) {
-        withUnsafeTemporaryAllocation(of: Int32.self, capacity: 256) { earlierRows in
+        withUnsafeTemporaryAllocation(of: Int32.self, capacity: cells.count < 256 ? 256 : 4096) { earlierRows in
             earlierRows.initialize(repeating: 0)
             for row in cells.rows {
-                let place = Int(cells.words[row] & 255)
+                let place = Int(cells.words[row]) & (earlierRows.count &- 1)
                 let earlier = Int(earlierRows[place])
                 if cells.words[earlier] == cells.words[row], cells.lengths[earlier] == cells.lengths[row], row > 0,
                     cells.lengths[row] > 0
@@ -195,6 +195,13 @@ struct RowNumbering {
             let column = frame.batch.columns[slot.index]
             numbers.overwrite(count: frame.batch.rowCount) { numbers in
                 for row in numbers.indices {
+                    // UNWIND and expansions repeat a row's values.
+                    if !slot.isID, row > 0, case .string(let text) = column.values[row],
+                        case .string(let earlier) = column.values[row - 1], text === earlier
+                    {
+                        numbers[row] = numbers[row - 1]
+                        continue
+                    }
                     numbers[row] =
                         slot.isID ? table.number(Int64(bitPattern: column.ids[row])) : table.number(column.values[row])
                 }
@@ -226,7 +233,13 @@ struct RowNumbering {
         }
     }
 
-    /// Whether that value is null.
+    /// The same for all of ``newRows``.
+    func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
+        if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
+        return newRows.map { value(ofKey: key, $0, frame) }
+    }
+
+    /// Whether the value of a key is null in a row.
     func isNull(key: Int, _ row: Int, _ frame: Frame) -> Bool {
         if case .vector(let vector) = sources[key] {
             vector.cells.isNull[row]

@@ -61,19 +61,22 @@ extension Vector {
 
     // MARK: Comparisons
 
+    @inline(never)
     func compare(_ comparison: Expression.Comparison, _ a: Vector, _ b: Vector, _ unit: TextUnit) -> Bool {
         let (x, y) = (a.cells, b.cells)
         switch (a.kind, b.kind) {
         case (.null, _), (_, .null): begin(.boolean, count: x.count)
-        case (.integer, .integer), (.boolean, .boolean): compare(comparison, x.count) { (x.words[$0], y.words[$0]) }
+        case (.integer, .integer), (.boolean, .boolean): compare(comparison, x.count, { x.words[$0] }, { y.words[$0] })
+        case (.float, .float): compare(comparison, x.count, { x.float($0) }, { y.float($0) })
         case (.text, .text) where comparison == .equal || comparison == .notEqual:
             let wanted = comparison == .equal
             produce(truths: x.count) { x.text($0).hasSameBytes(as: y.text($0)) == wanted }
-        case (.text, .text) where unit == .codePoint: compare(comparison, x.count) { (x.text($0).order(y.text($0)), 0) }
+        case (.text, .text) where unit == .codePoint:
+            compare(comparison, x.count, { x.text($0).order(y.text($0)) }, { _ in 0 })
         default:
             guard a.isExactAsFloats, b.isExactAsFloats else { return false }
             let (p, q) = (a.numbers, b.numbers)
-            compare(comparison, x.count) { (p[$0], q[$0]) }
+            compare(comparison, x.count, { p[$0] }, { q[$0] })
         }
         takeNulls(of: a)
         takeNulls(of: b)
@@ -81,14 +84,16 @@ extension Vector {
     }
 
     @inline(__always)
-    private func compare<T: Comparable>(_ comparison: Expression.Comparison, _ count: Int, _ pair: (Int) -> (T, T)) {
-        // One loop for all comparisons, without branches. With NaN none of the three holds.
-        let isTurned = comparison == .notEqual
-        let wanted = (-1...1).reduce(0) { $0 << 1 | (Comparing.holds(comparison, $1) != isTurned ? 1 : 0) }
-        produce(truths: count) { row in
-            let (a, b) = pair(row)
-            let (less, equal, greater) = (a < b ? 4 : 0, a == b ? 2 : 0, b < a ? 1 : 0)
-            return ((less | equal | greater) & wanted != 0) != isTurned
+    private func compare<T: Comparable>(
+        _ comparison: Expression.Comparison, _ count: Int, _ a: (Int) -> T, _ b: (Int) -> T
+    ) {
+        switch comparison {
+        case .equal: produce(truths: count) { a($0) == b($0) }
+        case .notEqual: produce(truths: count) { a($0) != b($0) }
+        case .less: produce(truths: count) { a($0) < b($0) }
+        case .lessOrEqual: produce(truths: count) { a($0) <= b($0) }
+        case .greater: produce(truths: count) { a($0) > b($0) }
+        case .greaterOrEqual: produce(truths: count) { a($0) >= b($0) }
         }
     }
 

@@ -104,17 +104,19 @@ struct BlockIntegers {
             let bits = bits + offset(block)
             let place = index & (Self.blockLength - 1)
             let length = end - index
-            if width == 8, slope == 0 {
+            @inline(__always) func decode(_ distance: (Int) -> UInt64) {
+                var start = base &+ slope &* UInt64(truncatingIfNeeded: place)
                 for step in 0..<length {
-                    let value = base &+ UInt64(bits.load(fromByteOffset: place &+ step, as: UInt8.self))
-                    output[step] = Int64(bitPattern: value ^ mask)
+                    output[step] = Int64(bitPattern: (start &+ distance(place &+ step)) ^ mask)
+                    start &+= slope
                 }
-            } else {
-                for step in 0..<length {
-                    let start = base &+ slope &* UInt64(truncatingIfNeeded: place &+ step)
-                    let value = width == 0 ? start : start &+ Self.load(bits, place &+ step, width)
-                    output[step] = Int64(bitPattern: value ^ mask)
-                }
+            }
+            // A loop for each, so that the simple ones use vector instructions.
+            switch width {
+            case 0: decode { _ in 0 }
+            case 8: decode { UInt64(bits.load(fromByteOffset: $0, as: UInt8.self)) }
+            case 64: decode { UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: $0 &* 8, as: UInt64.self)) }
+            default: decode { Self.load(bits, $0, width & 63) }
             }
             output += length
             index = end
@@ -128,20 +130,8 @@ struct BlockIntegers {
         let before = target.count
         target.append(contentsOf: repeatElement(0, count: range.count))
         target.withUnsafeMutableBufferPointer { buffer in
-            var index = range.lowerBound
-            var output = before
-            while index < range.upperBound {
-                let block = index >> Self.blockShift
-                let end = min(range.upperBound, (block + 1) << Self.blockShift)
-                let (base, slope, width) = (base(block), slope(block), width(block))
-                let bits = bits + offset(block)
-                for index in index..<end {
-                    let place = index & (Self.blockLength - 1)
-                    let start = base &+ slope &* UInt64(truncatingIfNeeded: place)
-                    buffer[output] = width == 0 ? start : start &+ Self.load(bits, place, width)
-                    output += 1
-                }
-                index = end
+            buffer.baseAddress?.advanced(by: before).withMemoryRebound(to: Int64.self, capacity: range.count) {
+                read(range, turning: 0, into: $0)
             }
         }
     }

@@ -95,6 +95,36 @@ extension Transaction {
         return adjacency.pointee.run(slot, types: types).map { (adjacency, $0) }
     }
 
+    /// Expands many nodes with their relationships, and appends the number of each node's to `counts`. Ranges that follow one
+    /// another in a segment are copied as one. It may stop early once there are `limit` neighbours.
+    package func expand(
+        _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID], limit: Int,
+        neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>,
+        counts: inout ContiguousArray<Int>
+    ) {
+        var (source, pending) = (UnsafePointer<Adjacency>?.none, 0..<0)
+        func copyPending() {
+            source?.pointee.append(pending, to: &neighbours)
+            source?.pointee.relationshipIDs.append(pending, to: &relationships)
+            (source, pending) = (nil, 0..<0)
+        }
+        for node in nodes {
+            if let (adjacency, entries) = storedRun(node, direction, types) {
+                counts.append(entries.count)
+                if entries.isEmpty { continue }
+                if adjacency != source || entries.lowerBound != pending.upperBound { copyPending() }
+                (source, pending) = (adjacency, entries.lowerBound - pending.count..<entries.upperBound)
+            } else {
+                copyPending()
+                let before = neighbours.count
+                expand(NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
+                counts.append(neighbours.count - before)
+            }
+            if neighbours.count + pending.count >= limit { break }
+        }
+        copyPending()
+    }
+
     /// Appends the neighbours of a node and the ids of the relationships that lead to them, to two parallel arrays.
     ///
     /// An empty `types` means all types. A relationship from a node to itself appears once for `.outgoing`, once for

@@ -27,14 +27,9 @@ extension Transaction {
                 continue
             }
             if let label {
-                let candidates = ContiguousArray(cursor..<min(rangeEnd, cursor + UInt64(min(limit - found, 1024))))
-                let vector = Vector()
-                test(label, of: candidates, into: vector)
-                for row in candidates.indices where vector.cells.words[row] != 0 {
-                    ids.append(candidates[row])
-                    found += 1
-                }
-                cursor += UInt64(candidates.count)
+                let part = cursor..<min(rangeEnd, cursor + UInt64(min(limit - found, 1024)))
+                found += scanChanged(part, label: label, into: &ids)
+                cursor = part.upperBound
                 continue
             }
             let groupEnd = min((cursor | 63) + 1, rangeEnd)
@@ -48,6 +43,33 @@ extension Transaction {
             }
         }
         return cursor < end
+    }
+
+    /// Scans some ids of one range. The segment answers for all, and then those that have changed are asked.
+    private func scanChanged(_ part: Range<UInt64>, label: TokenID, into ids: inout ContiguousArray<UInt64>) -> Int {
+        let before = ids.count
+        var found = 0
+        var marks = [Bool](repeating: false, count: part.count)
+        ids.append(contentsOf: repeatElement(0, count: part.count))
+        ids.withUnsafeMutableBufferPointer { all in
+            marks.withUnsafeMutableBufferPointer { buffer in
+                let (ids, marks) = (UnsafeMutableBufferPointer(rebasing: all[before...]), buffer)
+                for row in ids.indices { ids[row] = part.lowerBound &+ UInt64(truncatingIfNeeded: row) }
+                if let (segment, first) = base.node(part.lowerBound) {
+                    let wanted = segment.labelSetsContaining(label)
+                    for row in 0..<min(ids.count, segment.slotCount - first) {
+                        marks[row] = wanted[segment.labelSetNumber(first &+ row)]
+                    }
+                }
+                forEachChanged(among: .init(ids), areNodes: true) { marks[$0] = hasLabel(label, NodeID(ids[$0])) }
+                found = ids.indices.reduce(0) { count, row in
+                    ids[count] = ids[row]
+                    return count &+ (marks[row] ? 1 : 0)
+                }
+            }
+        }
+        ids.removeLast(part.count - found)
+        return found
     }
 
     /// Scans a part of the base where no overlay has a node with the label. An overlay may still have removed the label
@@ -71,12 +93,13 @@ extension Transaction {
             ids.append(contentsOf: repeatElement(0, count: max(0, before + found + end - slot - ids.count)))
             ids.withUnsafeMutableBufferPointer { ids in
                 wanted.withUnsafeBufferPointer { wanted in
-                    while slot < end {
-                        ids[before + found] = cursor
-                        found += wanted[segment.labelSetNumber(slot)] ? 1 : 0
-                        cursor += 1
-                        slot += 1
+                    var (id, place) = (cursor, before + found)
+                    for slot in slot..<end {
+                        ids[place] = id
+                        place &+= wanted[segment.labelSetNumber(slot)] ? 1 : 0
+                        id &+= 1
                     }
+                    (cursor, found, slot) = (id, place - before, end)
                 }
             }
         }

@@ -27,6 +27,7 @@ struct ColumnGathering {
                 let slot = Int(first & (1 &<< shift &- 1))
                 if source.column?.pointee.read(slot..<slot + ids.count, into: vector) ?? false { return true }
             }
+            if readNeighbouring(ids, shift, into: vector) { return true }
             for row in cells.rows {
                 let id = ids[row]
                 let place = Int(truncatingIfNeeded: id &>> shift) & (Self.sourceCount - 1)
@@ -51,6 +52,22 @@ struct ColumnGathering {
             }
             return true
         }
+    }
+
+    /// Reads numbers of ids that lie close together, as they do behind a filter: decodes all between them, and picks.
+    private func readNeighbouring(_ ids: UnsafeBufferPointer<UInt64>, _ shift: UInt64, into vector: Vector) -> Bool {
+        guard let first = ids.first, let last = ids.last, first &>> shift == last &>> shift, first <= last,
+            last - first < min(3 * ids.count, 4096), ids.allSatisfy({ $0 &- first <= last &- first }),
+            let column = source(first &>> shift, vector)?.column, column.pointee.isDense, !column.pointee.isText
+        else { return false }
+        let slot = Int(first & (1 &<< shift &- 1))
+        let (slots, cells) = (slot..<slot + Int(last - first) + 1, vector.cells)
+        guard slots.upperBound <= column.pointee.slotCount, column.pointee.hasAll(slots) else { return false }
+        let all = UnsafeMutablePointer<Int64>.allocate(capacity: slots.count)
+        defer { all.deallocate() }
+        column.pointee.values.read(slots, turning: column.pointee.turnedBits, into: all)
+        for row in cells.rows { cells.words[row] = all[Int(truncatingIfNeeded: ids[row] &- first)] }
+        return true
     }
 
     private static func areConsecutive(_ ids: UnsafeBufferPointer<UInt64>) -> Bool {

@@ -48,11 +48,10 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         try numbering.number(keys, frame, &vectors)
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
         for (key, slot) in carried.enumerated() {
-            let values = numbering.newRows.lazy.map { [self] in numbering.value(ofKey: key, $0, frame) }
             if slot.isID {
-                groups.columns[slot.index].ids.append(contentsOf: values.map(\.entityID))
+                groups.columns[slot.index].ids += numbering.newValues(ofKey: key, frame).lazy.map(\.entityID)
             } else {
-                groups.columns[slot.index].values.append(contentsOf: values)
+                groups.columns[slot.index].values += numbering.newValues(ofKey: key, frame)
             }
         }
         grow(to: numbering.count)

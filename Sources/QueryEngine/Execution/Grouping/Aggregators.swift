@@ -40,23 +40,6 @@ class Aggregator {
 /// The memory for this many groups is kept from one execution to the next.
 private let keptCount = 1 << 12
 
-/// What an aggregate knows of one group. It never gets null.
-protocol Accumulation {
-    /// Whether it keeps all values until the end.
-    static var keepsValues: Bool { get }
-    mutating func add(_ value: Value) throws(GraphError)
-    mutating func add(integer: Int64) throws(GraphError)
-    mutating func add(float: Double)
-    /// Adds what another one has made of later rows.
-    mutating func absorb(_ other: Self) throws(GraphError)
-    /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
-    mutating func result(_ parameter: Value?) throws(GraphError) -> Value
-}
-
-extension Accumulation {
-    static var keepsValues: Bool { false }
-}
-
 /// An aggregate over the values of an expression. With DISTINCT each value counts once in a group.
 private final class ValueAggregator<State: Accumulation>: Aggregator {
     private let aggregate: Step.Aggregate
@@ -72,7 +55,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         seen = RowNumbering(for: aggregate, isGrouped)
     }
 
-    override func grow(to count: Int) { states.append(contentsOf: repeatElement(empty, count: count - states.count)) }
+    override func grow(to count: Int) { empty.fill(&states, to: count) }
 
     override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
         guard let argument = aggregate.argument else { return }
@@ -88,32 +71,19 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     }
 
     private func add(_ value: Value, _ group: Int, _ frame: Frame) throws(GraphError) {
-        switch value {
-        case .null: return
-        case .integer(let integer): try states[group].add(integer: integer)
-        case .float(let float): states[group].add(float: float)
-        default: try states[group].add(value)
-        }
+        if value.isNull { return }
+        try State.add(value, group, to: &states)
         try hold(value.byteCount, frame)
     }
 
     private func add(_ vector: Vector, _ groups: Groups, _ frame: Frame) throws(GraphError) {
-        let (cells, areFloats) = (vector.cells, vector.kind == .float)
+        let cells = vector.cells
         guard vector.isNumeric else {
             for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
             return
         }
         try hold(cells.count * MemoryLayout<Value>.stride, frame)
-        try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
-            for row in cells.rows where !cells.isNull[row] {
-                let group = groups?[row] ?? 0
-                if areFloats {
-                    states[group].add(float: cells.float(row))
-                } else {
-                    try states[group].add(integer: cells.words[row])
-                }
-            }
-        }
+        try State.add(numbers: vector, groups, to: &states)
     }
 
     private func hold(_ byteCount: @autoclosure () -> Int, _ frame: Frame) throws(GraphError) {
@@ -127,15 +97,15 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         guard let other = other as? Self else { return }
         parameter = parameter ?? other.parameter
         try hold(other.heldByteCount, frame)
-        for (index, group) in groups.enumerated() { try states[group].absorb(other.states[index]) }
+        try State.absorb(other.states, groups, into: &states)
     }
 
     override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
-        for group in groups { values.append(try states[group].result(parameter)) }
+        try State.appendResults(&states, groups, parameter, to: &values)
     }
 
     override func reset() {
-        states.removeAll(keepingCapacity: states.count < keptCount)
+        State.clear(&states, keepingAtMost: keptCount)
         seen.removeAll()
         (parameter, heldByteCount) = (nil, 0)
     }

@@ -1,0 +1,80 @@
+internal import GraphModel
+internal import Storage
+
+/// What an aggregate knows of one group. It never gets null.
+protocol Accumulation {
+    /// One for each group.
+    typealias States = ContiguousArray<Self>
+
+    /// Whether it keeps all values until the end.
+    static var keepsValues: Bool { get }
+    mutating func add(_ value: Value) throws(GraphError)
+    mutating func add(integer: Int64) throws(GraphError)
+    mutating func add(float: Double)
+    /// Adds what another one has made of later rows.
+    mutating func absorb(_ other: Self) throws(GraphError)
+    /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
+    mutating func result(_ parameter: Value?) throws(GraphError) -> Value
+
+    // No type implements the following itself. As requirements they are compiled for each type; as methods of a generic
+    // class they would look the type up for each row.
+    func fill(_ states: inout States, to count: Int)
+    static func add(_ value: Value, _ group: Int, to states: inout States) throws(GraphError)
+    static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
+    static func absorb(_ others: States, _ groups: ContiguousArray<Int>, into states: inout States) throws(GraphError)
+    static func appendResults(
+        _ states: inout States, _ groups: Range<Int>, _ parameter: Value?, to values: inout ContiguousArray<Value>
+    ) throws(GraphError)
+    static func clear(_ states: inout States, keepingAtMost count: Int)
+}
+
+extension Accumulation {
+    static var keepsValues: Bool { false }
+
+    func fill(_ states: inout States, to count: Int) { states += repeatElement(self, count: count - states.count) }
+
+    static func add(_ value: Value, _ group: Int, to states: inout States) throws(GraphError) {
+        switch value {
+        case .integer(let integer): try states[group].add(integer: integer)
+        case .float(let float): states[group].add(float: float)
+        default: try states[group].add(value)
+        }
+    }
+
+    static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
+        guard let groups else { return try states[0].add(numbers) }
+        let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
+        try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
+            if areFloats {
+                for row in cells.rows where !cells.isNull[row] { states[groups[row]].add(float: cells.float(row)) }
+            } else {
+                for row in cells.rows where !cells.isNull[row] {
+                    try states[groups[row]].add(integer: cells.words[row])
+                }
+            }
+        }
+    }
+
+    private mutating func add(_ numbers: Vector) throws(GraphError) {
+        let cells = numbers.cells
+        if numbers.kind == .float {
+            for row in cells.rows where !cells.isNull[row] { add(float: cells.float(row)) }
+        } else {
+            for row in cells.rows where !cells.isNull[row] { try add(integer: cells.words[row]) }
+        }
+    }
+
+    static func absorb(_ others: States, _ groups: ContiguousArray<Int>, into states: inout States) throws(GraphError) {
+        for (index, group) in groups.enumerated() { try states[group].absorb(others[index]) }
+    }
+
+    static func appendResults(
+        _ states: inout States, _ groups: Range<Int>, _ parameter: Value?, to values: inout ContiguousArray<Value>
+    ) throws(GraphError) {
+        for group in groups { values.append(try states[group].result(parameter)) }
+    }
+
+    static func clear(_ states: inout States, keepingAtMost count: Int) {
+        states.removeAll(keepingCapacity: states.count < count)
+    }
+}
