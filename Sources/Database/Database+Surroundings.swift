@@ -58,3 +58,21 @@ extension Database: QueryHelping {
 
     package func help(_ work: @escaping @Sendable () -> Bool) { workers.help(work) }
 }
+
+extension Database: OperatedSurroundings {
+    package var operations: ServerOperations { options.operations }
+
+    /// Lets a query's thread wait for asynchronous work, while another thread takes its place.
+    package func block(on work: @escaping @Sendable () async throws(GraphError) -> Void) throws(GraphError) {
+        var failure: GraphError?
+        whileBlocked {
+            failure = waitForOutcome { done in
+                Task {
+                    do throws(GraphError) { try await work() } catch { return done(error) }
+                    done(nil)
+                }
+            }
+        }
+        if let failure { throw failure }
+    }
+}

@@ -40,6 +40,7 @@ public final class Database: Sendable {
         public var importDirectory: String?
         /// Fetches an HTTP address for LOAD CSV, and blocks meanwhile; nil lets it fetch none.
         package var download: (@Sendable (String, ExecutionControl) throws(GraphError) -> DocumentBytes)?
+        package var operations = ServerOperations()
         /// What SHOW SETTINGS tells.
         public var settings: [SettingDescription] = []
         public init() {}
@@ -103,6 +104,8 @@ public final class Database: Sendable {
     public func close() async {
         await pipeline.close()
         workers.close()
+        // They refer to this database.
+        change { $0.operations = ServerOperations() }
     }
 
     /// Runs `body`, which waits for somebody outside, on a query thread without making other queries wait with it.

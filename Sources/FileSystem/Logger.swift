@@ -9,7 +9,7 @@ public struct Logger: Sendable {
     }
 
     private let label: String
-    private let output: LogOutput
+    package let output: LogOutput
 
     /// - Parameter label: the part of the program that the lines come from.
     public init(label: String, output: LogOutput) {

@@ -25,6 +25,10 @@ public struct SettingDescription: Sendable, Equatable {
     public var allowed: String
     /// Whether somebody has set it.
     public var isSet: Bool
+    /// Whether it can change while the server runs.
+    public var isDynamic = false
+    /// The value with which it was made.
+    public let startupValue: String?
 
     public init(
         name: String, meaning: String, value: String?, defaultValue: String?, allowed: String, isSet: Bool
@@ -32,6 +36,7 @@ public struct SettingDescription: Sendable, Equatable {
         self.name = name
         self.meaning = meaning
         self.value = value
+        startupValue = value
         self.defaultValue = defaultValue
         self.allowed = allowed
         self.isSet = isSet

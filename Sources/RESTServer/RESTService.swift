@@ -155,6 +155,7 @@ public final class RESTService: Sendable {
             database: database, control: control, configuration: options.configuration,
             openTransactions: openTransactions, metrics: { requests.metrics })
         ManagementRoutes(database: database, beans: beans).add(to: &table)
+        beans.offerToQueries()
         UserRoutes(database: database).add(to: &table)
         activity = ActivityRecorder(
             database: database, file: options.activityFile, logger: logger, metrics: { requests.metrics })

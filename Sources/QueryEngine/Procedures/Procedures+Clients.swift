@@ -43,8 +43,9 @@ extension Procedure {
             let settings = frame.control.surroundings?.settings ?? []
             return settings.filter { text.isEmpty || $0.name.lowercased().contains(text) }.map { setting in
                 [
-                    .string(setting.name), .string(setting.meaning), .string(setting.value ?? ""), .boolean(false),
-                    .string(setting.defaultValue ?? ""), .string(setting.value ?? ""), .boolean(setting.isSet),
+                    .string(setting.name), .string(setting.meaning), .string(setting.value ?? ""),
+                    .boolean(setting.isDynamic),
+                    .string(setting.defaultValue ?? ""), .string(setting.startupValue ?? ""), .boolean(setting.isSet),
                     .string(setting.allowed),
                 ]
             }

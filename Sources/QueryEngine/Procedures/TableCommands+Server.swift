@@ -153,9 +153,10 @@ extension TableCommand {
         rows: { frame, names in
             (frame.control.surroundings?.settings ?? []).filter { names?.contains($0.name) ?? true }.map { setting in
                 [
-                    "name": .string(setting.name), "value": .string(setting.value ?? ""), "isDynamic": .boolean(false),
+                    "name": .string(setting.name), "value": .string(setting.value ?? ""),
+                    "isDynamic": .boolean(setting.isDynamic),
                     "defaultValue": .string(setting.defaultValue ?? ""), "description": .string(setting.meaning),
-                    "startupValue": .string(setting.value ?? ""), "isExplicitlySet": .boolean(setting.isSet),
+                    "startupValue": .string(setting.startupValue ?? ""), "isExplicitlySet": .boolean(setting.isSet),
                     "validValues": .string(setting.allowed), "isDeprecated": .boolean(false),
                 ]
             }

@@ -13,7 +13,7 @@ public struct Configuration: Sendable {
         var otherKey: String?
     }
 
-    private var entries: [String: Entry] = [:]
+    var entries: [String: Entry] = [:]
     private var isReadingTuning = false
     /// While `coord.cfg` is read.
     private var coordinatorFile: CoordinatorFile?
@@ -237,9 +237,11 @@ public struct Configuration: Sendable {
     var descriptions: [SettingDescription] {
         Settings.all.map { setting in
             let value = setting.isSecret ? nil : entries[setting.name]?.text ?? setting.defaultText
-            return SettingDescription(
+            var description = SettingDescription(
                 name: setting.name, meaning: setting.meaning, value: value, defaultValue: setting.defaultText,
                 allowed: setting.allowed, isSet: entries[setting.name] != nil)
+            description.isDynamic = Settings.changeable.contains { $0.name == setting.name }
+            return description
         }
     }
 

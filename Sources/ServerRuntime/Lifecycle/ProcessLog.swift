@@ -37,7 +37,7 @@ package final class ProcessLog: Sendable {
 }
 
 extension Configuration {
-    fileprivate var logLevel: Logger.Level { Logger.Level(rawValue: value(Settings.logLevel).rawValue) ?? .info }
+    var logLevel: Logger.Level { Logger.Level(rawValue: value(Settings.logLevel).rawValue) ?? .info }
 
     /// Opens a file for lines. Throws `.configuration` with the setting that names it.
     func openLog(_ path: String, _ setting: String, period: Milliseconds) throws(GraphError) -> RotatingFile {

@@ -74,39 +74,6 @@ extension Server {
         if let failure { throw failure }
     }
 
-    /// Takes over what may change while the server runs, and says what takes a restart.
-    ///
-    /// - Parameter read: gives the configuration as it is now.
-    package func readAgain(_ log: ProcessLog, _ read: () throws(GraphError) -> Configuration) {
-        let configuration: Configuration
-        do throws(GraphError) { configuration = try read() } catch {
-            return logger.error("the configuration stays as it was: \(error.message)")
-        }
-        log.renew(configuration)
-        reopenRequestLog()
-        let earlier = latestConfiguration.withLock { latest -> Configuration in
-            defer { latest = configuration }
-            return latest
-        }
-        let options = Database.Options(configuration)
-        database?.change { current in
-            current.queryTimeout = options.queryTimeout
-            current.queryByteCountMaximum = options.queryByteCountMaximum
-            current.threadCountOfOneQuery = options.threadCountOfOneQuery
-            current.dialect = options.dialect
-            current.bookmarkTimeout = options.bookmarkTimeout
-            current.lockTimeout = options.lockTimeout
-            current.transactionByteCountMaximum = options.transactionByteCountMaximum
-        }
-        if let database { logSlowQueries(of: database, configuration) }
-        let changes = configuration.changes(since: earlier)
-        if changes.isEmpty { logger.info("the configuration has not changed") }
-        for (key, text) in changes {
-            let isTaken = Settings.changeable.contains { $0.name == key }
-            logger.info("\(key)=\(text) \(isTaken ? "is in force" : "takes a restart")")
-            if isTaken { recordChange("\(key)=\(text), by the signal HUP") }
-        }
-    }
 }
 
 extension Configuration {

@@ -3,6 +3,7 @@ internal import BoltServer
 public import Database
 public import FileSystem
 public import GraphModel
+internal import QueryEngine
 internal import RESTServer
 internal import Synchronization
 internal import Transport
@@ -71,6 +72,9 @@ public final class Server: Sendable {
         }
         var databaseOptions = Database.Options(configuration)
         security.complete(&databaseOptions)
+        databaseOptions.operations.changeSetting = { [weak self] key, text, client throws(GraphError) in
+            try self?.changeSetting(key, to: text, for: client)
+        }
         let database = Database(assembly.pipeline, options: databaseOptions)
         logSlowQueries(of: database, configuration)
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
@@ -128,8 +132,11 @@ public final class Server: Sendable {
             Settings.requestLogFile.name, period: configuration.value(Settings.requestLogPeriod))
     }
 
-    /// Notes in the audit log a change that no client has asked for.
-    func recordChange(_ what: String) { parts.withLock { $0?.security.audit }?.record(.change, "", "", nil, what) }
+    /// Notes a change in the audit log.
+    func recordChange(_ what: String, by client: QueryOrigin?) {
+        parts.withLock { $0?.security.audit }?.record(
+            .change, client?.user ?? "", client?.clientAddress ?? "", nil, what)
+    }
 
     /// Goes on in a new file if somebody has renamed the present one.
     func reopenRequestLog() { parts.withLock { $0?.requestLog }?.reopen() }

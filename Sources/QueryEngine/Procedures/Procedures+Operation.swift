@@ -1,0 +1,56 @@
+package import GraphModel
+
+/// What an operator can ask of the server around a database. A part is nil where no server offers it.
+package struct ServerOperations: Sendable {
+    /// The name, description and attributes of the management beans that fit a pattern.
+    package var beans: (@Sendable (_ pattern: String) -> [[Value]])?
+    /// Blocks until this member has what the master has committed.
+    package var pullUpdates: (@Sendable () throws(GraphError) -> Void)?
+    package var changeSetting: (@Sendable (_ key: String, _ text: String, QueryOrigin?) throws(GraphError) -> Void)?
+
+    package init() {}
+}
+
+/// Surroundings that may be part of a server.
+package protocol OperatedSurroundings: QuerySurroundings {
+    var operations: ServerOperations { get }
+}
+
+extension Procedure {
+    static let operationProcedures = [
+        Procedure(
+            "dbms.queryJmx", [Parameter("query", .string)],
+            gives: ["name": .string, "description": .string, "attributes": .map], mode: .dbms, needs: .operate,
+            "The management beans whose names fit a pattern, such as *:*."
+        ) { frame, arguments throws(GraphError) in
+            try offered(frame.operations?.beans, by: "a server", arguments)(try arguments.string(0))
+        },
+        Procedure(
+            "dbms.setConfigValue", [Parameter("setting", .string), Parameter("value", .string)], gives: [:],
+            mode: .dbms,
+            needs: .operate, "Changes a setting of this server until it reads its configuration again."
+        ) { frame, arguments throws(GraphError) in
+            let change = try offered(frame.operations?.changeSetting, by: "a server", arguments)
+            try change(try arguments.string(0), try arguments.string(1), frame.control.origin)
+            return []
+        },
+        Procedure(
+            "martlet.pullUpdates", gives: [:], mode: .dbms, needs: .operate,
+            "Waits until this member has what the master has committed."
+        ) { frame, arguments throws(GraphError) in
+            try offered(frame.operations?.pullUpdates, by: "a member of a cluster", arguments)()
+            return []
+        },
+    ]
+
+    private static func offered<Part>(_ part: Part?, by owner: String, _ arguments: Arguments) throws(GraphError)
+        -> Part
+    {
+        guard let part else { throw GraphError(.invalidRequest, "only \(owner) can run \(arguments.procedure.name)") }
+        return part
+    }
+}
+
+extension Frame {
+    fileprivate var operations: ServerOperations? { (control.surroundings as? any OperatedSurroundings)?.operations }
+}

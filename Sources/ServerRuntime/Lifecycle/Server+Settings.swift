@@ -1,0 +1,66 @@
+internal import Database
+internal import FileSystem
+package import GraphModel
+internal import QueryEngine
+internal import Synchronization
+
+// Settings that change while the server runs.
+extension Server {
+    /// Takes over what may change while the server runs, and says what takes a restart.
+    ///
+    /// - Parameter read: gives the configuration as it is now.
+    package func readAgain(_ log: ProcessLog, _ read: () throws(GraphError) -> Configuration) {
+        let configuration: Configuration
+        do throws(GraphError) { configuration = try read() } catch {
+            return logger.error("the configuration stays as it was: \(error.message)")
+        }
+        log.renew(configuration)
+        reopenRequestLog()
+        latestConfiguration.withLock { latest in
+            take(configuration, insteadOf: latest, from: nil)
+            latest = configuration
+        }
+    }
+
+    /// Changes one setting for a client. An empty text stands for the value at the start. Throws `.argumentError`.
+    func changeSetting(_ key: String, to text: String, for client: QueryOrigin?) throws(GraphError) {
+        guard let setting = Settings.changeable.first(where: { $0.name == key }) else {
+            let names = Settings.changeable.map(\.name).sorted().joined(separator: ", ")
+            throw GraphError(.argumentError, "\(key) cannot change while the server runs; these can: \(names)")
+        }
+        guard text.isEmpty || setting.accepts(text) else {
+            throw GraphError(.argumentError, "\(key)=\(text) is not valid; allowed: \(setting.allowed)")
+        }
+        latestConfiguration.withLock { latest in
+            let earlier = latest
+            latest.entries[key] = text.isEmpty ? configuration.entries[key] : .init(text: text, source: "a client")
+            take(latest, insteadOf: earlier, from: client)
+        }
+    }
+
+    private func take(_ configuration: Configuration, insteadOf earlier: Configuration, from client: QueryOrigin?) {
+        let changeable = Set(Settings.changeable.map(\.name))
+        let options = Database.Options(configuration)
+        logger.output.level = configuration.logLevel
+        database?.change { current in
+            current.queryTimeout = options.queryTimeout
+            current.queryByteCountMaximum = options.queryByteCountMaximum
+            current.threadCountOfOneQuery = options.threadCountOfOneQuery
+            current.dialect = options.dialect
+            current.bookmarkTimeout = options.bookmarkTimeout
+            current.lockTimeout = options.lockTimeout
+            current.transactionByteCountMaximum = options.transactionByteCountMaximum
+            for (index, setting) in options.settings.enumerated() where setting.isDynamic {
+                (current.settings[index].value, current.settings[index].isSet) = (setting.value, setting.isSet)
+            }
+        }
+        if let database { logSlowQueries(of: database, configuration) }
+        let changes = configuration.changes(since: earlier)
+        if changes.isEmpty { logger.info("the configuration has not changed") }
+        for (key, text) in changes {
+            let isTaken = changeable.contains(key)
+            logger.info("\(key)=\(text) \(isTaken ? "is in force" : "takes a restart")")
+            if isTaken { recordChange("\(key)=\(text)" + (client == nil ? ", by the signal HUP" : ""), by: client) }
+        }
+    }
+}
