@@ -223,6 +223,15 @@ if !coreOnly {
                 "GraphModel", "Security", "FileSystem", "Authentication", "Storage", "QueryEngine", "COpenSSL",
                 "Database", "Transport", "HTTPServer",
                 .product(name: "NIOCore", package: "swift-nio"),
+                .product(name: "NIOPosix", package: "swift-nio"),
+            ], exclude: ["DESIGN.md"]),
+        .systemLibrary(name: "CWideCharacters"),
+        module(
+            "Shell",
+            [
+                "GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltServer", "CWideCharacters",
+                .product(name: "NIOCore", package: "swift-nio"),
+                .product(name: "NIOPosix", package: "swift-nio"),
             ], exclude: ["DESIGN.md"]),
         module(
             "ServerRuntime",
@@ -237,7 +246,7 @@ if !coreOnly {
         .executableTarget(
             name: "martlet",
             dependencies: [
-                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "Tools", "ServerRuntime", "CCommit",
+                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "Tools", "Shell", "ServerRuntime", "CCommit",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Sources/MartletCommand", swiftSettings: swiftSettings, linkerSettings: oneFile),
         tests(

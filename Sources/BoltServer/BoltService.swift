@@ -3,6 +3,8 @@ public import Database
 public import GraphModel
 internal import HTTPServer
 internal import NIOCore
+internal import NIOPosix
+internal import Glibc
 internal import Synchronization
 public import Transport
 
@@ -66,23 +68,41 @@ public final class BoltService: Sendable {
     /// Listens, and returns the port. Throws `.network` when the address cannot be listened on.
     @discardableResult
     public func start() async throws(GraphError) -> Int {
+        // The transactions of a machine that is gone would hold their locks for ever.
+        let channel = try await listen(host: options.host, port: options.port, [.noticesAbsence], makePreparation())
+        let port = channel.localAddress?.port ?? 0
+        state.withLock { $0 = State(listener: channel, port: port) }
+        return port
+    }
+
+    /// Serves one end of a pair of sockets, and returns the other. Throws `.network`.
+    package func connectWithinProcess() throws(GraphError) -> Int32 {
+        var ends: [Int32] = [0, 0]
+        guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &ends) == 0 else {
+            throw GraphError(.network, "cannot make a pair of sockets: \(String(cString: strerror(errno)))")
+        }
+        let prepare = makePreparation()
+        // After a failure the client finds its end closed.
+        _ = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try prepare(channel) } }
+            .withConnectedSocket(ends[0])
+        return ends[1]
+    }
+
+    /// What sets up the channel of each new client.
+    private func makePreparation() -> @Sendable (any Channel) throws -> Void {
         let backend = BoltBackend(
             database: database, isClustered: database.status.mode == .ha,
             messageByteCountMaximum: options.messageByteCountMaximum,
             authenticator: options.authenticator, audit: options.audit,
             routes: { [weak self] clientAddress in self?.routes(clientAddress) ?? RoutingTable(alone: "") })
-        let (options, connections) = (options, connections)
-        // The transactions of a machine that is gone would hold their locks for ever.
-        let channel = try await listen(host: options.host, port: options.port, [.noticesAbsence]) { channel in
+        return { [options, connections] channel in
             let connection = BoltConnection(channel, backend, name: connections.nextName())
             let detector = ProtocolDetector(
                 connection, options.tlsLevel, options.security, discover: options.discover)
             try channel.pipeline.syncOperations.addHandler(detector)
             connections.add(connection, until: channel.closeFuture)
         }
-        let port = channel.localAddress?.port ?? 0
-        state.withLock { $0 = State(listener: channel, port: port) }
-        return port
     }
 
     private func routes(_ clientAddress: String?) -> RoutingTable {

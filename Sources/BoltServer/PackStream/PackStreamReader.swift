@@ -13,6 +13,9 @@ package struct PackStreamReader {
     /// Whether dates with a time zone hold an instant; before, they hold what a clock shows.
     private let usesUTC: Bool
 
+    /// For clients: makes a value of a structure that only results have, such as a node.
+    package var readEntity: ((_ tag: UInt8, _ fields: [Value]) throws(GraphError) -> Value)?
+
     package init(_ bytes: ByteBuffer, usesUTC: Bool = true) {
         self.bytes = bytes
         self.usesUTC = usesUTC
@@ -156,6 +159,9 @@ package struct PackStreamReader {
     private mutating func structure(fieldCount: Int) throws(GraphError) -> Value {
         let tag = try byte()
         guard let structure = ValueStructure(rawValue: tag) else {
+            if let readEntity, case .list(let fields) = try list(count: fieldCount) {
+                return try readEntity(tag, fields.elements)
+            }
             throw Self.error("a structure 0x\(String(tag, radix: 16)) cannot be a parameter")
         }
         guard structure.fieldCount == fieldCount else {

@@ -15,8 +15,8 @@ package struct ValueForm: Sendable, Equatable {
 }
 
 extension PackStreamWriter {
-    /// Writes any value; entities as the transaction sees them.
-    package mutating func value(_ value: Value, _ form: ValueForm, in transaction: Transaction) {
+    /// Writes any value; entities as the transaction sees them, and as null without one.
+    package mutating func value(_ value: Value, _ form: ValueForm, in transaction: Transaction?) {
         switch value {
         case .null: null()
         case .boolean(let boolean): self.value(boolean)
@@ -35,9 +35,9 @@ extension PackStreamWriter {
                 string(key)
                 self.value(element, form, in: transaction)
             }
-        case .node(let id): node(id, form, in: transaction)
-        case .relationship(let id): relationship(id, form, in: transaction)
-        case .path(let path): self.path(path, form, in: transaction)
+        case .node(let id): if let transaction { node(id, form, in: transaction) } else { null() }
+        case .relationship(let id): if let transaction { relationship(id, form, in: transaction) } else { null() }
+        case .path(let path): if let transaction { self.path(path, form, in: transaction) } else { null() }
         }
     }
 

@@ -1,0 +1,120 @@
+internal import ArgumentParser
+internal import FileSystem
+internal import GraphModel
+internal import ServerRuntime
+internal import Shell
+
+/// `martlet shell`. The names with one dash are those of `neo4j-shell`, the letters those of `cypher-shell`.
+struct ShellCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "shell", abstract: "Run Cypher, and walk the graph with cd and ls.",
+        discussion: "Without a command or a file it reads the standard input. Exit code 1 when a statement fails.")
+
+    private static func manual(_ name: String) -> NameSpecification {
+        [.customLong(name), .customLong(name, withSingleDash: true)]
+    }
+
+    @Option(
+        name: [.short, .long, .customLong("uri")],
+        help: "bolt://host:port for one server, neo4j:// for a cluster, with +s for TLS. Also NEO4J_URI.")
+    var address: String?
+
+    @Option(name: manual("host"), help: "The server, without --address.")
+    var host = "localhost"
+
+    @Option(name: manual("port"), help: "Its port for Bolt.")
+    var port = 7687
+
+    @Option(name: .shortAndLong, help: "Also NEO4J_USERNAME; neo4j by default.")
+    var username: String?
+
+    @Option(name: .shortAndLong, help: "Lists of processes show it: prefer NEO4J_PASSWORD, or the prompt.")
+    var password: String?
+
+    @Option(name: .customLong("tls-ca"), help: "File with the authority of the server's certificate.")
+    var authority: String?
+
+    @Option(name: .shortAndLong, help: "neo4j or system.")
+    var database: String?
+
+    @Option(name: manual("path"), help: "Open or create a store that no server has open.")
+    var path: String?
+
+    @Option(name: manual("config"), help: "Settings for --path.")
+    var config: String?
+
+    @Flag(name: manual("readonly"), help: "Refuse all changes.")
+    var isReadOnly = false
+
+    @Option(name: .shortAndLong, help: "Run this and exit; && joins commands.")
+    var command: String?
+
+    @Argument(help: "The same as --command.")
+    var statement: String?
+
+    @Option(name: [.short, .long, .customLong("file", withSingleDash: true)], help: "Run this file and exit.")
+    var file: String?
+
+    @Option(name: [.customShort("P"), .long], help: "A parameter: 'name => expression', or a map.")
+    var param: [String] = []
+
+    @Option(help: "auto is verbose, a table, on a terminal and plain elsewhere.")
+    var format = ResultFormat.auto
+
+    enum Failing: EnumerableFlag { case failFast, failAtEnd }
+
+    @Flag(help: "Whether a script stops at its first error.")
+    var failing = Failing.failFast
+
+    @Flag(help: "Never prompt.")
+    var nonInteractive = false
+
+    @Option(help: "File for typed lines, or disable; ~/.martlet_history by default.")
+    var history: String?
+
+    @Option(name: manual("name"), help: .hidden)
+    var serviceName: String?
+
+    @Option(name: manual("pid"), help: .hidden)
+    var processID: Int?
+
+    func validate() throws {
+        if processID != nil { throw ValidationError("-pid attached to a Java machine: use --address or --path") }
+        if path != nil, address != nil { throw ValidationError("name either --path or --address") }
+        if config != nil, path == nil { throw ValidationError("--config needs --path") }
+        if [command, statement, file].count(where: { $0 != nil }) > 1 {
+            throw ValidationError("name only one of --command, --file and a statement")
+        }
+    }
+
+    func run() async throws {
+        let environment = processEnvironment()
+        let server = try await openStore()
+        let named = address ?? environment["NEO4J_URI"] ?? environment["NEO4J_ADDRESS"] ?? "\(host):\(port)"
+        var options = ShellOptions(
+            try server.map { .process($0.connect) } ?? Destination(named, authorityPath: authority))
+        options.user = username ?? environment["NEO4J_USERNAME"]
+        options.password = password ?? environment["NEO4J_PASSWORD"]
+        options.database = database
+        options.isReadOnly = isReadOnly
+        options.script = (command ?? statement).map { .text($0) } ?? file.map { .file($0) }
+        options.parameters = param
+        options.format = format
+        options.stopsAtError = failing == .failFast
+        options.mayPrompt = !nonInteractive
+        if history != "disable" {
+            options.historyPath = history ?? environment["HOME"].map { $0 + "/.martlet_history" }
+        }
+        let hasSucceeded = await runShell(options)
+        await server?.close()
+        if !hasSucceeded { throw ExitStatus.failure }
+    }
+
+    private func openStore() async throws -> PrivateServer? {
+        guard let path else { return nil }
+        let overrides = ["\(Settings.location.name)=\(absolutePath(path))"] + (isReadOnly ? ["read_only=true"] : [])
+        return try await PrivateServer(try ServerCommand.ConfigurationOptions.load(config, overrides))
+    }
+}
+
+extension ResultFormat: ExpressibleByArgument {}

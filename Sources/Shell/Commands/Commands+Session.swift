@@ -1,0 +1,79 @@
+internal import GraphModel
+
+extension Command {
+    static let ofSession: [Command] = [
+        Command("begin", "[transaction]", "Open a transaction, also within another.") { session, _ in
+            try session.connection.begin()
+        },
+        Command("commit", "", "End a transaction. Only the outermost one stores the changes.") { session, _ in
+            try session.connection.commit()
+        },
+        Command("rollback", "", "Undo all open transactions.") { session, _ in try session.connection.rollBack() },
+        Command("param", "[NAME => ...]", "Set a parameter, or several by a map; list them; or clear them.") {
+            session, words in
+            try session.setParameters(words.text)
+        },
+        Command("source", "FILE", "Run a file.") { try $0.run(file: $1.arguments[0]) },
+        Command("use", "[DATABASE]", "Choose neo4j or system.") { session, words in
+            let (connection, before) = (session.connection, session.connection.options.database)
+            guard connection.depth == 0 else {
+                throw ShellError("a transaction is open: commit or rollback comes first")
+            }
+            connection.options.database = words[0]
+            do { try connection.run("CALL db.ping()") } catch {
+                connection.options.database = before
+                throw error
+            }
+        },
+        Command("format", "FORMAT", "Print results as verbose, plain, csv or json.") {
+            $0.format = try $1.arguments[0].choice()
+        },
+        Command("export", "NAME=...", "Set a variable; without a value, remove it.") { session, words in
+            let parts = words.text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(
+                \.trimmed.unquoted)
+            guard parts.count == 2, !parts[0].isEmpty else { throw ShellError("usage: export NAME=VALUE") }
+            if parts[0] == "TITLE_KEYS" { _ = try Filter(parts[1]) }
+            session.variables[parts[0]] = parts[1].isEmpty ? nil : parts[1]
+        },
+        Command("env", "", "List the variables.") { session, _ in
+            let places = (session.trail + [session.here]).map { "\($0.word.prefix(1))\($0.id)" }
+            let state = ["CURRENT_DIR": places.suffix(1), "WORKING_DIR": places.dropLast()].mapValues {
+                $0.joined(separator: ",")
+            }
+            for (name, text) in session.variables.merging(state, uniquingKeysWith: { $1 }).sorted(by: <) {
+                session.console.print("\(name)=\(text)")
+            }
+        },
+        Command("history", "", "List what was typed.") { session, _ in
+            for (number, line) in zip(1..., session.editor?.history ?? []) {
+                session.console.print("\(number)  \(line)")
+            }
+        },
+        Command("help", "[COMMAND]", "List the commands, or describe one. Also man.") { session, words in
+            let console = session.console
+            guard let command = try words[0].map(named) else {
+                for command in all { console.print(command.name.padded(to: 13) + command.summary) }
+                return console.print("A command may begin with a colon. All else is Cypher, and ends with a semicolon.")
+            }
+            console.print(command.usage)
+            console.print(command.summary)
+            for (form, meaning) in command.options { console.print("  " + form.padded(to: 28) + meaning) }
+        },
+        Command("exit", "", "Leave the shell. Also quit, or Ctrl-D.") { _, _ in throw Session.End() },
+    ]
+}
+
+extension Session {
+    /// The server works out the values.
+    func setParameters(_ text: String) throws {
+        switch text {
+        case "", "list": console.print(ValueText(row: Row(), isPlain: true).text(Value(fields: parameters)))
+        case "clear": parameters = [:]
+        default:
+            let map = text.hasPrefix("{") ? text : "{\(text.replacing("=>", with: ":", maxReplacements: 1))}"
+            for (name, value) in try connection.rows("RETURN \(map)", parameters).flatMap({ $0[0].entries }) {
+                parameters[name] = value
+            }
+        }
+    }
+}
