@@ -88,7 +88,7 @@ var targets: [Target] = [
     tests("TransferTests", ["GraphModel", "Transfer", "TestSupport"]),
     tests("FileSystemTests", ["FileSystem", "TestSupport"]),
     tests("LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
-    tests("CoordinationTests", ["GraphModel", "Coordination", "TestSupport"]),
+    tests("CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"]),
     tests(
         "EtcdCoordinationTests",
         ["GraphModel", "FileSystem", "JSON", "Coordination", "EtcdCoordination", "TestSupport"]),

@@ -34,13 +34,16 @@ extension RaftCore {
 
     private mutating func say(_ nonces: [String: UInt64], _ now: Instant, _ actions: inout [Action]) {
         introducesAt = now + options.heartbeatInterval
-        for peer in others { actions.append(.send(.newcomer(nonces: nonces), to: peer)) }
+        // The leader may have joined after this one's list was written.
+        for peer in Self.ordered(others + [leaderAddress].compactMap(\.self)) {
+            actions.append(.send(.newcomer(nonces: nonces), to: peer))
+        }
     }
 
     mutating func heard(
         _ nonces: [String: UInt64], ofNewcomer sender: String, _ now: Instant, _ actions: inout [Action]
     ) {
-        guard let nonce = nonces[sender], nonce != 0 else { return }
+        guard let nonce = nonces[sender], nonce != 0, receivers.contains(sender) else { return }
         let isNews = newcomers[sender] != nonce
         if isNewcomer {
             newcomers[sender] = nonce

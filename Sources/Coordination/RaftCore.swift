@@ -59,8 +59,9 @@ public struct RaftCore: Sendable {
     }
 
     public let address: String
-    /// The other coordinators, in ascending order.
-    let others: [String]
+    /// The coordinators that the configuration names, in ascending order.
+    let configured: [String]
+    var group = Group()
     let options: Options
     private var generator: SplitMix
     var hard: RaftHardState
@@ -77,8 +78,8 @@ public struct RaftCore: Sendable {
     /// When this newcomer next tells the others which nonces it knows.
     var introducesAt: Instant
     /// The last value known to be committed.
-    public private(set) var committed: ClusterRegister
-    private var commitIndex: UInt64 = 0
+    public internal(set) var committed: ClusterRegister
+    var commitIndex: UInt64 = 0
 
     /// The most requests that may wait at the leader. Further ones are sent away, and the members ask again.
     static let waitingRequestCountMaximum = 256
@@ -88,7 +89,7 @@ public struct RaftCore: Sendable {
         now: Instant
     ) {
         self.address = address
-        others = coordinators.filter { $0 != address }.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        configured = Self.ordered(coordinators + [address])
         self.options = options
         generator = SplitMix(seed: seed)
         hard = hardState
@@ -107,7 +108,7 @@ public struct RaftCore: Sendable {
     }
     public var term: UInt64 { hard.term }
     public var leader: String? { isLeader ? address : leaderAddress }
-    var majority: Int { (others.count + 1) / 2 + 1 }
+    var majority: Int { voters.count / 2 + 1 }
 
     /// When ``step(_:now:into:)`` must be called with `.tick` at the latest.
     public var nextTickAt: Instant {
@@ -121,6 +122,8 @@ public struct RaftCore: Sendable {
     }
 
     public mutating func step(_ event: Event, now: Instant, into actions: inout [Action]) {
+        // Before any other message, so that a coordinator with another list does not heed that.
+        tellGroup(now, &actions)
         switch event {
         case .tick: tick(now, &actions)
         case .received(let message, let sender): received(message, sender, now, &actions)
@@ -133,14 +136,12 @@ public struct RaftCore: Sendable {
             introduceItself(now, &actions)
         } else if case .leader(let leader) = role {
             // This is check-quorum: a leader that cannot reach a majority must not look like one.
-            let reachable = leader.peers.values.count {
-                now.milliseconds(since: $0.lastContact) < options.electionTimeout
-            }
-            if reachable + 1 < majority { return becomeFollower(now, leader: nil, &actions) }
+            if !hasMajority(leader, where: { isRecent($0, now) }) { return becomeFollower(now, leader: nil, &actions) }
             if now >= leader.nextHeartbeatAt { broadcast(now, &actions) }
         } else if now >= electionAt {
             postponeElection(now)
             leaderAddress = nil
+            guard voters.contains(address), group.abstainsUntil.map({ now >= $0 }) ?? true else { return }
             role = .preCandidate(granted: [address])
             if majority == 1 { return startElection(now, &actions) }
             for peer in others {
@@ -182,11 +183,11 @@ public struct RaftCore: Sendable {
 
     private mutating func becomeLeader(_ now: Instant, _ actions: inout [Action]) {
         var peers: [String: Leader.Peer] = [:]
-        for peer in others { peers[peer] = Leader.Peer(lastContact: now) }
+        for peer in receivers { peers[peer] = Leader.Peer(lastContact: now) }
         role = .leader(Leader(peers: peers, nextHeartbeatAt: now))
         leaderAddress = nil
         // Nothing earlier counts as committed before an entry of this term is.
-        hard.entry = RaftEntry(index: hard.entry.index + 1, term: hard.term, register: hard.entry.register)
+        (hard.entry.index, hard.entry.term) = (hard.entry.index + 1, hard.term)
         actions.append(.persist(hard))
         broadcast(now, &actions)
         advanceCommit(now, &actions)
@@ -194,7 +195,8 @@ public struct RaftCore: Sendable {
 
     private mutating func received(_ message: RaftMessage, _ sender: String, _ now: Instant, _ actions: inout [Action])
     {
-        guard others.contains(sender) else { return }
+        if case .group(let list) = message { return heard(list, from: sender, now, &actions) }
+        guard heeds(sender) else { return }
         switch message {
         case .newcomer(let nonces): return heard(nonces, ofNewcomer: sender, now, &actions)
         case .founded(let nonces): return takePart(inGroupOf: nonces, now, &actions)
@@ -208,7 +210,7 @@ public struct RaftCore: Sendable {
             return
         }
         if case .preVoteReply(let term, true) = message {
-            guard case .preCandidate(var granted) = role, term == hard.term + 1 else { return }
+            guard case .preCandidate(var granted) = role, term == hard.term + 1, voters.contains(sender) else { return }
             granted.insert(sender)
             role = .preCandidate(granted: granted)
             if granted.count >= majority { startElection(now, &actions) }
@@ -230,7 +232,7 @@ public struct RaftCore: Sendable {
             return
         }
         switch message {
-        case .preVote, .preVoteReply, .newcomer, .founded: break
+        case .preVote, .preVoteReply, .newcomer, .founded, .group: break
         case .vote(_, let lastTerm, let lastIndex):
             let granted = (hard.votedFor == nil || hard.votedFor == sender) && mayVote(lastTerm, lastIndex)
             if granted && hard.votedFor == nil {
@@ -240,7 +242,7 @@ public struct RaftCore: Sendable {
             if granted { postponeElection(now) }
             actions.append(.send(.voteReply(term: hard.term, granted: granted), to: sender))
         case .voteReply(_, let isGranted):
-            guard isGranted, case .candidate(var granted) = role else { return }
+            guard isGranted, voters.contains(sender), case .candidate(var granted) = role else { return }
             granted.insert(sender)
             role = .candidate(granted: granted)
             if granted.count >= majority { becomeLeader(now, &actions) }
@@ -282,99 +284,6 @@ public struct RaftCore: Sendable {
             .send(
                 .appendReply(term: hard.term, matchIndex: matches ? hard.entry.index : 0, heartbeat: heartbeat),
                 to: sender))
-    }
-
-    // MARK: Leading
-
-    private mutating func broadcast(_ now: Instant, _ actions: inout [Action]) {
-        guard case .leader(var leader) = role else { return }
-        leader.heartbeat += 1
-        leader.nextHeartbeatAt = now + options.heartbeatInterval
-        role = .leader(leader)
-        for peer in others {
-            let isBehind = (leader.peers[peer]?.matchIndex ?? 0) < hard.entry.index
-            actions.append(
-                .send(
-                    .append(
-                        term: hard.term, entry: isBehind ? hard.entry : nil, commitIndex: commitIndex,
-                        heartbeat: leader.heartbeat, nonce: newcomersAtElection[peer] ?? 0), to: peer))
-        }
-    }
-
-    private mutating func advanceCommit(_ now: Instant, _ actions: inout [Action]) {
-        guard case .leader(var leader) = role, commitIndex < hard.entry.index else { return }
-        let holders = leader.peers.values.count { $0.matchIndex >= hard.entry.index } + 1
-        guard holders >= majority else { return }
-        commitIndex = hard.entry.index
-        committed = hard.entry.register
-        if let writer = leader.writer {
-            actions.append(.reply(RegisterReply(id: writer.id, outcome: .written(committed)), to: writer.client))
-            leader.writer = nil
-        }
-        actions.append(.committed(committed))
-        let waiting = leader.waitingWrites
-        leader.waitingWrites = []
-        role = .leader(leader)
-        answerReads(&actions)
-        for (request, client) in waiting { handle(request, client, now, &actions) }
-    }
-
-    private mutating func answerReads(_ actions: inout [Action]) {
-        guard case .leader(var leader) = role, commitIndex == hard.entry.index || committedInTerm else { return }
-        leader.waitingReads.removeAll { waiting in
-            let confirmations = leader.peers.values.count { $0.heartbeat >= waiting.heartbeat } + 1
-            guard confirmations >= majority else { return false }
-            actions.append(.reply(RegisterReply(id: waiting.id, outcome: .value(committed)), to: waiting.client))
-            return true
-        }
-        role = .leader(leader)
-    }
-
-    /// Whether this leader has committed an entry of its own term. Only then does it know what is committed.
-    private var committedInTerm: Bool {
-        commitIndex > 0 && (commitIndex == hard.entry.index || hard.entry.index == commitIndex + 1 && hasWriter)
-    }
-
-    private var hasWriter: Bool {
-        if case .leader(let leader) = role { return leader.writer != nil }
-        return false
-    }
-
-    private mutating func handle(
-        _ request: RegisterRequest, _ client: String, _ now: Instant, _ actions: inout [Action]
-    ) {
-        guard case .leader(var leader) = role,
-            leader.waitingReads.count + leader.waitingWrites.count < Self.waitingRequestCountMaximum
-        else {
-            actions.append(.reply(RegisterReply(id: request.id, outcome: .redirect(leaderAddress)), to: client))
-            return
-        }
-        switch request.operation {
-        case .read:
-            leader.waitingReads.append((leader.heartbeat + 1, request.id, client))
-            role = .leader(leader)
-            broadcast(now, &actions)
-            answerReads(&actions)
-        case .compareAndSet(let expected, let register):
-            // Only one change at a time, because the next one is compared with the result of this one.
-            guard commitIndex == hard.entry.index else {
-                leader.waitingWrites.append((request, client))
-                role = .leader(leader)
-                return
-            }
-            guard expected == hard.entry.register.revision else {
-                actions.append(.reply(RegisterReply(id: request.id, outcome: .conflict(committed)), to: client))
-                return
-            }
-            var next = register
-            next.revision = expected + 1
-            hard.hold(RaftEntry(index: hard.entry.index + 1, term: hard.term, register: next))
-            actions.append(.persist(hard))
-            leader.writer = (request.id, client)
-            role = .leader(leader)
-            broadcast(now, &actions)
-            advanceCommit(now, &actions)
-        }
     }
 }
 

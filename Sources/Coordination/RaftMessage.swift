@@ -17,13 +17,15 @@ public enum RaftMessage: Sendable, Equatable {
     case newcomer(nonces: [String: UInt64])
     /// All coordinators were newcomers at the same time, with these nonces. So nothing had been decided before.
     case founded(nonces: [String: UInt64])
+    /// Sent a few times a second. Earlier releases drop it.
+    case group(GroupList)
 
     public var term: UInt64 {
         switch self {
         case .preVote(let term, _, _), .preVoteReply(let term, _), .vote(let term, _, _), .voteReply(let term, _),
             .append(let term, _, _, _, _), .appendReply(let term, _, _):
             term
-        case .newcomer, .founded: 0
+        case .newcomer, .founded, .group: 0
         }
     }
 
@@ -38,10 +40,16 @@ public enum RaftMessage: Sendable, Equatable {
         case .vote(let term, let lastTerm, let lastIndex): numbers(3, term, lastTerm, lastIndex)
         case .voteReply(let term, let granted): numbers(4, term, granted ? 1 : 0)
         case .append(let term, let entry, let commitIndex, let heartbeat, let nonce):
-            numbers(5, term, commitIndex, heartbeat, nonce)
+            // Earlier releases must not take an entry without its voters, so such a one has a tag that they drop.
+            numbers(entry?.voters == nil ? 5 : 9, term, commitIndex, heartbeat, nonce)
             writer.write(entry != nil)
             entry?.encode(into: &writer)
         case .appendReply(let term, let matchIndex, let heartbeat): numbers(6, term, matchIndex, heartbeat)
+        case .group(let list):
+            numbers(10)
+            writer.write(addresses: list.voters)
+            writer.write(list.isAgreed)
+            writer.write(list.isNewcomer)
         case .newcomer(let nonces):
             numbers(7)
             writer.write(nonces: nonces)
@@ -58,17 +66,21 @@ public enum RaftMessage: Sendable, Equatable {
         case 2: self = .preVoteReply(term: try reader.read(), granted: try reader.read(UInt64.self) == 1)
         case 3: self = .vote(term: try reader.read(), lastTerm: try reader.read(), lastIndex: try reader.read())
         case 4: self = .voteReply(term: try reader.read(), granted: try reader.read(UInt64.self) == 1)
-        case 5:
+        case 5, 9:
             let term: UInt64 = try reader.read()
             let commitIndex: UInt64 = try reader.read()
             let heartbeat: UInt64 = try reader.read()
             let nonce: UInt64 = try reader.read()
-            let entry = try reader.readBool() ? try RaftEntry(&reader) : nil
+            let entry = try reader.readBool() ? try RaftEntry(&reader, hasVoters: tag == 9) : nil
             self = .append(term: term, entry: entry, commitIndex: commitIndex, heartbeat: heartbeat, nonce: nonce)
         case 6:
             self = .appendReply(term: try reader.read(), matchIndex: try reader.read(), heartbeat: try reader.read())
         case 7: self = .newcomer(nonces: try reader.readNonces())
         case 8: self = .founded(nonces: try reader.readNonces())
+        case 10:
+            self = .group(
+                try GroupList(
+                    voters: reader.readAddresses(), isAgreed: reader.readBool(), isNewcomer: reader.readBool()))
         default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no coordinator message")
         }
     }
@@ -79,10 +91,13 @@ public struct RaftEntry: Sendable, Equatable {
     public var index: UInt64 = 0
     public var term: UInt64 = 0
     public var register = ClusterRegister()
+    /// The coordinators, in ascending order; nil until an operator changes them.
+    public var voters: [String]?
 
     public init() {}
 
-    public init(index: UInt64, term: UInt64, register: ClusterRegister) {
+    public init(index: UInt64, term: UInt64, register: ClusterRegister, voters: [String]? = nil) {
+        self.voters = voters
         self.index = index
         self.term = term
         self.register = register
@@ -92,12 +107,14 @@ public struct RaftEntry: Sendable, Equatable {
         writer.write(index)
         writer.write(term)
         register.encode(into: &writer)
+        if let voters { writer.write(addresses: voters) }
     }
 
-    public init(_ reader: inout ByteReader) throws(MalformedBytes) {
+    public init(_ reader: inout ByteReader, hasVoters: Bool = false) throws(MalformedBytes) {
         index = try reader.read()
         term = try reader.read()
         register = try ClusterRegister(&reader)
+        if hasVoters { voters = try reader.readAddresses() }
     }
 }
 
@@ -133,7 +150,8 @@ public struct RaftHardState: Sendable, Equatable {
     public var founders: [String: UInt64] = [:]
 
     static let magic: [UInt8] = Array("MCRD".utf8)
-    static let formatVersion: UInt16 = 2
+    /// Only a state whose entry names voters has it. Others keep version 2, which earlier releases read.
+    static let formatVersion: UInt16 = 3
 
     public init() {}
 
@@ -150,7 +168,7 @@ public struct RaftHardState: Sendable, Equatable {
     public func encode() -> [UInt8] {
         var writer = ByteWriter()
         writer.write(raw: Self.magic)
-        writer.write(Self.formatVersion)
+        writer.write(entry.voters == nil ? 2 : Self.formatVersion)
         writer.write(term)
         writer.write(string: votedFor ?? "")
         entry.encode(into: &writer)
@@ -176,7 +194,7 @@ public struct RaftHardState: Sendable, Equatable {
         term = try reader.read()
         let vote = try reader.readString()
         votedFor = vote.isEmpty ? nil : vote
-        entry = try RaftEntry(&reader)
+        entry = try RaftEntry(&reader, hasVoters: version >= 3)
         guard version >= 2 else { return }
         nonce = try reader.read()
         founders = try reader.readNonces()

@@ -23,7 +23,7 @@ public struct RegisterClient: Sendable {
         case observed(ClusterRegister)
     }
 
-    private let coordinators: [String]
+    private var coordinators: [String]
     private let options: Options
     private var target = 0
     private var redirected: String?
@@ -89,6 +89,8 @@ public struct RegisterClient: Sendable {
     public mutating func received(_ reply: RegisterReply, now: Instant, into actions: inout [Action]) {
         switch reply.outcome {
         case .changed(let register): if isInformed { observe(register, now, &actions) }
+        case .group(let addresses): coordinators = addresses
+        case .notYet: break
         case .redirect(let address):
             guard let pending, pending.ids.contains(reply.id) else { return }
             if let address, address != redirected {

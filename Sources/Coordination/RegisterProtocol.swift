@@ -7,6 +7,8 @@ public struct RegisterRequest: Sendable, Equatable {
         case read
         /// Replaces the value if it still has this revision. The new value gets the next one.
         case compareAndSet(expected: UInt64, ClusterRegister)
+        /// Takes several steps, so the client repeats it until the answer is ``RegisterReply/Outcome/group(_:)``.
+        case change(GroupChange)
     }
     /// Chosen by the member. The answer has the same id.
     public let id: UInt64
@@ -21,6 +23,9 @@ public struct RegisterRequest: Sendable, Equatable {
         writer.write(id)
         switch operation {
         case .read: writer.write(UInt8(1))
+        case .change(.add(let address)), .change(.remove(let address)):
+            writer.write(UInt8(operation == .change(.add(address)) ? 3 : 4))
+            writer.write(string: address)
         case .compareAndSet(let expected, let register):
             writer.write(UInt8(2))
             writer.write(expected)
@@ -34,6 +39,8 @@ public struct RegisterRequest: Sendable, Equatable {
         switch tag {
         case 1: operation = .read
         case 2: operation = .compareAndSet(expected: try reader.read(), try ClusterRegister(&reader))
+        case 3: operation = .change(.add(try reader.readString()))
+        case 4: operation = .change(.remove(try reader.readString()))
         default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no register operation")
         }
     }
@@ -52,6 +59,10 @@ public struct RegisterReply: Sendable, Equatable {
         case redirect(String?)
         /// Not an answer: the value has changed. The coordinators tell this to every member.
         case changed(ClusterRegister)
+        /// The coordinators are these. Once they have changed, it also comes with each value, without an id.
+        case group([String])
+        /// Why a change of the coordinators is not complete.
+        case notYet(String)
     }
     public let id: UInt64
     public let outcome: Outcome
@@ -75,6 +86,12 @@ public struct RegisterReply: Sendable, Equatable {
             writer.write(UInt8(4))
             writer.write(string: address ?? "")
         case .changed(let value): register(5, value)
+        case .group(let addresses):
+            writer.write(UInt8(6))
+            writer.write(addresses: addresses)
+        case .notYet(let reason):
+            writer.write(UInt8(7))
+            writer.write(string: reason)
         }
     }
 
@@ -89,6 +106,8 @@ public struct RegisterReply: Sendable, Equatable {
             let address = try reader.readString()
             outcome = .redirect(address.isEmpty ? nil : address)
         case 5: outcome = .changed(try ClusterRegister(&reader))
+        case 6: outcome = .group(try reader.readAddresses())
+        case 7: outcome = .notYet(try reader.readString())
         default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no register answer")
         }
     }

@@ -68,7 +68,7 @@ package final class Transcript {
             switch reply.outcome {
             case .written(let register): ("done, revision \(register.revision)", false)
             case .conflict(let register): ("no, revision \(register.revision) says \(describe(register))", false)
-            case .value, .redirect, .changed: nil
+            case .value, .redirect, .changed, .group, .notYet: nil
             }
         case .raft: nil
         }

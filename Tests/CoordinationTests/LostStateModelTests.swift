@@ -1,4 +1,5 @@
 import Coordination
+import FileSystem
 import GraphModel
 import TestSupport
 import Testing
@@ -20,9 +21,16 @@ import Testing
         var lossCount = 0
         private var requests: UInt64 = 0
 
-        init(_ seed: UInt64, count: Int, breaksRule: Bool) {
+        /// The group that was committed last. An operator changes it if there are spare coordinators.
+        private var group: [String]
+        private var wish: GroupChange?
+        var changeCount = 0
+
+        init(_ seed: UInt64, count: Int, spareCount: Int = 0, breaksRule: Bool) {
             generator = SeededGenerator(seed: seed)
-            names = (1...count).map { "c\($0)" }
+            names = (1...count + spareCount).map { "c\($0)" }
+            group = Array(names[..<count])
+            if spareCount > 0 { wish = .add(names[count]) }
             self.breaksRule = breaksRule
             for name in names where below(3) > 0 { start(name) }
         }
@@ -33,7 +41,7 @@ import Testing
             let hard = disks[name] ?? (breaksRule ? RaftHardState() : RaftHardState(newcomer: generator.next()))
             disks[name] = hard
             cores[name] = RaftCore(
-                address: name, coordinators: names, hardState: hard, seed: generator.next(), now: now)
+                address: name, coordinators: group, hardState: hard, seed: generator.next(), now: now)
         }
 
         func step(_ name: String, _ event: RaftCore.Event) {
@@ -43,6 +51,10 @@ import Testing
                 switch action {
                 case .persist(let hard): disks[name] = hard
                 case .send(let message, let target):
+                    var writer = ByteWriter()
+                    message.encode(into: &writer)
+                    var reader = ByteReader(writer.bytes)
+                    if (try? RaftMessage(&reader)) != message { violation = "\(message) is read as something else" }
                     // Now and then a message is very late: from a world that is gone.
                     for _ in 0..<[0, 1, 1, 1, 1, 1, 1, 2][Int(below(8))] {
                         messages.append(
@@ -53,6 +65,9 @@ import Testing
                         violation = "revision \(register.revision) was \(known) and is \(register)"
                     }
                     committed[register.revision] = register
+                    if let voters = cores[name]?.voters, voters != group {
+                        (group, changeCount) = (voters, changeCount + 1)
+                    }
                 case .reply, .note: break
                 }
             }
@@ -64,11 +79,12 @@ import Testing
         }
 
         private func mayLose(_ name: String) -> Bool {
-            names.count { $0 != name && disks[$0].map { $0.nonce == 0 } ?? false } > names.count / 2
+            let groups = [group] + cores.values.filter(\.isLeader).map(\.voters)
+            return groups.allSatisfy { $0.count { $0 != name && disks[$0]?.nonce == 0 } > $0.count / 2 }
         }
 
-        func run() {
-            for _ in 0..<2000 {
+        func run(stepCount: Int = 2000) {
+            for _ in 0..<stepCount {
                 now = now + 5
                 for name in names { step(name, .tick) }
                 let due = messages.filter { $0.at <= now }
@@ -94,6 +110,10 @@ import Testing
                         .request(
                             .init(id: requests, operation: .compareAndSet(expected: core.newest.revision, register)),
                             from: "m"))
+                case 21 where wish != nil: wish = group.contains(name) && below(3) == 0 ? .remove(name) : .add(name)
+                case 22...30:
+                    guard let wish else { break }
+                    for name in names { step(name, .request(.init(id: 1, operation: .change(wish)), from: "m")) }
                 default: break
                 }
                 if violation != nil { return }
@@ -114,6 +134,18 @@ import Testing
         #expect(
             decisions > 3000 && losses > 300, "\(decisions) decisions and \(losses) losses are too few to mean anything"
         )
+    }
+
+    @Test(arguments: [1, 3, 4])
+    func changesOfTheGroupLoseNoDecision(count: Int) {
+        var changes = 0
+        for seed in 1...100 as ClosedRange<UInt64> {
+            let world = World(seed, count: count, spareCount: 2, breaksRule: false)
+            world.run(stepCount: 10_000)
+            if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }
+            changes += world.changeCount
+        }
+        #expect(changes > 100, "\(changes) changes are too few to mean anything")
     }
 
     /// The same worlds notice coordinators that count without their state.

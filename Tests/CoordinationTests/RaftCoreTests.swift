@@ -13,7 +13,7 @@ import Testing
         /// Also the nonces.
         private var starts: UInt64 = 0
         var now = Instant(nanoseconds: 1_000_000_000)
-        let names: [String]
+        var names: [String]
 
         init(_ count: Int) {
             names = (1...count).map { "c\($0)" }

@@ -64,7 +64,7 @@ import Testing
                         "seed \(seed): revision \(register.revision) was written twice")
                     writers[register.revision] = member
                     revisions[member] = max(revisions[member], register.revision)
-                case .redirect: Issue.record("seed \(seed): nothing was wrong with the key")
+                case .redirect, .group, .notYet: Issue.record("seed \(seed): nothing was wrong with the key")
                 }
             }
             benches[member].replies = []
