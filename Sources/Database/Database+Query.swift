@@ -207,6 +207,7 @@ extension Database {
             let access = control.access
             try access.require(query.privilege, at: .statement)
             var consumer = consumer
+            if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)
             try consumer.begin(columns: query.columns, in: transaction)
             let statistics = try query.run(

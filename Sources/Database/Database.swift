@@ -72,6 +72,7 @@ public final class Database: Sendable {
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
     let events = TransactionEvents()
+    package let writingTransactions = WritingTransactions()
     /// Steps of detached transactions that are under way.
     let detachedSteps = Atomic<Int>(0)
     private let boltAddressState = Mutex("")

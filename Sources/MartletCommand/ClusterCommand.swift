@@ -10,7 +10,7 @@ struct ClusterCommand: AsyncParsableCommand {
         commandName: "cluster", abstract: "Try a cluster on this machine; look after a running one.",
         subcommands: [
             Run.self, Stop.self, Status.self, SwitchMaster.self, RemoveMember.self, Checksums.self, Branches.self,
-            AcceptLoss.self, TakeOver.self, UpgradeCheck.self,
+            AcceptLoss.self, TakeOver.self, UpgradeCheck.self, AddCoordinator.self, RemoveCoordinator.self,
         ])
 
     struct Run: AsyncParsableCommand {
@@ -125,6 +125,41 @@ struct ClusterCommand: AsyncParsableCommand {
             try await ClusterTool.removeMember(from: from, member)
             StandardStream.output.writeLine("member \(member) is out of the cluster")
         }
+    }
+
+    struct CoordinatorOptions: ParsableArguments {
+        @Option(
+            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
+        var from = "127.0.0.1:7474"
+
+        @Argument(help: ArgumentHelp("Its ha.coordinator.", valueName: "host:port"))
+        var address: String
+
+        func change(isAdded: Bool) async throws {
+            let all = try await ClusterTool.changeCoordinator(address, isAdded: isAdded, from: from)
+            StandardStream.output.writeLine(
+                "Write this into every configuration; no restart is needed:\nha.coordinators=\(all)")
+        }
+    }
+
+    struct AddCoordinator: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "add-coordinator", abstract: "Add a coordinator while the cluster runs.",
+            discussion: "Start it before, with the present coordinators and itself in ha.coordinators.")
+
+        @OptionGroup var options: CoordinatorOptions
+
+        func run() async throws { try await options.change(isAdded: true) }
+    }
+
+    struct RemoveCoordinator: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "remove-coordinator", abstract: "Remove a coordinator while the cluster runs.",
+            discussion: "Most of the others must answer. Stop it afterwards, and delete its .coordinator file.")
+
+        @OptionGroup var options: CoordinatorOptions
+
+        func run() async throws { try await options.change(isAdded: false) }
     }
 
     struct Checksums: AsyncParsableCommand {

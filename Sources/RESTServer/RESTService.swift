@@ -44,6 +44,7 @@ public final class RESTService: Sendable {
         public var isClustered = false
         /// Knows the users; nil while authentication is off.
         package var authenticator: Authenticator?
+        package var changeCoordinator: CoordinatorChange?
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
@@ -152,10 +153,10 @@ public final class RESTService: Sendable {
             Answer(.ok, .prometheus, .bytes(Array(page.text(requests.metrics).utf8)))
         }
         let beans = ManagementBeans(
-            database: database, control: control, configuration: options.configuration,
-            openTransactions: openTransactions, metrics: { requests.metrics })
+            database: database, control: control, configuration: options.configuration)
         ManagementRoutes(database: database, beans: beans).add(to: &table)
         beans.offerToQueries()
+        CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
         UserRoutes(database: database).add(to: &table)
         activity = ActivityRecorder(
             database: database, file: options.activityFile, logger: logger, metrics: { requests.metrics })

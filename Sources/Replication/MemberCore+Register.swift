@@ -226,6 +226,10 @@ extension MemberCore {
         let delay = Milliseconds(withData.isEmpty ? options.foundingDelay.rawValue : options.foundingDelay.rawValue / 3)
         guard best?.id == id, waited >= delay, announcedRevision != register.revision else { return }
         announcedRevision = register.revision
+        guard options.mayFound else {
+            return actions.append(
+                .note("there is no cluster, and ha.allow_init_cluster=false keeps this member from founding one"))
+        }
         var next = register
         if store == .open {
             next.storeID = options.member.storeID

@@ -37,6 +37,8 @@ public struct ReplicationOptions: Sendable {
     public var comparisonTimeout: Milliseconds = 3_600_000
     /// A member without data lets others with data come first for so long before it founds a cluster.
     public var foundingDelay: Milliseconds = 2000
+    /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
+    public var mayFound = true
     /// Rules that this member breaks on purpose: how the simulator proves that it would notice.
     package var brokenRules: Set<BrokenRule> = []
 

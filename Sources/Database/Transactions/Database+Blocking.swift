@@ -88,6 +88,7 @@ extension Database {
             throw error
         }
         session.release()
+        writingTransactions.commit(session)
         if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
         ready.events?.afterCommit(transactionID)
         return transactionID

@@ -115,7 +115,10 @@ extension Database {
     ) {
         do throws(TryFailure) {
             let (value, ready) = try work()
-            guard let ready else { return done(.done(value, nil, nil)) }
+            guard let ready else {
+                writingTransactions.commit(session)
+                return done(.done(value, nil, nil))
+            }
             // A commit that has no other to share a sync with need not wake the log's thread, while a core is free.
             let isAlone = openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && workers.idleCoreCount > 0
             pipeline.commit(
@@ -125,6 +128,7 @@ extension Database {
                     case .success(let transactionID):
                         // Those who wait need not wait for the task to get its turn.
                         session.release()
+                        writingTransactions.commit(session)
                         done(.done(value, transactionID, ready.events))
                     case .failure(let error): done(.lost(error, ready.events))
                     }
@@ -216,8 +220,10 @@ extension Database {
             case .standingIn(let whileBlocked): pipeline.makeLockAuthority(whileBlocked: whileBlocked)
             case .suspending: pipeline.makeLockAuthority { [workers] body in workers.whileBlocked(body) }
             }
-        return try pipeline.readableStore().locks.makeSession(
+        let session = try pipeline.readableStore().locks.makeSession(
             waiting, timeout: options.lockTimeout, authority: authority)
+        writingTransactions.begin(session)
+        return session
     }
 
     func retryDeadline() -> UInt64 { monotonicNanoseconds() + options.retryTimeout.rawValue * 1_000_000 }

@@ -10,8 +10,6 @@ struct ManagementBeans: Sendable {
     let control: (any ClusterControl)?
     /// Effective values by key, for people.
     let configuration: [(name: String, description: String, value: String?)]
-    let openTransactions: OpenTransactions
-    let metrics: @Sendable () -> RequestMetrics
     let startedAt = wallClockMilliseconds()
 
     private typealias Attribute = ManagementBean.Attribute
@@ -71,7 +69,8 @@ struct ManagementBeans: Sendable {
             .composite(
                 type: instance,
                 [
-                    ("address", .null), ("instanceId", .text(status.serverID.map { String($0.rawValue) } ?? "")),
+                    ("address", status.members.first { $0.id == status.serverID }.map { .text($0.address) } ?? .null),
+                    ("instanceId", .text(status.serverID.map { String($0.rawValue) } ?? "")),
                     ("lastCommittedTransactionId", last(status.last.transactionID)),
                     ("machineId", number(status.serverID)),
                     ("master", .boolean(status.role == .master)),
@@ -143,12 +142,14 @@ struct ManagementBeans: Sendable {
     }
 
     private var configurationBean: ManagementBean {
-        ManagementBean(
+        let changeable = database.settings.filter(\.isDynamic)
+        return ManagementBean(
             name: "Configuration", description: "The configuration parameters used to configure Neo4j",
             attributes: configuration.map { setting in
                 Attribute(
                     name: setting.name, description: setting.description, type: "String",
-                    value: setting.value.map { .text($0) } ?? .null)
+                    value: (changeable.first { $0.name == setting.name }?.value ?? setting.value).map { .text($0) }
+                        ?? .null)
             })
     }
 
@@ -203,14 +204,39 @@ struct ManagementBeans: Sendable {
             ])
     }
 
+    private static let lockCountMaximum = 1000
+
+    private func locks(_ store: Store) -> [Content] {
+        let owners = database.writingTransactions.owners
+        func transaction(_ id: LockSessionID, _ more: [(name: String, value: Content)] = []) -> Content {
+            let (client, statement) = (owners[id]?.client, owners[id]?.statement)
+            let texts = [
+                ("transaction", "\(id)"), ("user", client?.user), ("clientAddress", client?.clientAddress),
+                ("connection", client?.connection), ("statement", statement.map { String($0.prefix(500)) }),
+            ]
+            return .composite(
+                type: "org.neo4j.kernel.info.LockingTransaction",
+                texts.map { ($0, $1.map(Content.text) ?? .null) } + more)
+        }
+        return store.locks.locks(countMaximum: Self.lockCountMaximum).map { lock in
+            let waiters = lock.waiters.map { transaction($0, [("waitMilliseconds", .integer(Int64($1 / 1_000_000)))]) }
+            return .composite(
+                type: "org.neo4j.kernel.info.LockInfo",
+                [
+                    ("resource", .text("\(lock.entity)")), ("mode", .text("\(lock.mode)")),
+                    ("holders", .list(lock.holders.map { transaction($0) })), ("waiters", .list(waiters)),
+                ])
+        }
+    }
+
     private func locking(_ store: Store?) -> ManagementBean {
         ManagementBean(
             name: "Locking", description: "Information about the Neo4j lock status",
             attributes: [
-                // How many there are is in the metrics; a list of them would be out of date before it is read.
                 Attribute(
                     name: "Locks", description: "Information about all locks held by Neo4j",
-                    type: "java.util.List<org.neo4j.kernel.info.LockInfo> as CompositeData[]", value: .list([])),
+                    type: "java.util.List<org.neo4j.kernel.info.LockInfo> as CompositeData[]",
+                    value: .list(store.map(locks) ?? [])),
                 long(
                     "NumberOfAdvertedDeadlocks",
                     "The number of lock sequences that would have lead to a deadlock situation that Neo4j has detected and adverted (by throwing DeadlockDetectedException).",
@@ -284,7 +310,7 @@ struct ManagementBeans: Sendable {
     }
 
     private func transactions(_ status: DatabaseStatus) -> ManagementBean {
-        let counts = openTransactions.counts
+        let counts = database.writingTransactions.counts
         func int(_ name: String, _ description: String, _ value: Int) -> Attribute {
             Attribute(name: name, description: description, type: "int", value: .integer(Int64(value)))
         }
@@ -296,13 +322,12 @@ struct ManagementBeans: Sendable {
                     status.last.transactionID.rawValue),
                 long(
                     "NumberOfCommittedTransactions", "The total number of committed transactions",
-                    metrics().committedWrites.value),
-                // Those that clients hold open; all others live no longer than their request.
+                    UInt64(counts.committed)),
                 int("NumberOfOpenedTransactions", "The total number started transactions", counts.begun),
                 int("NumberOfOpenTransactions", "The number of currently open transactions", counts.open),
                 long(
                     "NumberOfRolledBackTransactions", "The total number of rolled back transactions",
-                    UInt64(counts.expired)),
+                    UInt64(counts.rolledBack)),
                 int(
                     "PeakNumberOfConcurrentTransactions", "The highest number of transactions ever opened concurrently",
                     counts.peak),

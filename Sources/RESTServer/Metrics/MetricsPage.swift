@@ -75,6 +75,13 @@ struct MetricsPage: Sendable {
                 "martlet_received_copy_bytes_total", "Bytes of store copies that came from other members",
                 fetched.storeCopyByteCount)
         }
+        let writing = database.writingTransactions.counts
+        page.counter(
+            "martlet_transactions_committed_total", "Writing transactions of all clients of this server",
+            UInt64(writing.committed))
+        page.counter(
+            "martlet_transactions_rolled_back_total", "Those that failed or were rolled back",
+            UInt64(writing.rolledBack))
         let transactions = openTransactions.counts
         page.gauge("martlet_open_transactions", "Transactions that clients hold open", UInt64(transactions.open))
         page.counter(

@@ -261,6 +261,10 @@ enum APIOperations {
             "Makes a member, or the best one, the master", body: "SwitchMaster", needsBody: false, .json("Object")),
         "POST /db/manage/server/ha/remove-member": APIOperation(
             "Takes a member that is gone out of the cluster", body: "RemoveMember", .empty()),
+        "POST /db/manage/server/ha/add-coordinator": APIOperation(
+            "Lets a new coordinator that runs vote", body: "CoordinatorAddress", .json("Object")),
+        "POST /db/manage/server/ha/remove-coordinator": APIOperation(
+            "Takes a coordinator out of the group", body: "CoordinatorAddress", .json("Object")),
         "POST /db/manage/server/ha/take-over": APIOperation(
             "Has a master elected without the members that do not answer; what only they had is lost", body: "TakeOver",
             .json("Object")),

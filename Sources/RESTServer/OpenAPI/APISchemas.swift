@@ -205,6 +205,10 @@ enum APISchemas {
         ),
         ("SwitchMaster", #"{"type": "object", "properties": {"to": {"type": ["integer", "null"]}}}"#),
         (
+            "CoordinatorAddress",
+            #"{"type": "object", "required": ["address"], "properties": {"address": {"type": "string"}}}"#
+        ),
+        (
             "RemoveMember",
             #"{"type": "object", "required": ["id"], "properties": {"id": {"type": "integer", "minimum": 0}}}"#
         ),

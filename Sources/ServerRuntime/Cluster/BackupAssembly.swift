@@ -43,7 +43,7 @@ struct BackupStoreCopier: StoreCopier {
 /// The backup service of a server, in either mode.
 struct BackupAssembly: Sendable {
     private let service: BackupService
-    /// Where it listens.
+    /// Where other members reach it.
     let address: String
 
     /// Nil when `online_backup_enabled` is false.
@@ -70,7 +70,7 @@ struct BackupAssembly: Sendable {
             })
         // Backups are asked for where replication is, so by the same address of the machine.
         let host =
-            configuration.value(Settings.backupAddress)
+            configuration.value(Settings.backupAddress) ?? configuration.value(Settings.haListenAddress)
             ?? configuration.value(Settings.haServer).flatMap { HostPort($0)?.host }
             ?? configuration.value(Settings.webAddress)
         let wanted = HostPort(host: host, port: configuration.value(Settings.backupPort))
@@ -87,7 +87,7 @@ struct BackupAssembly: Sendable {
                 )
             }
             logger.info("backup service listens", metadata: ["address": "\(address)"])
-            return BackupAssembly(service: service, address: address.description)
+            return BackupAssembly(service: service, address: configuration.announced(address).description)
         } catch {
             throw GraphError(error.code, "\(Settings.backupPort.name)=\(wanted.port): \(error.message)")
         }

@@ -34,9 +34,14 @@ extension DatabaseFactories {
                 member: parts.member, coordinators: parts.coordinators, boltAddresses: parts.boltAddresses),
             isClustered: true)
         assembly.control = parts.member
+        assembly.changeCoordinator = { address, isAdded throws(GraphError) in
+            try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
+        }
         assembly.httpIsListening = { host, port throws(GraphError) in
+            let announced = configuration.announced(HostPort(host: host, port: port)).description
             try parts.member.start(
-                httpAddress: HostPort(host: host, port: port).description, backupAddress: parts.backup.address)
+                httpAddress: configuration.value(Settings.webAdvertisedAddress) ?? announced,
+                backupAddress: parts.backup.address)
         }
         assembly.boltIsListening = { address in
             parts.boltAddresses.announce(address, to: parts.member.status.members)
@@ -118,7 +123,7 @@ private struct ClusterParts: Sendable {
                 connectionRefused: { member.connectionRefused($0) },
                 refused: { logger.warning("\($0)") }))
         do {
-            _ = try await tcp.listen(on: hostPort)
+            _ = try await tcp.listen(on: configuration.listened(for: hostPort))
             guard
                 let backup = try await BackupAssembly.start(
                     configuration, clusterName: clusterName, security: security, pipeline: member, logger)

@@ -20,13 +20,20 @@ package struct CoordinatorRoll: Sendable {
     }
 
     private var entries: [Entry]
-    private let startedAt: Instant
+    private var startedAt: Instant
     /// The coordinators that were asked last, by the ids of the requests.
     private var asked: [UInt64: Int] = [:]
 
     package init(_ coordinators: [String], now: Instant) {
         entries = coordinators.map { Entry(address: $0) }
         startedAt = now
+    }
+
+    /// Goes on with the group that the coordinators have agreed on.
+    package mutating func replace(_ coordinators: [String], now: Instant) {
+        guard coordinators != entries.map(\.address) else { return }
+        entries = coordinators.map { address in entries.first { $0.address == address } ?? Entry(address: address) }
+        (asked, startedAt) = ([:], now)
     }
 
     /// A question for each coordinator. Earlier ones no longer count.

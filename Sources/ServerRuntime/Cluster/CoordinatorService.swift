@@ -52,10 +52,10 @@ public final class CoordinatorService: Sendable {
                 refused: { logger.warning("\($0)") }))
         let service = CoordinatorService(address, network, security, tcp, node)
         do throws(GraphError) {
-            _ = try await tcp.listen(on: hostPort)
+            _ = try await tcp.listen(on: configuration.listened(for: hostPort))
             // Members that ask there are sent to the leader's own address, and go on with that.
             if let port = configuration.value(Settings.coordinatorClientPort), port != hostPort.port {
-                _ = try await tcp.listen(on: HostPort(host: hostPort.host, port: port))
+                _ = try await tcp.listen(on: configuration.listened(for: HostPort(host: hostPort.host, port: port)))
             }
         } catch {
             await service.close()

@@ -40,6 +40,8 @@ final class CoordinatorWatch: Sendable {
         var isToldOf = false
         var roll: CoordinatorRoll
         var nextID = UInt64.random(in: .min ... .max)
+        /// The latest answer to each change of the coordinators that is under way, by the id of its requests.
+        var changes: [UInt64: RegisterReply.Outcome] = [:]
     }
 
     private let keeper: Keeper
@@ -76,8 +78,36 @@ final class CoordinatorWatch: Sendable {
             state.answeredAt = .now
             state.answeredAtTime = wallClockMilliseconds()
             state.hasAnswered = true
+            if case .group(let addresses) = reply.outcome { state.roll.replace(addresses, now: .now) }
+            if case .notYet? = state.changes[reply.id] { state.changes[reply.id] = reply.outcome }
         }
         return isOwn
+    }
+
+    /// Adds or removes a coordinator, and returns the new group. Throws `.invalidRequest`, and after ten seconds
+    /// `.unavailable` with what is in the way.
+    func change(_ change: GroupChange) async throws(GraphError) -> [String] {
+        guard keeper == .coordinators else {
+            throw GraphError(.invalidRequest, "etcd coordinates: change it with etcdctl")
+        }
+        let known = coordinators.map(\.address)
+        if case .remove(let address) = change, !known.contains(address) {
+            throw GraphError(.invalidRequest, "\(address) is none of the coordinators \(known.joined(separator: ","))")
+        }
+        let request = RegisterRequest(id: .random(in: 1 ... .max), operation: .change(change))
+        var reason = "no coordinator of this release leads"
+        state.withLock { $0.changes[request.id] = .notYet(reason) }
+        defer { state.withLock { $0.changes[request.id] = nil } }
+        for _ in 0..<100 {
+            for coordinator in coordinators {
+                network.send(ClusterFrame.registerRequest(request, from: address).encode(), to: coordinator.address)
+            }
+            try? await Task.sleep(for: .milliseconds(100))
+            let answer = state.withLock { $0.changes[request.id] }
+            if case .group(let addresses)? = answer { return addresses }
+            if case .notYet(let latest)? = answer { reason = latest }
+        }
+        throw GraphError(.unavailable, "the change is not complete: \(reason)")
     }
 
     var coordinators: [DatabaseStatus.Coordinator] { state.withLock { $0.roll.coordinators(now: .now) } }
@@ -154,6 +184,9 @@ struct WatchedMember: CommitPipeline {
     func waitUntilApplied(
         _ transactionID: TransactionID, timeout: Milliseconds, done: @escaping @Sendable (Bool) -> Void
     ) { member.waitUntilApplied(transactionID, timeout: timeout, done: done) }
+    func waitForMaster(timeout: Milliseconds, done: @escaping @Sendable () -> Void) {
+        member.waitForMaster(timeout: timeout, done: done)
+    }
     func mayAcknowledge() -> Bool { member.mayAcknowledge() }
     func epoch(of transactionID: TransactionID) -> Epoch? { member.epoch(of: transactionID) }
     func requireLinearizable() throws(GraphError) { try member.requireLinearizable() }

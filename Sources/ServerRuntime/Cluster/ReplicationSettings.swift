@@ -13,6 +13,7 @@ extension ReplicationOptions {
                 id: MemberID(UInt32(id)), address: address, isSlaveOnly: isSlaveOnly,
                 protocolVersion: UInt16(configuration.value(Settings.protocolVersion))),
             clusterName: clusterName)
+        mayFound = configuration.value(Settings.mayFound)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)
         syncTimeout = configuration.value(Settings.syncTimeout)

@@ -40,6 +40,8 @@ enum ManualKeys {
         "tx_manager_impl", "grab_file_lock", "rebuild_idgenerators_fast",
         // Several connections to the master, and to ZooKeeper.
         "ha.max_concurrent_channels_per_slave", "ha.com_chunk_size", "ha.coordinator_fetch_info_timeout",
+        // Every store of an earlier release opens as it is.
+        "allow_store_upgrade",
         // Paths of the old web page.
         "org.neo4j.server.webadmin.data.uri", "org.neo4j.server.webadmin.management.uri",
         // The shell has no port of its own: it speaks Bolt.

@@ -8,7 +8,7 @@ extension Settings {
 
     /// All of them, in the order of the documentation.
     public static let all: [SettingKey] = [
-        mode.key, location.key, webAddress.key, webPort.key, secureEnabled.key,
+        mode.key, location.key, webAddress.key, webPort.key, webAdvertisedAddress.key, secureEnabled.key,
         securePort.key, certificate.key, certificateKey.key,
         boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key,
         tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
@@ -24,7 +24,7 @@ extension Settings {
         relationshipAutoIndexing.key,
         relationshipKeys.key, readOnly.key, lockTimeout.key,
         transactionLimit.key, checkpointThreshold.key, logRotation.key,
-        logRetention.key, serverID.key, haServer.key, coordinators.key,
+        logRetention.key, serverID.key, haServer.key, haListenAddress.key, mayFound.key, coordinators.key,
         coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,
         etcdCertificate.key, etcdKey.key, etcdUser.key, etcdPassword.key,
         peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key,

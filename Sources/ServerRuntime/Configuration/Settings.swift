@@ -46,6 +46,10 @@ public enum Settings {
     public static let webAddress = Setting<String>(
         "org.neo4j.server.webserver.address", default: "127.0.0.1", allowed: "an address of this machine",
         "Address that the HTTP server listens on", parse: Parse.text)
+    public static let webAdvertisedAddress = OptionalSetting<String>(
+        "server.http.advertised_address", allowed: "host:port",
+        "Where tools reach this member for HTTP; absent: where it listens, with the host of ha.server for 0.0.0.0",
+        parse: Parse.address)
     public static let webPort = Setting<Int>(
         "org.neo4j.server.webserver.port", default: "7474", allowed: "0 (chosen by the kernel) to 65535",
         "Port of the HTTP server", parse: Parse.integer(0...65535))
@@ -225,6 +229,14 @@ public enum Settings {
     public static let haServer = OptionalSetting<String>(
         "ha.server", allowed: "host:port",
         "Where the other members reach this one for replication; required in HA mode", parse: Parse.address)
+    public static let haListenAddress = OptionalSetting<String>(
+        "ha.listen_address", allowed: "an address of this machine",
+        "Where the ports of ha.server, ha.coordinator and backups listen; absent: at the hosts that these name",
+        parse: Parse.text)
+    public static let mayFound = Setting<Bool>(
+        "ha.allow_init_cluster", default: "true", allowed: "true or false",
+        "Whether this member may found a cluster. That falls to the member with the most data, else with the lowest id",
+        parse: Parse.boolean)
     public static let coordinators = OptionalSetting<[String]>(
         "ha.coordinators", allowed: "a comma-separated list of host:port",
         "All coordinators of the cluster, the voters, or the client addresses of etcd; required in HA mode",

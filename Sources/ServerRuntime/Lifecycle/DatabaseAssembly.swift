@@ -15,6 +15,7 @@ public struct DatabaseAssembly: Sendable {
     public var isClustered: Bool
     /// What operators can ask of the cluster.
     public var control: (any ClusterControl)?
+    var changeCoordinator: CoordinatorChange?
     /// The HTTP server listens at this host and port: a cluster tells its members. It answers already, with what the
     /// pipeline's status says.
     public var httpIsListening: @Sendable (_ host: String, _ port: Int) async throws(GraphError) -> Void = { _, _ in }

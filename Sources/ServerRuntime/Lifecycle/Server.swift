@@ -117,6 +117,7 @@ public final class Server: Sendable {
         var options = RESTService.Options(configuration, isClustered: assembly.isClustered)
         options.authenticator = authenticator
         options.rules = security.rules
+        options.changeCoordinator = assembly.changeCoordinator
         options.audit = security.audit
         options.resourceUsage = { resources.usage }
         if let requestLog { options.logRequest = { requestLog.write($0) } }

@@ -63,6 +63,27 @@ public final class LockManager: Sendable {
             lockedCount: uncontended.count, waitingCount: waiting)
     }
 
+    /// A locked entity, for operators.
+    package struct Lock: Sendable {
+        package let entity: EntityID
+        package let mode: LockMode
+        package let holders: [LockSessionID]
+        /// In the order of the queue, each with the time that it has waited.
+        package var waiters: [(session: LockSessionID, nanoseconds: UInt64)]
+    }
+
+    /// The locks that are held now, those with the most waiters first.
+    package func locks(countMaximum: Int) -> [Lock] {
+        let (table, starts) = state.withLock { ($0.table, $0.waits.mapValues(\.since)) }
+        let now = monotonicNanoseconds()
+        var locks = Array(table.listing.sorted { $0.waiters.count > $1.waiters.count }.prefix(countMaximum))
+        for index in locks.indices {
+            locks[index].waiters = locks[index].waiters.map { ($0.session, now - starts[$0.session, default: now]) }
+        }
+        uncontended.list(into: &locks, countMaximum: countMaximum)
+        return locks
+    }
+
     /// Makes a holder of locks for one transaction.
     ///
     /// - Parameters:

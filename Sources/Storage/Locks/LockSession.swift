@@ -34,6 +34,7 @@ public final class LockSession: Sendable {
     // access.
     private struct State {
         var suspension = Suspension.none
+        var atEnd: (@Sendable () -> Void)?
         /// The keys to release at the end, including one that the session still waits for.
         var held: [LockTable.Key] = []
         /// Those of them that are explicit locks.
@@ -59,7 +60,13 @@ public final class LockSession: Sendable {
         self.timeout = timeout
     }
 
-    deinit { release() }
+    deinit {
+        release()
+        state.withLock { $0.atEnd }?()
+    }
+
+    /// Calls `body` when the session is gone.
+    package func atEnd(_ body: @escaping @Sendable () -> Void) { state.withLock { $0.atEnd = body } }
 
     /// Acquires a lock. Returns whether the session had to wait for it.
     ///

@@ -122,6 +122,14 @@ package struct LockTable: Sendable {
     package var lockedCount: Int { entries.count }
     package var waitingCount: Int { sessions.values.count { $0.waitsFor != nil } }
 
+    var listing: [LockManager.Lock] {
+        entries.map {
+            .init(
+                entity: $0.entity, mode: $1.mode, holders: [$1.first] + $1.rest,
+                waiters: $1.waiters.map { ($0.session, 0) })
+        }
+    }
+
     func isLocked(_ key: Key) -> Bool { entries[key] != nil }
 
     /// The mode in which a session holds a lock; nil when it does not hold it.

@@ -87,6 +87,17 @@ final class UncontendedLocks: Sendable {
         }
     }
 
+    /// Appends the locks that are not in the table, up to a length of the list.
+    func list(into locks: inout [LockManager.Lock], countMaximum: Int) {
+        for stripe in stripes {
+            stripe.places.withLock { places in
+                for case (let key, let holder?) in places.prefix(max(0, countMaximum - locks.count)) {
+                    locks.append(.init(entity: key.entity, mode: holder.mode, holders: [holder.session], waiters: []))
+                }
+            }
+        }
+    }
+
     /// Whether no entity is locked, neither here nor in the table.
     var isEmpty: Bool { stripes.allSatisfy { $0.places.withLock { $0.isEmpty } } }
     /// The number of locked entities, here and in the table.

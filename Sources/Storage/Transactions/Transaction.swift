@@ -29,7 +29,7 @@ public final class Transaction {
     let hasChangedNodes: Bool
     private let reserve: IDReserve?
     /// The session for the locks of writes. nil when the transaction must not wait, as in simulations.
-    let locks: LockSession?
+    package let locks: LockSession?
     /// The store. After waiting for a lock, the transaction looks there for changes of others.
     private(set) weak var store: Store?
     private let options: WriteOptions

@@ -243,6 +243,22 @@ package enum ClusterTool {
         _ = try await ask(master, "remove-member", body: "{\"id\": \(id)}")
     }
 
+    /// Adds or removes a coordinator. Returns the new value for `ha.coordinators`.
+    package static func changeCoordinator(_ address: String, isAdded: Bool, from addresses: String)
+        async throws(GraphError) -> String
+    {
+        var body = JSONWriter(.compact)
+        body.beginObject()
+        body.field("address", address)
+        body.endObject()
+        let answer = try await ask(
+            firstAnswer(addresses).0, (isAdded ? "add" : "remove") + "-coordinator", body: body.text)
+        guard case .list(let all)? = member(try? JSONParser.parse(Array(answer.utf8)), "coordinators") else {
+            throw GraphError(.network, "the member's answer names no coordinators: \(answer)")
+        }
+        return all.elements.map(text).joined(separator: ",")
+    }
+
     /// Has whoever answers a member elect a master, without the others. Returns the new master's id.
     package static func takeOver(from address: String) async throws(GraphError) -> String {
         try await ask(address, "take-over", body: "{\"accept_loss\": true}")

@@ -1,4 +1,4 @@
-"""Servers and clusters whose clients log on. tools/access_test runs these tests."""
+"""Servers and clusters whose clients log on. tools/suite access runs these tests."""
 
 import subprocess
 
