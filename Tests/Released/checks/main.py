@@ -14,7 +14,7 @@ from faults import network
 from faults.client import Broken, Unreachable
 from faults.cluster import NotInTime
 
-from . import exports, interfaces, library, record, selftest, stores, upgrade
+from . import balanced, exports, interfaces, library, record, selftest, stores, upgrade
 from .common import HERE, ROOT, Failed, LeftOut, Release
 
 CHECKS = {
@@ -28,6 +28,7 @@ CHECKS = {
     "Cypher statements": exports.cypher,
     "cluster after a kill": stores.cluster,
     "upgrade in order": upgrade.in_order,
+    "upgrade behind HAProxy": balanced.upgrade,
     "upgrade there and back": upgrade.there_and_back,
     "upgrade there and back with TLS": upgrade.there_and_back_with_tls,
 }
