@@ -6,6 +6,9 @@
 static const unsigned char app_js[] = {
 #embed "page/app.js"
 };
+static const unsigned char users_users_js[] = {
+#embed "page/users/users.js"
+};
 static const unsigned char cluster_cluster_js[] = {
 #embed "page/cluster/cluster.js"
 };
@@ -144,6 +147,7 @@ static const unsigned char style_views_css[] = {
 static const struct martlet_web_file files[] = {
     FILE_AT("app.js", app_js),
     FILE_AT("cluster/cluster.js", cluster_cluster_js),
+    FILE_AT("users/users.js", users_users_js),
     FILE_AT("console/advice.js", console_advice_js),
     FILE_AT("console/console.js", console_console_js),
     FILE_AT("console/gremlin.js", console_gremlin_js),

@@ -12,6 +12,7 @@ const views = {
   indexes: { title: "Indexes", load: () => import("./indexes/indexes.js") },
   info: { title: "Server info", load: () => import("./info/info.js") },
   cluster: { title: "Cluster", load: () => import("./cluster/cluster.js") },
+  users: { title: "Users", load: () => import("./users/users.js") },
 };
 // Addresses of Neo4j's page that people have in their notes.
 const formerNames = { data: "graph", index: "indexes" };
@@ -54,6 +55,8 @@ function decoded(part) {
 
 const state = document.getElementById("state");
 watchStatus((status, problem) => {
+  // Nothing else works until the password is changed.
+  if (problem?.code?.endsWith("CredentialsExpired")) location.hash = "#/users";
   const { level, text } = brief(status, problem);
   put(state, make("span", { class: `dot ${level}` }), text);
 });

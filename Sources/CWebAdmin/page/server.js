@@ -49,7 +49,11 @@ export async function ask(path, options) {
     if (answer.ok) return answer.text;
   }
   if (!answer.ok) {
-    throw new Refusal(value?.message ?? `The server answers ${answer.status}.`, value?.code, answer.status);
+    throw new Refusal(
+      value?.message ?? `The server answers ${answer.status}.`,
+      value?.code ?? answer.headers.get("X-Error-Code"),
+      answer.status,
+    );
   }
   return value;
 }

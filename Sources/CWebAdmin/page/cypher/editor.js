@@ -14,8 +14,9 @@ function readHistory() {
   }
 }
 
-/** Remembers a statement in this browser. */
+/** Remembers a statement in this browser, unless it may hold a password. */
 export function remember(text) {
+  if (/password/i.test(text)) return;
   const list = [text, ...readHistory().filter(other => other !== text)].slice(0, historyLength);
   try {
     localStorage.setItem(historyName, JSON.stringify(list));

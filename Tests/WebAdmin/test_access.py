@@ -1,0 +1,65 @@
+"""Users, passwords, and consoles that are switched off."""
+
+import pytest
+from client_support import Instance, basic, until
+from conftest import PROGRAM, Server
+from playwright.sync_api import expect
+
+PASSWORD = "correct horse"
+
+
+@pytest.fixture
+def server(tmp_path):
+    with Instance(PROGRAM, str(tmp_path), {"org.neo4j.server.manage.console_engines": "shell"}, PASSWORD) as instance:
+        yield instance
+
+
+@pytest.fixture
+def visit(server, open_page):
+    place = Server(f"http://127.0.0.1:{server.http}/")
+    return lambda name, address="": open_page(place, address, http_credentials={"username": name, "password": PASSWORD})
+
+
+def test_an_open_server_says_so(cluster, open_page):
+    expect(open_page(cluster.master).get_by_text("Nobody is asked for a password")).to_be_visible()
+    expect(open_page(cluster.master, "#/users").get_by_text("Nobody has to log on")).to_be_visible()
+
+
+def test_a_user_comes_and_goes(server, visit):
+    page = visit("neo4j", "#/users")
+    page.get_by_label("Name").fill("ada")
+    page.get_by_label("First password").fill(PASSWORD)
+    page.get_by_role("button", name="Add user").click()
+    page.get_by_label("ada: reader").check()
+
+    own = visit("ada")
+    expect(own.get_by_text("Choose a password of your own")).to_be_visible()
+    expect(own.get_by_text("All users")).to_be_hidden()
+    for label, text in [("Present", PASSWORD), ("New", "battery staple"), ("Once more", "battery staple")]:
+        own.get_by_label(label, exact=True).fill(text)
+    own.keyboard.press("Enter")
+    expect(own.get_by_text("Your password is changed")).to_be_visible()
+
+    ada = server.connect(basic("ada", "battery staple"))
+    until("she reads", lambda: ada.ask("/db/data/node/0")[0] == 200)
+    page.get_by_label("ada: suspended").check()
+    until("she is refused", lambda: ada.ask("/db/data/node/0")[0] == 401)
+    page.on("dialog", lambda dialog: dialog.accept())
+    page.get_by_role("row", name="ada").get_by_role("button", name="Delete").click()
+    expect(page.get_by_role("rowheader")).to_have_text(["neo4j"])
+
+
+def test_the_browser_remembers_no_password(visit):
+    page = visit("neo4j", "#/console")
+    for text in ("CREATE USER bob SET PASSWORD 'planted secret'", "RETURN 4711"):
+        page.get_by_label("Statement").fill(text)
+        page.keyboard.press("Control+Enter")
+    kept = page.evaluate("JSON.stringify(localStorage)")
+    assert "4711" in kept and "planted" not in kept
+
+
+def test_a_console_that_is_off_is_absent_and_refused(server, visit):
+    page = visit("neo4j", "#/console")
+    expect(page.get_by_label("Statement")).to_be_visible()
+    expect(page.get_by_text("Gremlin")).to_be_hidden()
+    assert server.connect().ask("/db/manage/server/console", {"engine": "gremlin", "command": "1"})[0] == 403
