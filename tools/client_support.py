@@ -207,7 +207,9 @@ class Instance:
         return self
 
     def ready(self):
-        until("it is ready", lambda: self.process.poll() is not None or self.log().count("ready http") > self.ready_count)
+        until(
+            "it is ready", lambda: self.process.poll() is not None or self.log().count("ready http") > self.ready_count
+        )
         assert self.process.poll() is None, self.log()
         return self
 

@@ -10,7 +10,6 @@ import urllib.request
 
 from .common import Problem, say
 
-
 PASSWORD = "chosen at the first login"
 
 

@@ -1,10 +1,6 @@
-package import GraphModel
+internal import GraphModel
 internal import JSON
 internal import Transport
-
-/// Adds or removes the coordinator at an address, and returns all that there are then.
-package typealias CoordinatorChange =
-    @Sendable (_ address: String, _ isAdded: Bool) async throws(GraphError) -> [String]
 
 /// Changes of the coordinators while the cluster runs.
 struct CoordinatorRoutes: Sendable {

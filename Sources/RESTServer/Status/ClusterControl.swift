@@ -19,3 +19,7 @@ public protocol ClusterControl: Sendable {
     /// The stores that were set aside here, the oldest first.
     func branchedStores() throws(GraphError) -> [BranchedStore]
 }
+
+/// Adds or removes the coordinator at an address, and returns all that there are then.
+package typealias CoordinatorChange =
+    @Sendable (_ address: String, _ isAdded: Bool) async throws(GraphError) -> [String]

@@ -1,7 +1,7 @@
 internal import Database
 internal import FileSystem
 package import GraphModel
-internal import QueryEngine
+package import QueryEngine
 internal import Synchronization
 
 // Settings that change while the server runs.
@@ -23,7 +23,7 @@ extension Server {
     }
 
     /// Changes one setting for a client. An empty text stands for the value at the start. Throws `.argumentError`.
-    func changeSetting(_ key: String, to text: String, for client: QueryOrigin?) throws(GraphError) {
+    package func changeSetting(_ key: String, to text: String, for client: QueryOrigin?) throws(GraphError) {
         guard let setting = Settings.changeable.first(where: { $0.name == key }) else {
             let names = Settings.changeable.map(\.name).sorted().joined(separator: ", ")
             throw GraphError(.argumentError, "\(key) cannot change while the server runs; these can: \(names)")

@@ -81,9 +81,10 @@ def test_a_migration_changes_data_in_parts(driver, session):
     query = "MATCH (:Name)-[r:NAMED_IN]->(:File) CALL { WITH r SET r.count = size(r.ids) } IN TRANSACTIONS OF 100 ROWS"
     assert session.run(query).consume().counters.properties_set == 250
     assert session.run("MATCH ()-[r:NAMED_IN]->() RETURN sum(r.count)").single()[0] == 62 * 6 + 1 + 2
-    with driver.session() as other, pytest.raises(
-        exceptions.DatabaseError, match="in an implicit transaction"
-    ) as caught:
+    with (
+        driver.session() as other,
+        pytest.raises(exceptions.DatabaseError, match="in an implicit transaction") as caught,
+    ):
         other.execute_write(lambda transaction: transaction.run(query).consume())
     assert caught.value.code == "Neo.DatabaseError.Transaction.TransactionStartFailed"
 

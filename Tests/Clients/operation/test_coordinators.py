@@ -30,7 +30,8 @@ def test_all_are_replaced_under_load_and_elect_the_next_master(tmp_path):
         slave = next(member for member in members if member is not master)
         statuses, is_over = [], threading.Event()
 
-        def write(client=slave.connect()):
+        def write():
+            client = slave.connect()
             while not is_over.wait(0.01):
                 statuses.append(client.cypher("CREATE (:N)")[0])
 

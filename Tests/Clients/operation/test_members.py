@@ -20,7 +20,10 @@ def test_it_announces_other_addresses_than_it_listens_at(tmp_path):
     for announced in (f"127.0.0.2:{server.http}", f"localhost:{server.http}"):
         with server:
             socket.create_connection(("127.0.0.1", server.settings["ha.server"].split(":")[1])).close()
-            until("it is announced", lambda text=announced: text in server.connect().ask("/db/manage/server/ha/members")[1])
+            until(
+                "it is announced",
+                lambda text=announced: text in server.connect().ask("/db/manage/server/ha/members")[1],
+            )
         server.configure({"server.http.advertised_address": f"localhost:{server.http}"})
 
 
@@ -34,7 +37,10 @@ def test_it_can_be_kept_from_founding_a_cluster(tmp_path):
 
 
 def test_locks_have_holders_and_waiters_and_transactions_are_counted(tmp_path):
-    with Instance(PROGRAM, str(tmp_path)) as server, neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}") as driver:
+    with (
+        Instance(PROGRAM, str(tmp_path)) as server,
+        neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}") as driver,
+    ):
 
         def bean(name):
             attributes = server.connect().rows("CALL dbms.queryJmx($name)", name=f"*:name={name},*")[0][2]

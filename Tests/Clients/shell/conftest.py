@@ -19,7 +19,9 @@ class Shell:
 
     def run(self, script):
         data = script if isinstance(script, bytes) else script.encode()
-        return subprocess.run([PROGRAM, "shell", *self.words], input=data, capture_output=True, env=self.environment, timeout=60)
+        return subprocess.run(
+            [PROGRAM, "shell", *self.words], input=data, capture_output=True, env=self.environment, timeout=60
+        )
 
     def __call__(self, script=""):
         """The lines that a script prints. It must succeed."""

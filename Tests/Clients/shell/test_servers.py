@@ -24,10 +24,16 @@ def test_users_and_tls(bare, tmp_path):
         assert "certificate" in untrusting.error()
         shell = untrusting.using("--tls-ca", tmp_path / "ssl/snakeoil.cert")
         shell.error("ls")
-        shell.using("-p", PASSWORD)(f":use system\nCREATE USER ada SET PASSWORD '{PASSWORD}'; GRANT ROLE reader TO ada;")
+        shell.using("-p", PASSWORD)(
+            f":use system\nCREATE USER ada SET PASSWORD '{PASSWORD}'; GRANT ROLE reader TO ada;"
+        )
         shell.using("-p", PASSWORD, "-readonly").error("set a 1")
         with shell.using("-u", "ada").terminal() as terminal:
-            for question, answer in [("of ada:", PASSWORD), ("New password:", "battery staple"), ("more:", "battery staple")]:
+            for question, answer in [
+                ("of ada:", PASSWORD),
+                ("New password:", "battery staple"),
+                ("more:", "battery staple"),
+            ]:
                 terminal.expect(question)
                 terminal.sendline(answer)
             terminal.answer()
@@ -41,10 +47,15 @@ def test_beans_and_settings(bare, tmp_path):
         assert "Kernel" in shell("dbinfo -l") and "ReadOnly" in shell("dbinfo -l Kernel")
         assert json.loads("".join(shell("dbinfo -g Kernel ReadOnly"))) == {"ReadOnly": False}
         assert "no member" in shell.error("hainfo")
-        change, large = "CALL dbms.setConfigValue('{}', '{}')".format, "RETURN size(range(1, 1000000 + toInteger(rand())))"
+        change, large = (
+            "CALL dbms.setConfigValue('{}', '{}')".format,
+            "RETURN size(range(1, 1000000 + toInteger(rand())))",
+        )
         shell(change("martlet.query.memory", "1M"))
-        assert "memory" in shell.error(large)
-        assert shell("SHOW SETTING 'martlet.query.memory' YIELD value, startupValue, isDynamic")[1] == '"1M", "1G", TRUE'
+        assert "1048576 bytes" in shell.error(large)
+        assert (
+            shell("SHOW SETTING 'martlet.query.memory' YIELD value, startupValue, isDynamic")[1] == '"1M", "1G", TRUE'
+        )
         server.connect().rows(change("martlet.query.memory", ""))
         shell(large)
         assert "allowed" in shell.error(change("martlet.log.level", "loud"))
