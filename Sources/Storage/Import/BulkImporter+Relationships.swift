@@ -253,8 +253,11 @@ extension BulkImporter {
             do throws(BadField) {
                 for (column, key) in group.properties {
                     let field = batch.field(row, column, bytes)
-                    if let value = try group.columns[column].value(field, arraySeparator: options.arraySeparator, rules)
-                    {
+                    // In place: a copy of the column would cost more than reading a number.
+                    let value = try group.columns.withUnsafeBufferPointer { columns throws(BadField) in
+                        try columns[column].value(field, arraySeparator: options.arraySeparator, rules)
+                    }
+                    if let value {
                         if key == stage.properties.last?.key { throw BadField(twice: group.columns[column].name) }
                         stage.properties.append(Property(key: key, value: value))
                     } else if !field.name.isEmpty {

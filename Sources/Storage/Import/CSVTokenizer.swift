@@ -73,6 +73,7 @@ struct CSVTokenizer {
     /// completed by the next block. At the end of the file nothing stays.
     mutating func rows(of bytes: inout [UInt8], file: Int, isAtEnd: Bool) -> CSVBatch {
         var batch = CSVBatch(file: file, bytes: [])
+        batch.fields.reserveCapacity(min(bytes.count / 4, 1 << 18))
         var escaped: [Int] = []
         var consumed = 0
         bytes.withUnsafeMutableBufferPointer { buffer in
@@ -81,7 +82,7 @@ struct CSVTokenizer {
                 let firstField = batch.fields.count
                 var lines: UInt64 = 1
                 var problem: Problem?
-                escaped.removeAll(keepingCapacity: true)
+                if !escaped.isEmpty { escaped.removeAll(keepingCapacity: true) }
                 guard
                     var end = row(
                         UnsafeBufferPointer(buffer), from: index, isAtEnd, &batch.fields, &escaped, &lines, &problem)

@@ -212,24 +212,18 @@ struct BlockIntegers {
     }
 
     private static func append(_ values: some Collection<UInt64>, _ shape: Shape, to bits: inout [UInt8]) {
-        var pending: UInt64 = 0
-        var pendingCount = 0
-        var place: UInt64 = 0
-        for value in values {
-            let rest = value &- shape.base &- shape.slope &* place
-            place += 1
-            if shape.width == 64 {
-                withUnsafeBytes(of: rest.littleEndian) { bits.append(contentsOf: $0) }
-                continue
-            }
-            pending |= rest << UInt64(pendingCount)
-            pendingCount += shape.width
-            while pendingCount >= 8 {
-                bits.append(UInt8(truncatingIfNeeded: pending))
-                pending >>= 8
-                pendingCount -= 8
+        var bit = bits.count * 8
+        // Each value is stored as a whole word, together with the bits before it in its first byte.
+        bits += repeatElement(0, count: (values.count * shape.width + 7) / 8 + paddingByteCount)
+        bits.withUnsafeMutableBytes { bytes in
+            var (word, start) = (0 as UInt64, shape.base)
+            for value in values {
+                word |= (value &- start) &<< (bit & 7)
+                bytes.storeBytes(of: word.littleEndian, toByteOffset: bit >> 3, as: UInt64.self)
+                word >>= (bit & 7 + shape.width) & ~7
+                (bit, start) = (bit + shape.width, start &+ shape.slope)
             }
         }
-        if pendingCount > 0 { bits.append(UInt8(truncatingIfNeeded: pending)) }
+        bits.removeLast(paddingByteCount)
     }
 }
