@@ -158,7 +158,7 @@ private enum RowReader {
         // The last summary says when it ended; nothing in the rows does.
         let end = Array("t_last".utf8)
         var tail: [UInt8] = []
-        while tail.firstRange(of: end) == nil {
+        while !tail.indices.contains(where: { tail[$0] == end[0] && tail[$0...].starts(with: end) }) {
             let count = recv(descriptor, &buffer, buffer.count, 0)
             guard count > 0 else { throw GraphError(.network, "the server has closed the connection") }
             byteCount += count

@@ -32,6 +32,18 @@ public struct ResultBatch: Sendable {
         }
     }
 
+    /// Lends the values of each column, for a reader that must not copy each one.
+    package func withColumns(_ body: ([UnsafeBufferPointer<Value>]) throws(GraphError) -> Void) throws(GraphError) {
+        let columns = storage.layout.columns.enumerated().map { column, place in
+            place.holding == .value
+                ? storage.columns[place.index].values
+                : ContiguousArray((0..<rowCount).map { value(row: $0, column: column) })
+        }
+        // Safety: the arrays live on, unchanged, until the body has returned.
+        defer { withExtendedLifetime(columns) {} }
+        try body(columns.map { $0.withUnsafeBufferPointer { $0 } })
+    }
+
     /// The value in a row and column, both from 0.
     public func value(row: Int, column: Int) -> Value {
         let (index, holding) = storage.layout.columns[column]

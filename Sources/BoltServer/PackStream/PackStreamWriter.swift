@@ -1,3 +1,4 @@
+internal import GraphModel
 package import NIOCore
 
 /// Writes messages of the Bolt protocol: PackStream values in chunks, each byte once.
@@ -34,36 +35,48 @@ package struct PackStreamWriter: Sendable {
 
     // MARK: Bytes
 
-    /// Has `fill` write the next `count` bytes.
+    /// Has `fill` write at most `room` bytes.
     @inline(__always)
-    private mutating func put(count: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void) {
-        let range = byteCount..<byteCount + count
-        if range.upperBound > bytes.count { grow(by: count) }
-        bytes.withUnsafeMutableBytes { fill(UnsafeMutableRawBufferPointer(rebasing: $0[range])) }
-        byteCount = range.upperBound
+    private mutating func write(room: Int = PackStreamCursor.scalarByteCount, _ fill: (inout PackStreamCursor) -> Void)
+    {
+        if byteCount + room > bytes.count { grow(by: room) }
+        byteCount = bytes.withUnsafeMutableBytes { [byteCount] buffer in
+            guard let start = buffer.baseAddress else { return byteCount }
+            var cursor = PackStreamCursor(place: start + byteCount)
+            fill(&cursor)
+            return cursor.place - start
+        }
     }
 
     @inline(never)
     private mutating func grow(by count: Int) { bytes += repeatElement(0, count: max(count, capacity, bytes.count)) }
 
-    @inline(__always)
-    private mutating func put<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number) {
-        put(count: MemoryLayout<Number>.size) { $0.storeBytes(of: number.bigEndian, as: Number.self) }
-    }
+    private mutating func put(_ number: some FixedWidthInteger & BitwiseCopyable) { write { $0.put(number) } }
 
-    @inline(__always)
-    private mutating func put<Number: FixedWidthInteger & BitwiseCopyable>(_ marker: UInt8, _ number: Number) {
-        put(count: 1 + MemoryLayout<Number>.size) {
-            $0[0] = marker
-            $0.storeBytes(of: number.bigEndian, toByteOffset: 1, as: Number.self)
-        }
+    private mutating func put(_ marker: UInt8, _ number: some FixedWidthInteger & BitwiseCopyable) {
+        write { $0.put(marker, number) }
     }
 
     private mutating func put(contentsOf source: UnsafeRawBufferPointer) {
-        put(count: source.count) { $0.copyMemory(from: source) }
+        write(room: source.count) { $0.put(contentsOf: source) }
     }
 
     // MARK: Messages
+
+    /// Writes the first rows as records, as long as they have only scalars and strings and need no new memory. Returns their
+    /// number.
+    @inline(never)
+    mutating func plainRecords(_ rows: Range<Int>, of columns: [UnsafeBufferPointer<Value>]) -> Int {
+        let room = bytes.count - byteCount
+        var row = rows.lowerBound
+        columns.withUnsafeBufferPointer { columns in
+            write(room: room) { cursor in
+                let end = cursor.place + room
+                while row < rows.upperBound, cursor.record(row, of: columns, room: end - cursor.place) { row += 1 }
+            }
+        }
+        return row - rows.lowerBound
+    }
 
     package mutating func beginMessage(_ tag: UInt8, fieldCount: UInt8) {
         messageStart = byteCount
@@ -101,35 +114,20 @@ package struct PackStreamWriter: Sendable {
 
     // MARK: Scalars
 
-    package mutating func null() { put(0xC0 as UInt8) }
-
-    package mutating func value(_ value: Bool) { put(value ? 0xC3 : 0xC2 as UInt8) }
-
-    package mutating func value(_ value: Double) { put(0xC1, value.bitPattern) }
-
-    /// In as few bytes as it takes.
-    package mutating func value(_ value: Int64) {
-        switch value {
-        case -16..<128: put(Int8(truncatingIfNeeded: value))
-        case -128 ..< -16: put(0xC8, Int8(truncatingIfNeeded: value))
-        case -0x8000..<0x8000: put(0xC9, Int16(truncatingIfNeeded: value))
-        case -0x8000_0000..<0x8000_0000:
-            put(0xCA, Int32(truncatingIfNeeded: value))
-        default: put(0xCB, value)
-        }
-    }
+    package mutating func null() { write { $0.null() } }
+    package mutating func value(_ value: Bool) { write { $0.value(value) } }
+    package mutating func value(_ value: Double) { write { $0.value(value) } }
+    package mutating func value(_ value: Int64) { write { $0.value(value) } }
 
     package mutating func string(_ text: String) {
         var text = text
-        text.withUTF8 { utf8 in
-            header(utf8.count, tiny: 0x80, long: 0xD0)
-            put(contentsOf: UnsafeRawBufferPointer(utf8))
-        }
+        text.withUTF8 { string(utf8: $0) }
     }
 
-    package mutating func string(_ text: StaticString) {
-        header(text.utf8CodeUnitCount, tiny: 0x80, long: 0xD0)
-        text.withUTF8Buffer { put(contentsOf: UnsafeRawBufferPointer($0)) }
+    package mutating func string(_ text: StaticString) { text.withUTF8Buffer { string(utf8: $0) } }
+
+    private mutating func string(utf8: UnsafeBufferPointer<UInt8>) {
+        write(room: PackStreamCursor.scalarByteCount + utf8.count) { $0.string(utf8) }
     }
 
     package mutating func data(_ data: [UInt8]) {
@@ -144,10 +142,10 @@ package struct PackStreamWriter: Sendable {
     // MARK: Containers
 
     /// Begins a list; its elements follow.
-    package mutating func list(count: Int) { header(count, tiny: 0x90, long: 0xD4) }
+    package mutating func list(count: Int) { write { $0.list(count: count) } }
 
     /// Begins a map; a string and a value follow for each entry.
-    package mutating func map(count: Int) { header(count, tiny: 0xA0, long: 0xD8) }
+    package mutating func map(count: Int) { write { $0.map(count: count) } }
 
     /// Begins a map whose entries, 15 at most, are counted as they come: each is a ``key(_:)`` and a value.
     package mutating func beginEntries() {
@@ -168,15 +166,4 @@ package struct PackStreamWriter: Sendable {
         put(0xB0 | fieldCount, tag)
     }
 
-    /// - Parameters:
-    ///   - tiny: the marker up to 15, which are added to it.
-    ///   - long: the marker before a length of one byte; the next two stand before two and four bytes.
-    private mutating func header(_ count: Int, tiny: UInt8, long: UInt8) {
-        switch count {
-        case 0..<16: put(tiny | UInt8(truncatingIfNeeded: count))
-        case 16..<0x100: put(long, UInt8(truncatingIfNeeded: count))
-        case 0x100..<0x1_0000: put(long + 1, UInt16(truncatingIfNeeded: count))
-        default: put(long + 2, UInt32(truncatingIfNeeded: count))
-        }
-    }
 }

@@ -55,18 +55,32 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         if summary.isExplained { return }
         summary.hadRecords = true
         if let pipe, !pipe.wantsRecords { return }
-        let columnCount = batch.columnCount
-        for row in 0..<batch.rowCount {
-            writer.beginMessage(0x71, fieldCount: 1)
-            writer.list(count: columnCount)
-            for column in 0..<columnCount {
-                writer.value(batch.value(row: row, column: column), form, in: transaction)
+        if batch.rowCount < 8 {
+            for row in 0..<batch.rowCount { try write(row, of: batch, in: transaction) }
+        } else {
+            try batch.withColumns { columns throws(GraphError) in
+                var row = 0
+                while row < batch.rowCount {
+                    // At least the last row takes the general way, which also makes room and sends.
+                    let count = writer.plainRecords(row..<batch.rowCount - 1, of: columns)
+                    recordCount += count
+                    try write(row + count, of: batch, in: transaction)
+                    row += count + 1
+                }
             }
-            writer.endMessage()
-            recordCount += 1
-            if writer.byteCount >= Self.pieceByteCount { try flush() }
         }
         if !isKept, monotonicNanoseconds() - lastSent > Self.pauseNanoseconds { try flush() }
+    }
+
+    private mutating func write(_ row: Int, of batch: ResultBatch, in transaction: Transaction) throws(GraphError) {
+        writer.beginMessage(0x71, fieldCount: 1)
+        writer.list(count: batch.columnCount)
+        for column in 0..<batch.columnCount {
+            writer.value(batch.value(row: row, column: column), form, in: transaction)
+        }
+        writer.endMessage()
+        recordCount += 1
+        if writer.byteCount >= Self.pieceByteCount { try flush() }
     }
 
     package mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {

@@ -170,3 +170,9 @@ def _swallow(body):
         body()
     except Exception:
         pass
+
+
+def test_long_results_of_mixed_rows(session):
+    values = [None, True, -17, 300, 2**40, 1.5, "", "é" * 300, "x" * 65_520, "y" * 70_000, [1]]
+    rows = session.run("UNWIND range(0, 1999) AS i RETURN i, $values[i / 9 % size($values)]", values=values).values()
+    assert rows == [[i, values[i // 9 % len(values)]] for i in range(2000)]
