@@ -37,6 +37,22 @@ extension BackupClient {
         }
     }
 
+    /// Entries from a member, if they are whole and follow a position.
+    static func verified(_ entries: [[UInt8]], after position: LogPosition) throws(CopyFailure) -> [LogRecord] {
+        var previous = position
+        return try entries.map { bytes throws(CopyFailure) in
+            let record: LogRecord
+            do throws(MalformedBytes) { record = try LogRecord(verifying: bytes) } catch {
+                throw CopyFailure(error: GraphError(.corrupt, "a log entry arrived damaged: \(error)"), isLocal: false)
+            }
+            guard record.previousChecksum == previous.checksum,
+                record.position.transactionID == previous.transactionID.next
+            else { throw .unexpected("\(record.position) after \(previous)") }
+            previous = record.position
+            return record
+        }
+    }
+
     /// Takes in the answers of a member to a request for its log.
     private struct LogReceiver {
         private let store: Store
@@ -85,20 +101,7 @@ extension BackupClient {
 
         private mutating func append(_ records: [[UInt8]]) throws(CopyFailure) {
             guard role != nil else { throw .unexpected("log entries before the header") }
-            var verified: [LogRecord] = []
-            for bytes in records {
-                do throws(MalformedBytes) { verified.append(try LogRecord(verifying: bytes)) } catch {
-                    throw CopyFailure(
-                        error: GraphError(.corrupt, "a log entry arrived damaged: \(error)"), isLocal: false)
-                }
-            }
-            var previous = store.last
-            for record in verified {
-                guard record.previousChecksum == previous.checksum,
-                    record.position.transactionID == previous.transactionID.next
-                else { throw .unexpected("\(record.position) after \(previous)") }
-                previous = record.position
-            }
+            let verified = try BackupClient.verified(records, after: store.last)
             do throws(GraphError) { try store.append(verified) } catch {
                 throw CopyFailure(error: error, isLocal: true)
             }
@@ -111,10 +114,7 @@ extension BackupClient {
         private mutating func apply() throws(CopyFailure) {
             waitingByteCount = 0
             do throws(GraphError) {
-                store.flush()
-                if let failure = store.failure { throw failure }
-                try store.apply(upTo: store.last.transactionID)
-                if store.isCheckpointDue { try store.checkpoint() }
+                try store.applyAppended()
             } catch {
                 throw CopyFailure(error: error, isLocal: error.code == .storageIO)
             }

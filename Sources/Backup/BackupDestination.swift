@@ -83,7 +83,7 @@ struct BackupDestination {
         guard kind != .existing, fileSystem.exists(path) else { return }
         let mayHoldGenerations = kind != .empty && kind != .new
         let stranger = try fileSystem.list(path).first {
-            $0 != workName && !(mayHoldGenerations && BackupGeneration.isName($0))
+            $0 != workName && !(mayHoldGenerations && (BackupGeneration.isName($0) || $0 == BackupGeneration.logName))
         }
         guard let stranger else { return }
         let advice =
@@ -277,6 +277,8 @@ struct BackupDestination {
 /// The names of generations, `000012.20261126T091000Z`: in the order in which they were made.
 enum BackupGeneration {
     private static let digitCount = 6
+    /// The directory beside the generations for the log between them.
+    static let logName = "log"
 
     static func isName(_ name: String) -> Bool {
         name.utf8.count > digitCount + 1 && name.utf8.prefix(digitCount).allSatisfy { 0x30...0x39 ~= $0 }
@@ -288,6 +290,18 @@ enum BackupGeneration {
         let digits = String(number)
         return String(repeating: "0", count: max(0, digitCount - digits.count)) + digits + "."
             + BackupTime.text(time, compact: true)
+    }
+
+    /// What each generation says of itself, the oldest first.
+    static func listings(_ directory: String, _ fileSystem: any FileSystem) throws(GraphError) -> [(
+        path: String, listing: BackupListing
+    )] {
+        var found: [(path: String, listing: BackupListing)] = []
+        for name in fileSystem.exists(directory) ? try list(directory, fileSystem) : [] {
+            let path = directory + "/" + name
+            if let listing = try BackupListing.read(path, fileSystem: fileSystem) { found.append((path, listing)) }
+        }
+        return found
     }
 
     /// Oldest first.

@@ -122,7 +122,7 @@ public struct BackupTool: Sendable {
     let fileSystem: any FileSystem
     private let start = monotonicNanoseconds()
 
-    private init(_ options: Options, _ fileSystem: any FileSystem) {
+    init(_ options: Options, _ fileSystem: any FileSystem) {
         self.options = options
         self.fileSystem = fileSystem
     }

@@ -13,6 +13,8 @@ public struct RestoreTool: Sendable {
         public var replaces = false
         /// Whether the whole graph is walked before the copy takes its place.
         public var checksResult = true
+        /// Where to stop in the log that `martlet backup --follow` keeps beside generations; nil for its end.
+        public var moment: Moment?
 
         public init(source: String, target: String) {
             self.source = source
@@ -35,7 +37,8 @@ public struct RestoreTool: Sendable {
         public var isConsistent: Bool { check?.problems.isEmpty ?? true }
     }
 
-    private let source: String
+    private let plan: RestorePlan
+    private var source: String { plan.backup }
     private let target: String
     private let options: Options
     private let fileSystem: any FileSystem
@@ -65,14 +68,7 @@ public struct RestoreTool: Sendable {
             return path
         }
         target = trimmed(options.target)
-        let path = trimmed(options.source)
-        if Store.exists(path, fileSystem: fileSystem) {
-            source = path
-        } else if fileSystem.exists(path), let latest = try BackupGeneration.list(path, fileSystem).last {
-            source = path + "/" + latest
-        } else {
-            throw GraphError(.configuration, "\(path) holds no backup")
-        }
+        plan = try RestorePlan(trimmed(options.source), to: options.moment, fileSystem)
         guard target != source, !target.hasPrefix(source + "/") else {
             throw GraphError(.configuration, "the backup \(source) cannot be restored into itself: name another target")
         }
@@ -220,6 +216,7 @@ public struct RestoreTool: Sendable {
         storeOptions.usesLogThread = false
         let store = try Store.open(directory, fileSystem: fileSystem, options: storeOptions)
         defer { store.close() }
+        try plan.replay(on: store, report)
         var summary = Summary(
             source: source, target: target, storeID: store.storeID, position: store.applied, byteCount: byteCount)
         if options.checksResult { summary.check = BackupTool.check(store, report) }

@@ -28,6 +28,20 @@ struct BackupCommand: ParsableCommand {
         help: "Add what was committed since the backup in the directory.")
     var incremental = false
 
+    @Flag(
+        help:
+            "Keep copying the log into a directory of generations, for a restore to any moment. Runs until it is ended."
+    )
+    var follow = false
+
+    @Option(
+        help: ArgumentHelp(
+            "With --follow: the oldest files of the log go beyond this size; 1M or more.", valueName: "BYTES"))
+    var logSize = "16G"
+
+    @Option(help: ArgumentHelp("With --follow: exit with 1 when the log is further behind.", valueName: "SECONDS"))
+    var maxLag: Double?
+
     @Option(
         name: [.customLong("from"), .customLong("from", withSingleDash: true)],
         help: ArgumentHelp(
@@ -89,7 +103,11 @@ struct BackupCommand: ParsableCommand {
     var json = false
 
     func validate() throws {
-        if full == incremental { throw ValidationError("Say either -full or -incremental.") }
+        if [full, incremental, follow].count(where: \.self) != 1 {
+            throw ValidationError("Say either -full or -incremental, or --follow.")
+        }
+        if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
+        if maxLag != nil && !follow { throw ValidationError("--max-lag goes with --follow") }
         if fallbackFull && full { throw ValidationError("--fallback-full goes with -incremental") }
         if let keep, !(1...999_999 ~= keep) { throw ValidationError("--keep \(keep): expected 1 to 999999") }
         if let maxRate, Settings.copyRate.parse(maxRate) == nil {
@@ -103,9 +121,11 @@ struct BackupCommand: ParsableCommand {
         if let cluster, cluster.isEmpty { throw ValidationError("-cluster: the name is empty") }
     }
 
+    private var logByteCount: UInt64 { Settings.copyRate.parse(logSize) ?? 0 }
+
     func run() throws {
         // The threads that are made from here on are as low: a server on this machine goes first.
-        lowerThreadPriority()
+        if !follow { lowerThreadPriority() }
         var options = BackupTool.Options(
             source: try BackupSource(from), directory: to, kind: full ? .full : .incremental)
         options.keep = keep
@@ -120,6 +140,12 @@ struct BackupCommand: ParsableCommand {
                 authorityPath: tlsCa, identity: TLSIdentity(certificatePath: tlsCertificate, keyPath: tlsKey))
         }
         if let secretFile { options.security = try PeerSecurity(secretPath: secretFile).client }
+        if follow {
+            var follower = try LogFollower(options, .init(byteCount: logByteCount, lagSeconds: maxLag)) {
+                StandardStream.error.writeLine("\(timestampText(wallClockMilliseconds())) \($0)")
+            }
+            return try follower.run()
+        }
         let summary = try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
         StandardStream.output.writeLine(json ? Self.json(summary) : summary.text)
         if !summary.isConsistent { throw ExitStatus.inconsistent }

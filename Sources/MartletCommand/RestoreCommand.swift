@@ -11,7 +11,8 @@ struct RestoreCommand: ParsableCommand {
         commandName: "restore", abstract: "Put a backup in the place of a database that does not run.",
         discussion: """
             Copies the backup, verifies every checksum, walks the whole graph, and only then gives the copy its place; \
-            the backup stays as it is. Of a directory with generations (martlet backup --keep) the latest is taken. Exit \
+            the backup stays as it is. Of a directory with generations (martlet backup --keep) the latest is taken, with the log that \
+            --follow has kept since. Exit \
             code 3 when the graph is inconsistent; then nothing is restored.
             """)
 
@@ -28,15 +29,30 @@ struct RestoreCommand: ParsableCommand {
     @Flag(help: "Set aside what is there, under a name with the time; without this the target must be empty.")
     var force = false
 
+    @Option(help: ArgumentHelp("Stop after this transaction.", valueName: "N"))
+    var toTransaction: UInt64?
+
+    @Option(help: ArgumentHelp("Stop at this time, as 2030-01-31T14:30:00+01:00.", valueName: "TIME"))
+    var toTime: String?
+
     @Flag(name: .customLong("no-check"), help: "Do not walk the whole graph.")
     var noCheck = false
 
     @Flag(help: "Print the result as JSON.")
     var json = false
 
+    func validate() throws {
+        guard let toTime else { return }
+        guard toTransaction == nil else { throw ValidationError("Name either a transaction or a time.") }
+        guard case .time? = Moment(toTime) else {
+            throw ValidationError("--to-time \(toTime): expected a time with its offset, as 2030-01-31T14:30:00Z")
+        }
+    }
+
     func run() throws {
         var options = RestoreTool.Options(source: from, target: to)
         options.replaces = force
+        options.moment = toTransaction.map { .transaction(TransactionID($0)) } ?? toTime.flatMap(Moment.init)
         options.checksResult = !noCheck
         let summary = try BackupDisplay.showing { show throws(GraphError) in try RestoreTool.run(options, report: show)
         }

@@ -1,5 +1,7 @@
 internal import ArgumentParser
+internal import Backup
 internal import FileSystem
+internal import Glibc
 internal import GraphModel
 internal import ServerRuntime
 internal import Shell
@@ -43,6 +45,10 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(name: manual("config"), help: "Settings for --path.")
     var config: String?
 
+    @Option(
+        help: "With backups as --path: read the graph after this transaction, or at this time, from a copy in TMPDIR.")
+    var at: String?
+
     @Flag(name: manual("readonly"), help: "Refuse all changes.")
     var isReadOnly = false
 
@@ -81,7 +87,10 @@ struct ShellCommand: AsyncParsableCommand {
     func validate() throws {
         if processID != nil { throw ValidationError("-pid attached to a Java machine: use --address or --path") }
         if path != nil, address != nil { throw ValidationError("name either --path or --address") }
-        if config != nil, path == nil { throw ValidationError("--config needs --path") }
+        if config ?? at != nil, path == nil { throw ValidationError("--config and --at need --path") }
+        if let at, Moment(at) == nil {
+            throw ValidationError("--at \(at): expected a transaction, or a time as 2030-01-31T14:30:00Z")
+        }
         if [command, statement, file].count(where: { $0 != nil }) > 1 {
             throw ValidationError("name only one of --command, --file and a statement")
         }
@@ -89,7 +98,9 @@ struct ShellCommand: AsyncParsableCommand {
 
     func run() async throws {
         let environment = processEnvironment()
-        let server = try await openStore()
+        let scratch = try at.map { _ in try ScratchDirectory(in: environment["TMPDIR"] ?? "/tmp") }
+        defer { scratch?.remove() }
+        let server = try await openStore(copyingTo: scratch.map { $0.path + "/graph.db" })
         let named = address ?? environment["NEO4J_URI"] ?? environment["NEO4J_ADDRESS"] ?? "\(host):\(port)"
         var options = ShellOptions(
             try server.map { .process($0.connect) } ?? Destination(named, authorityPath: authority))
@@ -110,10 +121,37 @@ struct ShellCommand: AsyncParsableCommand {
         if !hasSucceeded { throw ExitStatus.failure }
     }
 
-    private func openStore() async throws -> PrivateServer? {
+    private func openStore(copyingTo copy: String?) async throws -> PrivateServer? {
         guard let path else { return nil }
-        let overrides = ["\(Settings.location.name)=\(absolutePath(path))"] + (isReadOnly ? ["read_only=true"] : [])
+        if let copy {
+            var options = RestoreTool.Options(source: path, target: copy)
+            (options.moment, options.checksResult) = (at.flatMap(Moment.init), false)
+            _ = try BackupDisplay.showing { show throws(GraphError) in try RestoreTool.run(options, report: show) }
+        }
+        let overrides =
+            ["\(Settings.location.name)=\(absolutePath(copy ?? path))"]
+            + (isReadOnly || copy != nil ? ["read_only=true"] : [])
         return try await PrivateServer(try ServerCommand.ConfigurationOptions.load(config, overrides))
+    }
+}
+
+/// A new directory that only this user can read.
+private struct ScratchDirectory {
+    let path: String
+
+    init(in parent: String) throws(GraphError) {
+        path = parent + "/martlet-shell." + String(UInt64.random(in: .min ... .max), radix: 36)
+        guard mkdir(path, 0o700) == 0 else {
+            throw GraphError(.storageIO, "cannot create \(path): \(String(cString: strerror(errno)))")
+        }
+    }
+
+    func remove() {
+        func remove(_ path: String) {
+            for name in (try? POSIXFileSystem().list(path)) ?? [] { remove(path + "/" + name) }
+            try? POSIXFileSystem().remove(path)
+        }
+        remove(path)
     }
 }
 

@@ -1,0 +1,161 @@
+package import FileSystem
+package import GraphModel
+internal import Storage
+internal import Transport
+
+/// What `martlet backup --follow` does: keeps copying the log into a directory of generations, beside the backups. It may be
+/// killed at any moment.
+package struct LogFollower {
+    package struct Limits: Sendable {
+        /// The oldest files go when the log has more.
+        package var byteCount: UInt64
+        /// The follower gives up when it has not had all of the master's log for so long; nil is never.
+        package var lagSeconds: Double?
+
+        package init(byteCount: UInt64, lagSeconds: Double?) {
+            (self.byteCount, self.lagSeconds) = (byteCount, lagSeconds)
+        }
+    }
+
+    private let tool: BackupTool
+    private let limits: Limits
+    private let note: (String) -> Void
+    private let lock: any FileLock
+    private var archive: LogArchive
+    private let storeID: StoreID
+    /// When a master had nothing that the archive lacks, by the wall clock in ms; nil before the first time.
+    private var completeAt: Int64?
+    private let startedAt = wallClockMilliseconds()
+    private var master: HostPort?
+    private var isNearLimit = false
+    private var byteCount: UInt64 = 0
+
+    private static let pauseNanoseconds: UInt64 = 250_000_000
+
+    /// Throws `.configuration` when the directory has no generation, and `.storeLocked` when it has a follower.
+    package init(
+        _ options: BackupTool.Options, _ limits: Limits, fileSystem: any FileSystem = POSIXFileSystem(),
+        note: @escaping (String) -> Void
+    ) throws(GraphError) {
+        (tool, self.limits, self.note) = (BackupTool(options, fileSystem), limits, note)
+        guard let latest = try BackupGeneration.listings(options.directory, fileSystem).last?.listing else {
+            throw GraphError(
+                .configuration, "\(options.directory) holds no generation to follow from: begin with --full --keep N")
+        }
+        storeID = latest.storeID
+        archive = LogArchive(options.directory + "/" + BackupGeneration.logName, fileSystem)
+        archive.rotationByteCount = min(archive.rotationByteCount, limits.byteCount / 16)
+        do throws(FileError) {
+            try fileSystem.createDirectory(archive.directory)
+            try fileSystem.syncDirectory(options.directory)
+            lock = try fileSystem.lock(archive.directory + "/lock")
+        } catch {
+            throw error.kind == .locked
+                ? GraphError(.storeLocked, "another process follows into \(options.directory)") : GraphError(error)
+        }
+        try archive.resume()
+        if archive.last == nil { try archive.begin(after: latest.position, of: storeID) }
+    }
+
+    /// Follows until it cannot: the disk fails, the members no longer have what it needs, or it lags too long.
+    package mutating func run() throws(GraphError) {
+        for round in 0... {
+            let problem = try askMembers()
+            if round % 20 == 0 { try prune() }
+            if round % 4 == 0 { try writeMetrics() }
+            if let problem {
+                let lag = Double(wallClockMilliseconds() - (completeAt ?? startedAt)) / 1000
+                let text = "the log is \(BackupDisplay.oneDecimal(lag)) s behind: \(problem)"
+                if let limit = limits.lagSeconds, lag > limit { throw GraphError(.unavailable, text) }
+                if master.take() != nil || round % 120 == 0 { note(text) }
+            }
+            pauseThread(nanoseconds: Self.pauseNanoseconds)
+        }
+    }
+
+    /// Asks one member after the other, up to the master: only that knows that there is no more. Returns what is wrong.
+    private mutating func askMembers() throws(GraphError) -> String? {
+        var failures: [GraphError] = []
+        var hasAnswer = false
+        for host in [master].compactMap(\.self) + tool.options.source.hosts.filter({ $0 != master }) {
+            let start = wallClockMilliseconds()
+            do throws(CopyFailure) {
+                if try fetch(from: host) == .master {
+                    if master != host { note("following \(host) from \(archive.last?.transactionID ?? .zero) on") }
+                    (master, completeAt) = (host, start)
+                    return nil
+                }
+                hasAnswer = true
+            } catch {
+                if error.isLocal { throw error.error }
+                failures.append(error.error)
+            }
+        }
+        if !hasAnswer,
+            let refusal = failures.first(where: { [.logPruned, .foreignStore, .configuration].contains($0.code) })
+        {
+            try skipToLatestGeneration(because: refusal)
+        }
+        return (["no master answers"] + failures.map(\.message)).joined(separator: "; ")
+    }
+
+    private mutating func skipToLatestGeneration(because refusal: GraphError) throws(GraphError) {
+        guard refusal.code == .logPruned, let last = archive.last?.transactionID,
+            let latest = try generations().last, latest.transactionID > last
+        else { throw refusal }
+        note(
+            "the members no longer have what follows \(last): no moment between that and \(latest.transactionID) can be restored"
+        )
+        try archive.begin(after: latest, of: storeID)
+    }
+
+    private mutating func fetch(from host: HostPort) throws(CopyFailure) -> BackupRole {
+        var options = tool.clientOptions
+        (options.connectTimeout, options.silenceTimeout, options.yields) = (1000, 5000, false)
+        let request = BackupRequest(
+            kind: .incremental, clusterName: tool.clusterName, storeID: storeID, position: archive.last ?? .zero)
+        var role = BackupRole.pending
+        return try BackupClient.exchange(request, with: host, options) { answer, _ throws(CopyFailure) in
+            switch answer {
+            case .header(let header): role = header.role
+            case .records(let records):
+                let verified = try BackupClient.verified(records, after: archive.last ?? .zero)
+                do throws(GraphError) { try archive.append(verified) } catch {
+                    throw CopyFailure(error: error, isLocal: true)
+                }
+            case .end(let end) where end == archive.last: return role
+            default: throw .unexpected("something else")
+            }
+            return nil
+        }
+    }
+
+    // MARK: Housekeeping
+
+    private func generations() throws(GraphError) -> [LogPosition] {
+        try BackupGeneration.listings(tool.options.directory, tool.fileSystem).map(\.listing.position)
+    }
+
+    private mutating func prune() throws(GraphError) {
+        // A backup may be removing a generation at this moment.
+        let oldest = (try? generations())?.first?.transactionID ?? .zero
+        byteCount = try archive.prune(upTo: oldest, byteCountMaximum: limits.byteCount)
+        let wasNearLimit = isNearLimit
+        isNearLimit = byteCount > limits.byteCount / 4 * 3
+        guard isNearLimit, !wasNearLimit else { return }
+        note(
+            "warning: the log nears --log-size, beyond which its oldest files go: raise that, or make backups more often"
+        )
+    }
+
+    /// In the form that the text file collector of Prometheus's node exporter reads.
+    private func writeMetrics() throws(GraphError) {
+        let text = """
+            martlet_backup_log_complete_timestamp_seconds \((completeAt ?? 0) / 1000)
+            martlet_backup_log_last_transaction \(archive.last?.transactionID.rawValue ?? 0)
+            martlet_backup_log_bytes \(byteCount)
+
+            """
+        try translatingErrors(of: tool.fileSystem.replace(archive.directory + "/follow.prom", with: Array(text.utf8)))
+    }
+}
