@@ -31,6 +31,7 @@ def test_the_friends_of_ada(cluster, open_page):
     page.keyboard.press("Enter")
     details = page.get_by_label("Details")
     expect(details.get_by_role("heading", name="Ada Lovelace")).to_be_visible()
+    expect(page.get_by_text('1 node with "Ada"')).to_be_visible()
     for friend in ("Charles Babbage", "Mary Somerville", "Michael Faraday"):
         expect(details.get_by_role("button", name=friend)).to_be_visible()
     details.get_by_role("button", name="Charles Babbage").click()

@@ -30,6 +30,7 @@ def test_the_overview_names_the_master(cluster, open_page):
         expect(page.get_by_role("article")).to_have_count(3)
         expect(page.locator(".tag.master")).to_have_count(1)
         expect(page.get_by_text("Nodes").first).to_be_visible()
+        expect(page.locator("path.line").first).to_be_attached()
         expect(page.get_by_text("Martlet " + server.ask("hastatus")["version"])).to_be_visible()
 
 

@@ -20,10 +20,10 @@ export function advise({ operators }) {
   const all = steps(operators);
   const total = all.reduce((sum, step) => sum + step.own, 0);
   const slowest = all.reduce((a, b) => (b.own > a.own ? b : a), all[0]);
-  if (!slowest || total < 1000)
+  if (!slowest || (total < 1000 && !all.some(step => scans[step.operator] && step.rows >= 10_000)))
     return [{ text: `This took ${duration(total / 1000)} inside the database: nothing to gain here.` }];
   const share = Math.round((slowest.own / total) * 100);
-  const found = [{ text: `${share} % of the time went into one step: ${meaning(slowest)}.` }];
+  const found = [];
   all.forEach((step, index) => {
     const next = all[index + 1];
     if (!scans[step.operator] || !(step.rows >= 500)) return;
@@ -41,7 +41,7 @@ export function advise({ operators }) {
     }
     if (next?.operator === "Filter" && next.rows * 10 <= step.rows) found.push(missingIndex(step, next));
   });
-  return found;
+  return [...found, { text: `Of ${duration(total / 1000)}, the longest step took ${share} %: ${meaning(slowest)}.` }];
 }
 
 /** What would spare reading many nodes to keep a few. */
@@ -54,7 +54,7 @@ function missingIndex(scan, filter) {
   )?.[1];
   if (!key) return { text: `${read} No index can help with this condition.` };
   return {
-    text: `${read} With an index of ${key} it would read only what it keeps.`,
+    text: `${read} With an index on the property "${key}" it would read only what it keeps.`,
     statement: `CREATE INDEX FOR (n:${name(label)}) ON (n.${name(key)})`,
   };
 }
@@ -76,6 +76,7 @@ const sentences = {
   "Expand(Into)": details => `look for relationships${types(details)} between nodes that are found already`,
   "VarLengthExpand(All)": details => `follow paths of relationships${types(details)}`,
   "VarLengthExpand(Into)": details => `look for paths${types(details)} between nodes that are found already`,
+  ValueHashJoin: () => "pair rows and nodes with equal values",
   DistinctWalk: () => "find every node that can be reached, once",
   ShortestPath: () => "find the shortest path",
   Filter: details => `keep rows where ${details}`,

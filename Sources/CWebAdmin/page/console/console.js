@@ -90,7 +90,7 @@ function cypherConsole() {
       button([icon("clock"), "Measure"], () => run(input.value, "measure"), {
         title: "Runs the query and shows what each step costs (PROFILE)",
       }),
-      button("Explain", () => run(input.value, "explain"), {
+      button("Explain without running", () => run(input.value, "explain"), {
         title: "Shows the steps without running the query (EXPLAIN)",
       }),
       make("small", {}, "Shift-Enter begins a new line, the up key brings back earlier statements."),
@@ -128,7 +128,12 @@ function cypherConsole() {
       remember(text);
       if (way) {
         const plan = await planOf(text, way === "measure", request.signal);
-        said.remove();
+        if (plan.isMeasured || plan.writes) said.remove();
+        else
+          put(
+            said,
+            button("Where does the time go?", () => run(text, "measure"), { class: "link" }),
+          );
         card.append(planView(plan, () => run(text, way)));
         return;
       }

@@ -23,7 +23,9 @@ export function resultTable({ columns, rows }, open) {
         make(
           "tr",
           {},
-          columns.map(name => make("th", { scope: "col" }, name)),
+          columns.map((name, index) =>
+            make("th", { scope: "col", class: isNumber(rows[0]?.[index]) && "number" }, name),
+          ),
         ),
       ),
       body,
@@ -50,9 +52,10 @@ export function resultTable({ columns, rows }, open) {
 }
 
 function cell(value, open) {
-  const isNumber = typeof value === "number" || value instanceof Exact;
-  return make("td", { class: isNumber && "number" }, shown(value, open));
+  return make("td", { class: isNumber(value) && "number" }, shown(value, open));
 }
+
+const isNumber = value => typeof value === "number" || value instanceof Exact;
 
 function shown(value, open) {
   if (value === null || value === undefined) return make("span", { class: "absent" }, "null");

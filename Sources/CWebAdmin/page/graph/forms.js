@@ -61,7 +61,7 @@ export function ask({ title, content, statement, submit, isHarmful = false }) {
         make("h2", {}, title),
         fields,
         nameLists(),
-        make("div", { class: "field" }, make("small", {}, "This will be run:"), preview),
+        make("div", { class: "field" }, make("small", {}, "The change in Cypher, once the form is complete:"), preview),
         problem,
         make(
           "div",
@@ -119,7 +119,12 @@ export function addRelationship(from, to) {
     title: `Add a relationship of ${shortened(nameOf(from), 40)}`,
     submit: "Add relationship",
     content(changed) {
-      type = make("input", { list: "types", placeholder: "KNOWS", autofocus: Boolean(to), oninput: changed });
+      type = make("input", {
+        list: "types",
+        placeholder: "write one, such as KNOWS",
+        autofocus: Boolean(to),
+        oninput: changed,
+      });
       properties = propertyRows({}, {}, changed);
       const text = make("p", { class: "ends" });
       const show = () => {

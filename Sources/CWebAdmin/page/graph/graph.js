@@ -120,7 +120,7 @@ export function create() {
 
   async function search(text, signal) {
     const { nodes, best, isComplete } = await findNodes(text, signal);
-    last = { text: null, result: { columns: ["n"], rows: nodes.map(node => [node.properties]) } };
+    last = { text: null, result: { columns: ["Found"], rows: nodes.map(node => [node.properties]) } };
     const found = nodes.length
       ? `${count(nodes.length, "node")} with "${shortened(text, 40)}"`
       : `No node has "${shortened(text, 40)}"`;

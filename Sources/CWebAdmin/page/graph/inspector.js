@@ -80,7 +80,8 @@ export function inspector(scene, calls) {
     }
     if (shown !== selected) return;
     const groups = new Map();
-    for (const { id, type, startNode, endNode } of result.relationships.values()) {
+    const byType = [...result.relationships.values()].sort((a, b) => a.type.localeCompare(b.type));
+    for (const { id, type, startNode, endNode } of byType) {
       const isOutgoing = startNode === selected.id;
       const key = isOutgoing ? `${type} →` : `← ${type}`;
       const other = result.nodes.get(isOutgoing ? endNode : startNode);

@@ -99,7 +99,9 @@ function line(context, view, link, colour, isBright) {
   context.moveTo(source.x, source.y);
   context.quadraticCurveTo(control.x, control.y, end.x, end.y);
   context.stroke();
-  arrow(context, end, control);
+  // Below a node its caption would hide the tip.
+  const isFromBelow = control.y - target.y > Math.max(50, Math.abs(control.x - target.x) / 2);
+  arrow(context, isFromBelow ? edge(target, control, radiusOf(target, view) + 28) : end, control);
 }
 
 /** The point of a node's edge towards another point. */

@@ -40,7 +40,9 @@ export async function findNodes(text, signal) {
     .map(node => ({ node, grade: gradeOf(node, text.toLowerCase()) }))
     .sort((a, b) => b.grade - a.grade);
   const best = graded.filter(({ grade }) => grade === graded[0].grade && grade > 0);
-  return { nodes: graded.map(({ node }) => node), best: best.length === 1 ? best[0].node : null, isComplete };
+  // Who looks for Ada does not mean Faraday, unless there is nobody else.
+  const meant = graded.filter(({ grade }) => grade > 0 || graded[0].grade === 0);
+  return { nodes: meant.map(({ node }) => node), best: best.length === 1 ? best[0].node : null, isComplete };
 }
 
 /** 3: a value is the text, 2: it begins with it, 1: a word in it does, 0: the text is within a word. */

@@ -137,7 +137,7 @@ function card(member, status) {
       "div",
       { class: "row" },
       make("span", { class: `dot ${level}` }),
-      step ?? (member.role === "master" ? "takes the writes" : "follows the master"),
+      step ?? (member.role === "master" ? "takes the writes" : "follows; its own page shows how closely"),
     ),
     make("small", {}, isOwn ? "this page" : (address ?? member.address)),
   );
@@ -161,6 +161,7 @@ function searchForm() {
       onsubmit(event) {
         event.preventDefault();
         if (field.value.trim()) location.hash = `#/graph/find/${encodeURIComponent(field.value.trim())}`;
+        field.value = "";
       },
     },
     field,
