@@ -92,6 +92,8 @@ import Testing
                 for (_, message, source, target) in due { step(target, .received(message, from: source)) }
                 let name = names[Int(below(UInt64(names.count)))]
                 switch below(60) {
+                // A change takes several steps, which would rarely all be made between two faults.
+                case let fault where wish != nil && [0, 4, 5].contains(fault) && below(6) > 0: break
                 case 0: cores[name] = nil
                 case 1, 2, 3: if cores[name] == nil { start(name) }
                 case 4, 5:
@@ -124,7 +126,7 @@ import Testing
     @Test(arguments: [3, 4, 5])
     func lostStatesLoseNoDecision(count: Int) {
         var decisions = 0, losses = 0
-        for seed in 1...300 as ClosedRange<UInt64> {
+        for seed in 1...400 as ClosedRange<UInt64> {
             let world = World(seed, count: count, breaksRule: false)
             world.run()
             if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }
@@ -145,7 +147,7 @@ import Testing
             if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }
             changes += world.changeCount
         }
-        #expect(changes > 100, "\(changes) changes are too few to mean anything")
+        #expect(changes > 200, "\(changes) changes are too few to mean anything")
     }
 
     /// The same worlds notice coordinators that count without their state.

@@ -107,7 +107,7 @@ import Testing
         {
             table.step("c1", .received(message, from: "c2"))
         }
-        #expect(table.messages.isEmpty)
+        #expect(table.messagesButLists.isEmpty)
     }
 
     @Test func onlyTheNonceOfThisLifeMakesItCount() throws {
@@ -124,12 +124,12 @@ import Testing
         table.step("c1", append(nonce, RaftEntry(index: 4, term: 2, register: ClusterRegister())))
         table.step("c1", .received(.founded(nonces: ["c1": nonce + 1, "c2": 1, "c3": 1]), from: "c2"))
         #expect(table.cores["c1"]?.isNewcomer == true)
-        #expect(table.messages.isEmpty)
+        #expect(table.messagesButLists.isEmpty)
         table.step("c1", append(nonce, entry))
         #expect(table.cores["c1"]?.isNewcomer == false)
         #expect(table.disks["c1"]?.nonce == 0)
         #expect(table.disks["c1"]?.votedFor == "c2")
-        #expect(table.messages.first?.message == .appendReply(term: 3, matchIndex: 4, heartbeat: 1))
+        #expect(table.messagesButLists.first == .appendReply(term: 3, matchIndex: 4, heartbeat: 1))
     }
 
     /// What was said before the youngest of them began says nothing: another may have held a register meanwhile.

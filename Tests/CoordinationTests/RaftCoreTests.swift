@@ -55,6 +55,11 @@ import Testing
             }
         }
 
+        /// Every coordinator tells its list, whether it counts or not.
+        var messagesButLists: [RaftMessage] {
+            messages.map(\.message).filter { if case .group = $0 { false } else { true } }
+        }
+
         var leaders: [String] { names.filter { cores[$0]?.isLeader ?? false } }
 
         /// Asks for a change and returns the answer.
