@@ -156,7 +156,7 @@ def test_times_ends_and_damage(server, backups):
 
 
 def test_gaps_and_the_size_of_the_log(server, backups):
-    write = lambda: server.connect().rows("MATCH (n) SET n.text = $text", text=random.randbytes(100_000).hex())
+    write = lambda: server.connect().rows("MATCH (n) SET n.text = $long", long=random.randbytes(100_000).hex())
     oldest = lambda: min(int(file.name.split(".")[1]) for file in backups.path.parent.glob("graph.db/log.*.mlog"))
     backups.follow("--log-size", "1M")
     for _ in range(7):
