@@ -23,7 +23,8 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     package private(set) var kept = RecordQueue()
     package private(set) var summary = ResultSummary()
 
-    private static let pieceByteCount = 64 << 10
+    /// Each piece wakes the connection's thread. It stays below a power of two, to which buffers are rounded up.
+    private static let pieceByteCount = 240 << 10
     /// Longest time that records wait for others.
     private static let pauseNanoseconds: UInt64 = 2_000_000
 
