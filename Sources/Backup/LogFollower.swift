@@ -27,8 +27,8 @@ package struct LogFollower {
     private var completeAt: Int64?
     private let startedAt = wallClockMilliseconds()
     private var master: HostPort?
-    private var isNearLimit = false
     private var byteCount: UInt64 = 0
+    private var isNearLimit: Bool { byteCount > limits.byteCount / 4 * 3 }
 
     private static let pauseNanoseconds: UInt64 = 250_000_000
 
@@ -139,9 +139,8 @@ package struct LogFollower {
     private mutating func prune() throws(GraphError) {
         // A backup may be removing a generation at this moment.
         let oldest = (try? generations())?.first?.transactionID ?? .zero
-        byteCount = try archive.prune(upTo: oldest, byteCountMaximum: limits.byteCount)
         let wasNearLimit = isNearLimit
-        isNearLimit = byteCount > limits.byteCount / 4 * 3
+        byteCount = try archive.prune(upTo: oldest, byteCountMaximum: limits.byteCount)
         guard isNearLimit, !wasNearLimit else { return }
         note(
             "warning: the log nears --log-size, beyond which its oldest files go: raise that, or make backups more often"

@@ -36,6 +36,12 @@ public final class Monitor<State>: @unchecked Sendable {
     /// Wakes all threads that sleep in ``wait(untilNanoseconds:_:)``. Call it after a change of the state.
     public func signal() { pthread_cond_broadcast(condition) }
 
+    /// Changes the state, and then wakes all threads that sleep.
+    package func change(_ body: (inout State) -> Void) {
+        withLock(body)
+        signal()
+    }
+
     /// Wakes one sleeping thread, when any of them can do the work.
     public func signalOne() { pthread_cond_signal(condition) }
 

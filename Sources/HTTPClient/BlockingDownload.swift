@@ -130,10 +130,3 @@ private final class Receiver: ChannelInboundHandler {
         received.change { $0.failure = $0.failure ?? "the connection ended within the answer" }
     }
 }
-
-extension Monitor<BlockingDownload.Received> {
-    fileprivate func change(_ body: (inout State) -> Void) {
-        withLock(body)
-        signal()
-    }
-}

@@ -19,12 +19,12 @@ struct BackupCommand: ParsableCommand {
             """)
 
     @Flag(
-        name: [.customLong("full"), .customLong("full", withSingleDash: true)],
+        name: .withOneOrTwoDashes("full"),
         help: "Copy everything into an empty or a new directory.")
     var full = false
 
     @Flag(
-        name: [.customLong("incremental"), .customLong("incremental", withSingleDash: true)],
+        name: .withOneOrTwoDashes("incremental"),
         help: "Add what was committed since the backup in the directory.")
     var incremental = false
 
@@ -43,19 +43,19 @@ struct BackupCommand: ParsableCommand {
     var maxLag: Double?
 
     @Option(
-        name: [.customLong("from"), .customLong("from", withSingleDash: true)],
+        name: .withOneOrTwoDashes("from"),
         help: ArgumentHelp(
             "single://host[:port] or ha://host[:port],host[:port]; default port \(BackupSource.defaultPort).",
             valueName: "URI"))
     var from: String
 
     @Option(
-        name: [.customLong("to"), .customLong("to", withSingleDash: true)],
+        name: .withOneOrTwoDashes("to"),
         help: ArgumentHelp("Directory of the backup.", valueName: "DIR"))
     var to: String
 
     @Option(
-        name: [.customLong("cluster"), .customLong("cluster", withSingleDash: true)],
+        name: .withOneOrTwoDashes("cluster"),
         help: ArgumentHelp("ha.cluster_name, where it is not \(BackupTool.defaultClusterName).", valueName: "NAME"))
     var cluster: String?
 

@@ -49,3 +49,10 @@ enum Main {
 }
 
 extension ExitStatus: Error {}
+
+extension NameSpecification {
+    /// `--name`, and `-name` as the tools of Neo4j 1.8 have it.
+    static func withOneOrTwoDashes(_ name: String) -> NameSpecification {
+        [.customLong(name), .customLong(name, withSingleDash: true)]
+    }
+}

@@ -17,12 +17,12 @@ struct RestoreCommand: ParsableCommand {
             """)
 
     @Option(
-        name: [.customLong("from"), .customLong("from", withSingleDash: true)],
+        name: .withOneOrTwoDashes("from"),
         help: ArgumentHelp("Directory of the backup.", valueName: "DIR"))
     var from: String
 
     @Option(
-        name: [.customLong("to"), .customLong("to", withSingleDash: true)],
+        name: .withOneOrTwoDashes("to"),
         help: ArgumentHelp("org.neo4j.server.database.location of the server.", valueName: "DIR"))
     var to: String
 
@@ -32,7 +32,9 @@ struct RestoreCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Stop after this transaction.", valueName: "N"))
     var toTransaction: UInt64?
 
-    @Option(help: ArgumentHelp("Stop at this time, as 2030-01-31T14:30:00+01:00.", valueName: "TIME"))
+    @Option(
+        help: ArgumentHelp(
+            "Stop at this time: YYYY-MM-DDThh:mm:ss, then Z or an offset such as +01:00.", valueName: "TIME"))
     var toTime: String?
 
     @Flag(name: .customLong("no-check"), help: "Do not walk the whole graph.")

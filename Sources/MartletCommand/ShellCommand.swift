@@ -12,19 +12,15 @@ struct ShellCommand: AsyncParsableCommand {
         commandName: "shell", abstract: "Run Cypher, and walk the graph with cd and ls.",
         discussion: "Without a command or a file it reads the standard input. Exit code 1 when a statement fails.")
 
-    private static func manual(_ name: String) -> NameSpecification {
-        [.customLong(name), .customLong(name, withSingleDash: true)]
-    }
-
     @Option(
         name: [.short, .long, .customLong("uri")],
         help: "bolt://host:port for one server, neo4j:// for a cluster, with +s for TLS. Also NEO4J_URI.")
     var address: String?
 
-    @Option(name: manual("host"), help: "The server, without --address.")
+    @Option(name: .withOneOrTwoDashes("host"), help: "The server, without --address.")
     var host = "localhost"
 
-    @Option(name: manual("port"), help: "Its port for Bolt.")
+    @Option(name: .withOneOrTwoDashes("port"), help: "Its port for Bolt.")
     var port = 7687
 
     @Option(name: .shortAndLong, help: "Also NEO4J_USERNAME; neo4j by default.")
@@ -39,17 +35,17 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(name: .shortAndLong, help: "neo4j or system.")
     var database: String?
 
-    @Option(name: manual("path"), help: "Open or create a store that no server has open.")
+    @Option(name: .withOneOrTwoDashes("path"), help: "Open or create a store that no server has open.")
     var path: String?
 
-    @Option(name: manual("config"), help: "Settings for --path.")
+    @Option(name: .withOneOrTwoDashes("config"), help: "Settings for --path.")
     var config: String?
 
     @Option(
         help: "With backups as --path: read the graph after this transaction, or at this time, from a copy in TMPDIR.")
     var at: String?
 
-    @Flag(name: manual("readonly"), help: "Refuse all changes.")
+    @Flag(name: .withOneOrTwoDashes("readonly"), help: "Refuse all changes.")
     var isReadOnly = false
 
     @Option(name: .shortAndLong, help: "Run this and exit; && joins commands.")
@@ -78,10 +74,10 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(help: "File for typed lines, or disable; ~/.martlet_history by default.")
     var history: String?
 
-    @Option(name: manual("name"), help: .hidden)
+    @Option(name: .withOneOrTwoDashes("name"), help: .hidden)
     var serviceName: String?
 
-    @Option(name: manual("pid"), help: .hidden)
+    @Option(name: .withOneOrTwoDashes("pid"), help: .hidden)
     var processID: Int?
 
     func validate() throws {

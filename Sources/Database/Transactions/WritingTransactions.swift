@@ -27,7 +27,13 @@ package final class WritingTransactions: Sendable {
     }
     private let state = Mutex(State())
 
-    package var counts: Counts { state.withLock { $0.counts } }
+    package var counts: Counts {
+        state.withLock { state in
+            var counts = state.counts
+            counts.open = state.open.count
+            return counts
+        }
+    }
     package var owners: [LockSessionID: Owner] {
         Dictionary(state.withLock { $0.open.values.map { ($0.id, $0) } }) { $1 }
     }
@@ -37,8 +43,7 @@ package final class WritingTransactions: Sendable {
         state.withLock { state in
             state.open[key] = Owner(id: session.id)
             state.counts.begun += 1
-            state.counts.open += 1
-            state.counts.peak = max(state.counts.peak, state.counts.open)
+            state.counts.peak = max(state.counts.peak, state.open.count)
         }
         session.atEnd { [self] in end(key, isCommitted: false) }
     }
@@ -54,7 +59,6 @@ package final class WritingTransactions: Sendable {
     private func end(_ key: ObjectIdentifier, isCommitted: Bool) {
         state.withLock { state in
             guard state.open.removeValue(forKey: key) != nil else { return }
-            state.counts.open -= 1
             if isCommitted { state.counts.committed += 1 }
         }
     }

@@ -116,7 +116,7 @@ private final class SharedScanOperator: Operator {
 
 /// The morsels of one execution, and what helpers have made of them.
 private final class Morsels: Sendable {
-    // Safety: a frame, and then its operator, belongs to the one thread that has taken it out under the lock.
+    // Safety: the lock of `state` guards it. A frame or a result belongs to the one thread that has taken it out.
     private struct State: @unchecked Sendable {
         var untaken: Range<Int>
         var frames: [Frame?]
@@ -161,11 +161,10 @@ private final class Morsels: Sendable {
         let result = Result { () throws(GraphError) in
             try SharedScanOperator(frame, next: Operator(frame, next: nil), plan).gather(ranges[index])
         }
-        state.withLock { state in
+        state.change { state in
             state.results[index] = result
             state.heldByteCount = addSaturating(state.heldByteCount, frame.heldByteCount)
         }
-        state.signal()
         return true
     }
 

@@ -96,8 +96,6 @@ extension MatchPlanner {
         available.formUnion([edge.name] + edge.groups.map(\.name))
     }
 
-    func isOfPattern(_ name: String) -> Bool { graph.names.contains(name) }
-
     /// The condition for one entry in the map of a variable-length relationship: every relationship must have the
     /// property. It can be tested when everything that the value reads has been found.
     func everyRelationship(of edge: PatternGraph.Edge, has entry: Expression.Entry) -> Condition {
@@ -109,7 +107,7 @@ extension MatchPlanner {
                 .quantifier(
                     .all, variable: element, list: expression(.variable(edge.name)),
                     predicate: expression(.compare(.equal, property, entry.value)))),
-            names: entry.value.variables.filter { isOfPattern($0) }.union([edge.name]), mayFail: false,
+            names: entry.value.variables.intersection(graph.names).union([edge.name]), mayFail: false,
             isOfPattern: true,
             asksForNull: false)
     }

@@ -40,10 +40,7 @@ package final class OpenTransactions: Sendable {
 
     /// Since the start.
     package struct Counts: Sendable {
-        package var begun = 0
         package var open = 0
-        /// Most that were open at once.
-        package var peak = 0
         /// Rolled back since nobody came back for them.
         package var expired = 0
     }
@@ -100,8 +97,6 @@ package final class OpenTransactions: Sendable {
                 state.entries[id] = Entry(
                     transaction: transaction, user: request.access.user, isReadOnly: isReadOnly, deadline: .max,
                     isInUse: true)
-                state.counts.begun += 1
-                state.counts.peak = max(state.counts.peak, state.entries.count)
                 return id
             }
             return (id, transaction)

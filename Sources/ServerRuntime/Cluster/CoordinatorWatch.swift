@@ -40,8 +40,8 @@ final class CoordinatorWatch: Sendable {
         var isToldOf = false
         var roll: CoordinatorRoll
         var nextID = UInt64.random(in: .min ... .max)
-        /// The latest answer to each change of the coordinators that is under way, by the id of its requests.
-        var changes: [UInt64: RegisterReply.Outcome] = [:]
+        /// Takes the answers to each change of the coordinators that is under way, by the id of its requests.
+        var changes: [UInt64: AsyncStream<RegisterReply.Outcome>.Continuation] = [:]
     }
 
     private let keeper: Keeper
@@ -79,7 +79,7 @@ final class CoordinatorWatch: Sendable {
             state.answeredAtTime = wallClockMilliseconds()
             state.hasAnswered = true
             if case .group(let addresses) = reply.outcome { state.roll.replace(addresses, now: .now) }
-            if case .notYet? = state.changes[reply.id] { state.changes[reply.id] = reply.outcome }
+            state.changes[reply.id]?.yield(reply.outcome)
         }
         return isOwn
     }
@@ -95,17 +95,24 @@ final class CoordinatorWatch: Sendable {
             throw GraphError(.invalidRequest, "\(address) is none of the coordinators \(known.joined(separator: ","))")
         }
         let request = RegisterRequest(id: .random(in: 1 ... .max), operation: .change(change))
+        let frame = ClusterFrame.registerRequest(request, from: address).encode()
+        let (answers, sink) = AsyncStream.makeStream(of: RegisterReply.Outcome.self)
+        state.withLock { $0.changes[request.id] = sink }
+        let loop = MultiThreadedEventLoopGroup.singleton.next()
+        // The leader takes one step for each request, and a request may be lost.
+        let asking = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(100)) { [self] _ in
+            for coordinator in coordinators { network.send(frame, to: coordinator.address) }
+        }
+        let deadline = loop.scheduleTask(in: .seconds(10)) { sink.finish() }
+        defer {
+            asking.cancel()
+            deadline.cancel()
+            state.withLock { $0.changes[request.id] = nil }
+        }
         var reason = "no coordinator of this release leads"
-        state.withLock { $0.changes[request.id] = .notYet(reason) }
-        defer { state.withLock { $0.changes[request.id] = nil } }
-        for _ in 0..<100 {
-            for coordinator in coordinators {
-                network.send(ClusterFrame.registerRequest(request, from: address).encode(), to: coordinator.address)
-            }
-            try? await Task.sleep(for: .milliseconds(100))
-            let answer = state.withLock { $0.changes[request.id] }
-            if case .group(let addresses)? = answer { return addresses }
-            if case .notYet(let latest)? = answer { reason = latest }
+        for await answer in answers {
+            if case .group(let addresses) = answer { return addresses }
+            if case .notYet(let latest) = answer { reason = latest }
         }
         throw GraphError(.unavailable, "the change is not complete: \(reason)")
     }

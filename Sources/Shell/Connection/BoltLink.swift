@@ -132,8 +132,7 @@ private final class Receiver: ChannelInboundHandler {
     init(_ received: Monitor<BoltLink.Received>) { self.received = received }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        received.withLock { _ = $0.bytes.writeImmutableBuffer(unwrapInboundIn(data)) }
-        received.signal()
+        received.change { _ = $0.bytes.writeImmutableBuffer(unwrapInboundIn(data)) }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { end("\(error)") }
@@ -141,7 +140,6 @@ private final class Receiver: ChannelInboundHandler {
     func channelInactive(context: ChannelHandlerContext) { end("the server has closed the connection") }
 
     private func end(_ reason: String) {
-        received.withLock { $0.end = $0.end ?? reason }
-        received.signal()
+        received.change { $0.end = $0.end ?? reason }
     }
 }

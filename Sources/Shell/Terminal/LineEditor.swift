@@ -14,8 +14,10 @@ final class LineEditor {
     private(set) var history: [String] = []
     private static let historyCountMaximum = 1000
 
-    // Safety: libedit calls back without a context, on the one thread that reads a line.
+    // These are static because libedit calls back without a context.
+    // Safety: only the thread `martlet-shell` sets and calls it.
     nonisolated(unsafe) private static var complete: (String) -> [String] = { _ in [] }
+    // Safety: only libedit's callback uses it, on the thread `martlet-shell`.
     nonisolated(unsafe) private static var candidates: [String] = []
 
     /// - Parameter complete: gives the words that begin with a text.

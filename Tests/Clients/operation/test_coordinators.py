@@ -62,3 +62,9 @@ def test_another_list_is_refused(tmp_path):
         odd.configure({"ha.coordinators": odd.settings["ha.coordinators"].split(",", 1)[1]})
         odd.start()
         until("the log says so", lambda: f"coordinator {odd.settings['ha.coordinator']} is refused" in members[1].log())
+
+
+def test_a_change_that_cannot_complete_says_why(tmp_path):
+    with Members(PROGRAM, str(tmp_path)) as members:
+        done = change(members[0], "add", f"127.0.0.1:{free_ports(1)[0]}")
+        assert done.returncode != 0 and "is not heard: start it with" in done.stderr
