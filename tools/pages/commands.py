@@ -170,7 +170,8 @@ def martlet(arguments):
             re.sub(r"(?<=[/,])([\w.-]+)(?=,|$)", rf"\1:{port(6362)}", one) if "://" in one else one for one in arguments
         ]
     sys.stdout.flush()
-    os.execv(program, ["martlet", *arguments])
+    # The program must find the real HAProxy: it watches the process that it starts, and our stand-in ends at once.
+    os.execve(program, ["martlet", *arguments], {**os.environ, "PATH": state()["path"]})
 
 
 def haproxy(arguments):

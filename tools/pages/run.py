@@ -55,6 +55,7 @@ class Sandbox:
                 self._write(os.path.join(self.work, name[1]), self.ports.exchange(block.text))
         state = {
             "program": program,
+            "path": os.environ["PATH"],
             "ports": self.ports.numbers,
             "makefile": os.path.join(ROOT, "Makefile"),
             "make": shutil.which("make"),

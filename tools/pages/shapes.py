@@ -88,7 +88,7 @@ def text_difference(shown, printed):
         while skips and position < len(lines) and not pattern.match(lines[position]):
             position += 1
         if position == len(lines):
-            return f"the page shows a line that is not printed: {line.strip()}"
+            return f"the page shows a line that is not printed: {line.strip()}\n{printed[-1500:]}"
         if not pattern.match(lines[position]):
             return f"the page shows: {line.strip()}\n    printed is:  {lines[position]}"
         position, skips = position + 1, False
