@@ -152,14 +152,13 @@ import Testing
         try await withService(pipeline) { client, service async throws in
             async let reply = client.send("POST", "/db/data/node")
             while pipeline.held.withLock({ $0.isEmpty }) { await Task.yield() }
-            let start = monotonicNanoseconds()
             async let stopped: Void = service.stop(limit: 100)
-            // The commit comes long after the limit; a write cannot be called back.
-            try await Task.sleep(nanoseconds: 300_000_000)
+            // The connection is closed while the commit is still held.
+            let answer = try? await reply
+            #expect(answer == nil)
+            // A write cannot be called back.
             for commit in pipeline.held.withLock({ $0 }) { commit() }
             await stopped
-            _ = try? await reply
-            #expect(monotonicNanoseconds() - start < 10_000_000_000)
         }
     }
 }

@@ -32,7 +32,12 @@ private func startDeafPeer() async throws -> (listener: any Channel, address: St
 }
 
 @Suite(.serialized) struct BackPressureTests {
-    @Test func aPeerThatDoesNotReadCostsNoMoreThanItsQueue() async throws {
+    /// In a process of its own, whose memory no other test uses.
+    @Test func aPeerThatDoesNotReadCostsNoMoreThanItsQueue() async {
+        await #expect(processExitsWith: .success) { try await BackPressureTests.floodADeafPeer() }
+    }
+
+    static func floodADeafPeer() async throws {
         let peer = try await startDeafPeer()
         var options = TCPNetwork.Options()
         options.queuedByteCountMaximum = 8 << 20
@@ -51,10 +56,7 @@ private func startDeafPeer() async throws -> (listener: any Channel, address: St
         // Tiny frames are bounded as well.
         for _ in 0..<1_000_000 { network.send([], to: peer.address) }
         #expect(network.queuedByteCount(to: peer.address) <= options.queuedByteCountMaximum)
-        // Other tests of this process run at the same time and need memory too, for a while.
-        try await eventually("what was sent is not kept") {
-            (try? residentByteCount()).map { $0 - before < 1 << 30 } ?? false
-        }
+        #expect(try residentByteCount() - before < 256 << 20)
         await network.close()
         try await peer.listener.close().get()
     }
