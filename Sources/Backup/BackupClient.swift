@@ -44,6 +44,8 @@ public enum BackupClient {
         public var compresses = false
         /// The member sends a quarter of what it may while its processors are busy.
         public var yields = false
+        /// See ``BackupRequest/bringsChanges``.
+        package var bringsChanges = false
         /// Whether the copy will be read soon, and should stay in this machine's memory.
         public var keepsCached = true
         /// For a member with `ha.tls=true`.
@@ -194,6 +196,7 @@ public enum BackupClient {
         var request = request
         request.compresses = options.compresses
         request.yields = options.yields
+        request.bringsChanges = options.bringsChanges
         connection.send(request)
         let pace = CopyPace(byteCountPerSecond: options.byteCountPerSecond)
         while true {

@@ -60,6 +60,8 @@ package struct BackupRequest: Equatable, Sendable {
     package var compresses = false
     /// Whether the copy is to go slower while the member's processors are busy.
     package var yields = false
+    /// Whether a copy of the store is to bring its captured changes. Members that know no capture refuse it.
+    package var bringsChanges = false
     /// The cluster that the member must belong to; empty when any will do.
     package var clusterName: String
     /// The store that the member must have; `.none` when any will do.
@@ -69,11 +71,13 @@ package struct BackupRequest: Equatable, Sendable {
 
     private static let compressedBit: UInt8 = 0x80
     private static let yieldsBit: UInt8 = 0x40
+    private static let changesBit: UInt8 = 0x20
 
     package func encode() -> [UInt8] {
         var writer = ByteWriter()
         BackupProtocol.writePreamble(&writer)
-        writer.write(kind.rawValue | (compresses ? Self.compressedBit : 0) | (yields ? Self.yieldsBit : 0))
+        let wishes = (compresses ? Self.compressedBit : 0) | (yields ? Self.yieldsBit : 0)
+        writer.write(kind.rawValue | wishes | (bringsChanges ? Self.changesBit : 0))
         writer.write(string: clusterName)
         writer.write(storeID.rawValue)
         if kind == .incremental { BackupAnswer.write(position, &writer) }
@@ -103,12 +107,13 @@ package struct BackupRequest: Equatable, Sendable {
         }
         do throws(MalformedBytes) {
             let number: UInt8 = try reader.read()
-            guard let kind = Kind(rawValue: number & ~(Self.compressedBit | Self.yieldsBit)) else {
+            guard let kind = Kind(rawValue: number & ~(Self.compressedBit | Self.yieldsBit | Self.changesBit)) else {
                 throw MalformedBytes(offset: 6, detail: "\(number) is no kind of request")
             }
             self.kind = kind
             compresses = number & Self.compressedBit != 0
             yields = number & Self.yieldsBit != 0
+            bringsChanges = number & Self.changesBit != 0
             clusterName = try reader.readString()
             storeID = StoreID(try reader.read())
             if kind == .incremental { position = try BackupAnswer.readPosition(&reader) }

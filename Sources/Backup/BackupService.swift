@@ -215,7 +215,9 @@ public final class BackupService: Sendable {
             throw GraphError(
                 .foreignStore, "this member has store \(store.storeID), the copy is to be of store \(request.storeID)")
         }
-        let source = request.kind == .incremental ? try store.beginLogCopy(after: request.position) : store.beginCopy()
+        let source =
+            request.kind == .incremental
+            ? try store.beginLogCopy(after: request.position) : store.beginCopy(bringsChanges: request.bringsChanges)
         return CopyStream(
             source, role: member().role, slot: slot, isResumed: request.kind == .resumed,
             compresses: request.compresses,

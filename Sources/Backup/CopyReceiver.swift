@@ -86,6 +86,7 @@ struct CopyReceiver: ~Copyable {
             throw CopyFailure(error: error, isLocal: error.code == .storageIO)
         }
         self.target = target
+        target.logStart = header.base
         guard target.storeID == header.storeID else {
             throw .unexpected("store \(header.storeID) with the manifest of another")
         }

@@ -218,6 +218,7 @@ extension Database {
                 try access.requireNames(of: transaction)
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
             }
+            if !transaction.isReadOnly { transaction.author = control.origin }
             try consumer.end(statistics, in: transaction)
             note(query, control, nil)
             return consumer

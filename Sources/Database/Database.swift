@@ -41,6 +41,8 @@ public final class Database: Sendable {
         /// Fetches an HTTP address for LOAD CSV, and blocks meanwhile; nil lets it fetch none.
         package var download: (@Sendable (String, ExecutionControl) throws(GraphError) -> DocumentBytes)?
         package var operations = ServerOperations()
+        /// What captured changes call this member; empty outside a cluster.
+        package var serverName = ""
         /// What SHOW SETTINGS tells.
         public var settings: [SettingDescription] = []
         public init() {}

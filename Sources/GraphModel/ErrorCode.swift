@@ -105,6 +105,17 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     public static let usersUnsupported = ErrorCode(
         "Neo.ClientError.Cluster.UsersNotSupported", httpStatus: 409, legacyException: "OperationFailureException")
 
+    // Change data capture
+    /// The database does not capture its changes.
+    public static let captureDisabled = ErrorCode(
+        "Neo.DatabaseError.ChangeDataCapture.Disabled", httpStatus: 409, legacyException: "OperationFailureException")
+    /// A text is no id of a change in this database, or the changes behind it are gone.
+    public static let invalidChangeID = ErrorCode(
+        "Neo.ClientError.ChangeDataCapture.InvalidIdentifier", httpStatus: 400, legacyException: "BadInputException")
+    /// The cluster still has a member whose program cannot capture changes.
+    public static let captureUnsupported = ErrorCode(
+        "Neo.ClientError.ChangeDataCapture.NotSupported", httpStatus: 409, legacyException: "OperationFailureException")
+
     // Misuse of a transaction
     /// The transaction has ended or never began.
     public static let transactionClosed = ErrorCode(

@@ -141,6 +141,7 @@ public final class RESTService: Sendable {
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
         TransactionRoutes(database: database, open: openTransactions).add(to: &table)
         ExportRoutes(database: database).add(to: &table)
+        ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes(database: database).add(to: &table)
         StatusRoutes(
             database: database, control: control, isDraining: isDraining, asksForLogin: options.authenticator != nil

@@ -95,8 +95,8 @@ struct MasterReplication: Sendable {
     var commitMode = ClusterRegister.CommitMode.quorum
     /// Members that an operator wants out.
     var removals: Set<MemberID> = []
-    /// Whether the log is to hold users, so that every member has to know them.
-    var wantsUsers = false
+    /// The version of the protocol that the content of the log needs.
+    var wantedVersion = MemberCore.usualVersion
     /// Whose clients' transactions the latest ones are: no need to push them there.
     var origins: [TransactionID: MemberID] = [:]
     /// What a test breaks on purpose; only `MemberCore+Rules.swift` looks at it.

@@ -242,7 +242,7 @@ extension MemberCore {
         actions.append(.persist(hard))
         next.begin(max(hard.promised, log.last.epoch).next, master: id, at: log.durable)
         next.syncSet = [id]
-        next.clusterVersion = wantedVersion(next, wantsUsers: false)
+        next.clusterVersion = possibleVersion(next, upTo: Self.usualVersion)
         if next.clusterVersion >= 2 { next.commitMode = options.commitMode }
         actions.append(.note("founding cluster \"\(options.clusterName)\" with store \(next.storeID)"))
         actions.append(.compareAndSet(expected: register.revision, next))

@@ -85,8 +85,8 @@ extension MemberCore {
             if master.isSafe(remaining) {
                 propose(remaining, .remove(member), .init(members: [member], cause: .removed))
             }
-        } else if register.clusterVersion < wantedVersion(register, wantsUsers: master.wantsUsers) {
-            propose(master.syncSet, .clusterVersion(wantedVersion(register, wantsUsers: master.wantsUsers)))
+        } else if register.clusterVersion < possibleVersion(register, upTo: master.wantedVersion) {
+            propose(master.syncSet, .clusterVersion(possibleVersion(register, upTo: master.wantedVersion)))
         } else if register.clusterVersion >= 2 && register.commitMode != options.commitMode {
             propose(master.syncSet, .commitMode(options.commitMode))
         }

@@ -42,8 +42,8 @@ public struct MemberCore: Sendable {
         case removeMember(MemberID)
         /// An operator says that the members which do not answer are gone for good.
         case takeOver
-        /// The log is to hold users.
-        case usersWanted
+        /// The log is to hold what needs this version of the protocol.
+        case versionWanted(UInt16)
     }
 
     public enum Action: Sendable, Equatable {
@@ -251,7 +251,8 @@ public struct MemberCore: Sendable {
         case .storeDamaged: replaceDamagedStore(now, &actions)
         case .removeMember(let member): removeMember(member, &actions)
         case .takeOver: takeOver(now, &actions)
-        case .usersWanted: withMaster { _, master in master.wantsUsers = true }
+        case .versionWanted(let version):
+            withMaster { _, master in master.wantedVersion = max(master.wantedVersion, version) }
         case .handOver(let target): handOver(to: target, now, &actions)
         }
     }

@@ -21,7 +21,7 @@ extension MemberEngine {
         if core.register != nil, core.clusterVersion < 2, WriteSet.requestID(in: writeSet) != nil {
             return done(.failure(Self.requestIDUnsupported))
         }
-        if WriteSet.changesAccounts(in: writeSet), let refusal = core.refusalOfUsers, !refusal.isRetryable {
+        if let refusal = core.refusal(of: WriteSet.content(of: writeSet)), !refusal.isRetryable {
             return done(.failure(refusal))
         }
         if core.isMaster { return order(writeSet, for: .local(done), now) }
@@ -54,8 +54,8 @@ extension MemberEngine {
                         "member \(options.member.id.rawValue) is not the master any more: nothing was applied")))
         }
         if let refusal = core.refusalOfOrders(now: now) { return reply(owner, .failure(refusal)) }
-        if WriteSet.changesAccounts(in: writeSet), core.refusalOfUsers != nil {
-            return orderOnceUsersAreKnown(writeSet, for: owner, until: now + options.writeTimeout, now)
+        if core.refusal(of: WriteSet.content(of: writeSet)) != nil {
+            return orderOnceContentIsKnown(writeSet, for: owner, until: now + options.writeTimeout, now)
         }
         guard let store, let epoch = core.masterEpoch, var sequencer else {
             return reply(
@@ -81,15 +81,16 @@ extension MemberEngine {
         }
     }
 
-    /// Has the cluster speak the version that knows users, and orders a change of them after that.
-    private func orderOnceUsersAreKnown(
+    /// Has the cluster speak the version that knows the content of a write set, and orders it after that.
+    private func orderOnceContentIsKnown(
         _ writeSet: [UInt8], for owner: CommitWaiters.Owner, until deadline: Instant, _ now: Instant
     ) {
-        guard let refusal = core.refusalOfUsers else { return orderOrForward(writeSet, for: owner, now) }
+        let content = WriteSet.content(of: writeSet)
+        guard let refusal = core.refusal(of: content) else { return orderOrForward(writeSet, for: owner, now) }
         guard refusal.isRetryable, now < deadline, core.isMaster else { return reply(owner, .failure(refusal)) }
-        if !core.wantsUsers { step(.usersWanted, now) }
+        if core.wantedVersion < content.protocolVersion { step(.versionWanted(content.protocolVersion), now) }
         hold(
-            now, { [unowned self] in orderOnceUsersAreKnown(writeSet, for: owner, until: deadline, $0) },
+            now, { [unowned self] in orderOnceContentIsKnown(writeSet, for: owner, until: deadline, $0) },
             orElse: { [unowned self] in reply(owner, .failure($0)) })
     }
 

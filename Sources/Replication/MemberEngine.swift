@@ -338,8 +338,8 @@ public final class MemberEngine {
         self.sequencer = sequencer
         try store.append([record])
         coreStep(.epochStarted(record.position.transactionID), now)
-        // It may have come with them, from a backup.
-        if !store.accounts.isEmpty { coreStep(.usersWanted, now) }
+        // The store may have come with it, from a backup.
+        if store.content > .graph { coreStep(.versionWanted(store.content.protocolVersion), now) }
     }
 
     private func ship(

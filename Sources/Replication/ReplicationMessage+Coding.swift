@@ -5,8 +5,8 @@ internal import Storage
 
 // Frame: `UInt8` protocol version, `UInt32` member id of the sender, `UInt8` tag, fields. Little-endian.
 extension ReplicationMessage {
-    /// Version 3 only adds users to the log. See ``MemberCore/versionWithUsers``.
-    public static let protocolVersion: UInt8 = 3
+    /// Versions 3 and 4 only add to what the log may hold. See ``LogContent``.
+    public static let protocolVersion: UInt8 = 4
     /// The oldest version that is still spoken.
     public static let oldestProtocolVersion: UInt8 = 1
 

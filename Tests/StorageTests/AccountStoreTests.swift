@@ -103,7 +103,7 @@ import Testing
         let committer = try LocalCommitter(store)
         let plain = committer.begin()
         _ = try plain.createNode(labels: ["N"])
-        #expect(!WriteSet.changesAccounts(in: try plain.finish()))
+        #expect(WriteSet.content(of: try plain.finish()) == .graph)
         for id in [nil, RequestID("once")] {
             var options = WriteOptions()
             options.requestID = id
@@ -111,7 +111,7 @@ import Testing
             let account = try Self.account(id == nil ? "a" : "b", [])
             try transaction.changeAccounts { accounts throws(GraphError) in try accounts.create(account) }
             let writeSet = try transaction.finish()
-            #expect(WriteSet.changesAccounts(in: writeSet))
+            #expect(WriteSet.content(of: writeSet) == .users)
             #expect(WriteSet.requestID(in: writeSet) == id)
             try committer.commitAndWait(writeSet: writeSet)
         }

@@ -93,7 +93,7 @@ extension Parser {
         guard acceptWord(word) else { throw expected(word) }
     }
 
-    private mutating func acceptIfExists() throws(GraphError) -> Bool {
+    mutating func acceptIfExists() throws(GraphError) -> Bool {
         guard accept(.if) else { return false }
         try expect(.exists)
         return true

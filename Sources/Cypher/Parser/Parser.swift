@@ -155,7 +155,9 @@ public struct Parser {
         if mode != .run { try prefix() }
         let statement: Query.Statement
         var shown = source
-        if let command = try accountCommand() {
+        if let body = try alterDatabase() {
+            statement = .query(body)
+        } else if let command = try accountCommand() {
             statement = .accounts(command)
             shown = sourceWithoutStrings
         } else if let command = try schemaCommand() {

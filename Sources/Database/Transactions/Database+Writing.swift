@@ -19,10 +19,11 @@ extension Database {
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         try await waitUntilReady(for: request)
-        let access = request.access
+        let (access, origin) = (request.access, request.origin)
         return try await write(request.requestID) { transaction throws(GraphError) in
             let value = try body(transaction)
             try access.requireChanges(of: transaction)
+            transaction.author = origin
             return value
         }
     }
@@ -239,7 +240,9 @@ extension Database {
     /// A write transaction of the current snapshot. Where ids run out it waits for more as its session waits for locks.
     func beginWrite(_ session: LockSession, _ requestID: RequestID?) throws(GraphError) -> Transaction {
         var writeOptions = WriteOptions()
+        let options = options
         writeOptions.requestID = requestID
+        writeOptions.serverName = options.serverName
         writeOptions.writeSetByteCountMaximum = options.transactionByteCountMaximum
         let waiting = session.waiting
         if case .suspending = waiting {

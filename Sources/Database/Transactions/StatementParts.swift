@@ -7,15 +7,14 @@ package import Storage
 /// Commits the parts of one statement, `CALL { … } IN TRANSACTIONS`, on the query thread that runs it.
 final class StatementParts: PartialCommits {
     private let database: Database
-    /// What the client may do.
-    private let access: Access
+    private let control: ExecutionControl
     private var reading: Transaction?
     /// The last commit; nil when nothing was written.
     private(set) var lastTransactionID: TransactionID?
 
-    init(_ database: Database, _ access: Access) {
+    init(_ database: Database, _ control: ExecutionControl) {
         self.database = database
-        self.access = access
+        self.control = control
     }
 
     deinit { reading?.close() }
@@ -25,11 +24,12 @@ final class StatementParts: PartialCommits {
         let delay = try database.pipeline.readableStore().commitDelayNanoseconds
         if delay > 0 { pause(nanoseconds: delay) }
         let workers = database.workers
-        let access = access
+        let control = control
         let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil) {
             transaction throws(GraphError) in
             try body(transaction)
-            try access.requireNames(of: transaction, at: .namesOfPart)
+            try control.access.requireNames(of: transaction, at: .namesOfPart)
+            transaction.author = control.origin
         }
         guard let transactionID = committed.transactionID else { return }
         lastTransactionID = transactionID
@@ -65,7 +65,7 @@ extension Database {
                 "a statement that commits in parts cannot have a request id (\(requestID)): it is more than one transaction"
             )
         }
-        let parts = StatementParts(self, control.access)
+        let parts = StatementParts(self, control)
         let consumer = try run(query, statement, control, consumer, in: transaction, parts)
         return (consumer, parts.lastTransactionID)
     }

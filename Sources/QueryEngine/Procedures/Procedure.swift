@@ -76,7 +76,7 @@ struct Procedure: Sendable {
     static let all: [Procedure] = [
         graphProcedures, schemaProcedures, serverProcedures, clientProcedures, apocMetaProcedures,
         apocSchemaProcedures, apocWritingProcedures, apocExportProcedures, accountProcedures, pathProcedures,
-        namedIndexProcedures, operationProcedures,
+        namedIndexProcedures, operationProcedures, changeProcedures,
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     private static let byName = Dictionary(all.map { ($0.name.lowercased(), $0) }) { a, _ in a }
 }

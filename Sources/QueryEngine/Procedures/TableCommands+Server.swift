@@ -172,7 +172,7 @@ extension TableCommand {
             "currentSecondariesCount*": .integer, "requestedPrimariesCount*": .integer,
             "requestedSecondariesCount*": .integer, "creationTime*": .zonedDateTime, "lastStartTime*": .zonedDateTime,
             "lastStopTime*": .zonedDateTime, "store*": .string, "lastCommittedTxn*": .integer,
-            "replicationLag*": .integer,
+            "replicationLag*": .integer, "options*": .map,
         ],
         needs: .anyUser,
         selection: { words in
@@ -195,6 +195,7 @@ extension TableCommand {
         of name: String, on server: ServerDescription, _ frame: Frame, serverCount: Int
     ) -> Row {
         let isSystem = name == "system"
+        let capture = frame.transaction.captureMode
         return [
             "name": .string(name), "type": .string(isSystem ? "system" : "standard"), "aliases": .strings([]),
             "access": .string(server.isReadOnly ? "read-only" : "read-write"), "address": .string(server.address),
@@ -207,6 +208,7 @@ extension TableCommand {
             "store": .string("martlet"),
             "lastCommittedTxn": .integer(Int64(clamping: frame.transaction.snapshotTransactionID.rawValue)),
             "replicationLag": .integer(server.lag),
+            "options": isSystem || capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)]),
         ]
     }
 }

@@ -13,6 +13,8 @@ final class RepeatedLookups: HTTPShortcut {
     private let service: RESTService
     private var call: Call
     private let acceptsCompression: Bool
+    /// What the client may do while the users are these.
+    private var granted: (access: Access, accounts: Accounts)?
 
     /// nil where each request has to be logged.
     init?(after call: Call, _ service: RESTService) {
@@ -28,12 +30,16 @@ final class RepeatedLookups: HTTPShortcut {
             let target = try? Target(request.path), let (resource, parameters) = service.table.find(target.segments),
             !service.table.resources[resource].isDirectory,
             let route = service.table.resources[resource].route(.get), case .lookup(let work) = route.handler,
-            service.access.stillAllows(call.options.origin, target.segments, connection, needs: route.privilege),
             service.database.isReady(for: call.options)
         else { return nil }
         call.target = target
         call.parameters = parameters
-        let answer = try? service.database.readNow { transaction throws(GraphError) in try work(call, transaction) }
+        let answer = try? service.database.readNow { transaction throws(GraphError) -> Answer? in
+            guard let access = access(among: transaction.accounts, connection),
+                service.access.allows(access, target.segments, connection, needs: route.privilege)
+            else { return nil }
+            return try work(call, transaction)
+        }
         guard var answer, case .bytes(let body) = answer.body else { return nil }
         if Compression.byteCounts.contains(body.count) {
             if acceptsCompression { return nil }
@@ -41,5 +47,15 @@ final class RepeatedLookups: HTTPShortcut {
         }
         service.metrics.record(route: resource, status: answer.status.code, nanoseconds: monotonicNanoseconds() - start)
         return (service.head(of: answer), body)
+    }
+
+    /// Looks the client up only after a change of users. Unchanged users share their memory, so they compare at once.
+    private func access(among accounts: Accounts, _ connection: HTTPConnection) -> Access? {
+        if let granted, granted.accounts == accounts { return granted.access }
+        guard let (access, expires) = service.access.present(call.options.origin, connection) else { return nil }
+        // The look-up may have seen later users than the snapshot.
+        let isCurrent = (try? service.database.pipeline.readableStore().accounts) == accounts
+        granted = isCurrent && !expires ? (access, accounts) : nil
+        return access
     }
 }

@@ -61,19 +61,21 @@ struct RequestAccess: Sendable {
         return origin
     }
 
-    /// Whether the sender of an earlier request on the connection may send this one, by the rights that hold now. False
-    /// also where only ``check(_:_:_:needs:)`` can tell.
-    func stillAllows(
-        _ origin: QueryOrigin?, _ segments: [String], _ connection: HTTPConnection, needs privilege: Privilege
-    ) -> Bool {
-        var access = Access.unrestricted
-        if let authenticator {
-            guard let known = connection.memory as? Known, known.origin === origin,
-                let present = try? authenticator.access(of: known.login)
-            else { return false }
-            access = present
-        }
-        return access.allows(privilege) && (try? checkRules(segments, connection, access)) != nil
+    /// What the sender of an earlier request on the connection may do now; nil where only ``check(_:_:_:needs:)`` can
+    /// tell. Unless it expires, it holds for as long as no user changes.
+    func present(_ origin: QueryOrigin?, _ connection: HTTPConnection) -> (access: Access, expires: Bool)? {
+        guard let authenticator else { return (.unrestricted, false) }
+        guard let known = connection.memory as? Known, known.origin === origin,
+            let access = try? authenticator.access(of: known.login)
+        else { return nil }
+        return (access, known.login.token != nil)
+    }
+
+    /// Whether the privilege and the rules let a request in.
+    func allows(_ access: Access, _ segments: [String], _ connection: HTTPConnection, needs privilege: Privilege)
+        -> Bool
+    {
+        access.allows(privilege) && (try? checkRules(segments, connection, access)) != nil
     }
 
     /// Throws when a rule closes a path, of the request or of a job in it.

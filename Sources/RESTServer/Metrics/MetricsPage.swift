@@ -96,6 +96,11 @@ struct MetricsPage: Sendable {
             "martlet_checkpointed_transaction", "Last transaction in the store files",
             store.checkpointed.transactionID.rawValue)
         page.counter("martlet_log_syncs_total", "Group syncs of the transaction log", store.logSyncCount)
+        let changes = store.keptChanges
+        page.gauge("martlet_captured_change_bytes", "Log files that hold captured changes", changes?.byteCount ?? 0)
+        page.gauge(
+            "martlet_captured_since_transaction", "Last transaction before the oldest captured change",
+            changes?.start.rawValue ?? 0)
         lockMetrics(store.locks.statistics, &page)
     }
 

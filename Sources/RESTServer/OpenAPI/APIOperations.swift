@@ -215,6 +215,14 @@ enum APIOperations {
         all["GET /db/{name}/export"] = APIOperation(
             "The whole graph, as one transaction sees it, as JSON Lines: for martlet export",
             .text(200, "application/x-ndjson"))
+        all["GET /db/{name}/changes"] = APIOperation(
+            "Captured changes as JSON Lines",
+            query: [
+                APIOperation.Query("from", "The id behind which they begin, or earliest, or current (the default)"),
+                APIOperation.Query("selectors", "As for db.cdc.query, a JSON list"),
+                APIOperation.Query(
+                    "wait", "With false the answer ends behind the last change; otherwise it waits for more"),
+            ], .text(200, "application/x-ndjson"))
         all["POST /db/{name}/upsert"] = APIOperation(
             "Adds and updates entities by their keys, for martlet import --upsert, in whose own format the body is",
             .json("Object"))

@@ -27,6 +27,7 @@ struct BackupStoreCopier: StoreCopier {
         options.security = security
         // The member takes away little by little what is left of it.
         options.keepsUnfinished = true
+        options.bringsChanges = member.protocolVersion >= LogContent.capturedChanges.protocolVersion
         try BackupClient.copyStoreBlocking(from: source, into: directory, options: options) { done, total in
             received = done
             progress(done)

@@ -222,6 +222,13 @@ public enum Settings {
         "keep_logical_logs", default: "512M size", allowed: LogRetention.allowed,
         "Transaction log kept for slaves and incremental backups beyond what recovery needs",
         parse: { LogRetention($0) })
+    static let changeAge = Setting<Milliseconds>(
+        "martlet.cdc.keep_time", default: "2d", allowed: "a duration",
+        "How long captured changes stay in the log, even where keep_logical_logs would remove them",
+        parse: Parse.duration)
+    static let changeSize = Setting<UInt64>(
+        "martlet.cdc.keep_size", default: "2G", allowed: "bytes, or with k, M, G",
+        "Most log that is kept for captured changes; beyond it the oldest go before their time", parse: Parse.byteCount)
 
     public static let serverID = OptionalSetting<Int>(
         "ha.server_id", allowed: "an integer from 0 to 4294967295, unique in the cluster",

@@ -82,6 +82,8 @@ extension Store.Options {
         checkpointByteCount = Int(clamping: configuration.value(Settings.checkpointThreshold))
         logRotationByteCount = configuration.value(Settings.logRotation)
         logRetention = configuration.value(Settings.logRetention)
+        changeRetention.age = configuration.value(Settings.changeAge)
+        changeRetention.byteCount = configuration.value(Settings.changeSize)
     }
 }
 

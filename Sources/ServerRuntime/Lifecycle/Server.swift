@@ -24,6 +24,7 @@ public final class Server: Sendable {
         let database: Database
         let http: RESTService
         let resources: ResourceWatch
+        let changes: ChangeLogKeeper
         let requestLog: RotatingFile?
         var bolt: BoltService?
         var agentCheck: AgentCheck?
@@ -72,6 +73,9 @@ public final class Server: Sendable {
         }
         var databaseOptions = Database.Options(configuration)
         security.complete(&databaseOptions)
+        if assembly.isClustered, let id = configuration.value(Settings.serverID) {
+            databaseOptions.serverName = "\(id)"
+        }
         databaseOptions.operations.changeSetting = { [weak self] key, text, client throws(GraphError) in
             try self?.changeSetting(key, to: text, for: client)
         }
@@ -85,7 +89,7 @@ public final class Server: Sendable {
         parts.withLock {
             $0 = Parts(
                 assembly: assembly, security: security, database: database, http: http, resources: resources,
-                requestLog: requestLog)
+                changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
         }
         security.recordStart()
         do throws(GraphError) {
@@ -237,6 +241,7 @@ public final class Server: Sendable {
         await boltStops
         await taken.agentCheck?.close()
         await taken.database.close()
+        taken.changes.close()
         await attempt("stopping", taken.assembly.afterClose)
         taken.security.close()
         taken.resources.close()

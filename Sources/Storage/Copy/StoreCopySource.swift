@@ -20,8 +20,8 @@ public final class StoreCopySource: Sendable {
     /// The content of the manifest file, empty when the copy has no files. The receiver must write it last.
     public let manifest: [UInt8]
     public let files: [FileDescription]
-    /// The last transaction that the segments contain. For a copy of the log alone: the transaction after which it
-    /// begins.
+    /// The last transaction that the segments contain. For a copy of the log alone, or with captured changes: the
+    /// transaction after which the log begins.
     public let basePosition: LogPosition
     /// The last transaction that was applied when the copy began. The files with the log up to here are a consistent
     /// store.
@@ -32,7 +32,7 @@ public final class StoreCopySource: Sendable {
     private let pin: UInt64
     private let verification = Mutex(PartwiseVerification())
 
-    init(_ store: Store) {
+    init(_ store: Store, bringsChanges: Bool = false) {
         self.store = store
         // Holds the log before it looks at the state. Otherwise a part that the state still needs could be pruned in
         // between.
@@ -45,7 +45,8 @@ public final class StoreCopySource: Sendable {
             FileDescription(name: $0.name, byteCount: $0.byteCount)
         }
         segments = Dictionary(uniqueKeysWithValues: base.files.map { ($0.name, $0) })
-        basePosition = base.manifest.position
+        let start = store.log.start(ofFileAfter: min(state.capture.start, base.manifest.position.transactionID))
+        basePosition = bringsChanges && state.capture.isOn ? start : base.manifest.position
         target = state.position
     }
 
@@ -150,6 +151,11 @@ public final class StoreCopySource: Sendable {
 extension Store {
     /// Begins a copy of the whole store, for a backup or for a member that is new or too far behind.
     public func beginCopy() -> StoreCopySource { StoreCopySource(self) }
+
+    /// The same with the changes that the store has captured, so that their readers can go on at the new member.
+    package func beginCopy(bringsChanges: Bool) -> StoreCopySource {
+        StoreCopySource(self, bringsChanges: bringsChanges)
+    }
 
     /// Begins a copy of the log after a transaction, for an incremental backup. Throws `.logPruned`, `.unavailable` or
     /// `.foreignStore` when this store cannot continue from there.

@@ -92,6 +92,9 @@ public final class StoreCopyTarget {
 
     public var storeID: StoreID { manifest.storeID }
 
+    /// The position after which the log of a copy with captured changes begins. Set it before the first entry.
+    package var logStart: LogPosition?
+
     /// Writes the next part of a segment. The parts of a segment must come in order, and the segments one after the
     /// other.
     public func write(_ name: String, _ bytes: [UInt8]) throws(GraphError) {
@@ -169,7 +172,8 @@ public final class StoreCopyTarget {
     private func openLog() throws(GraphError) -> TransactionLog {
         if let log { return log }
         let log = try TransactionLog.create(
-            directory: directory, fileSystem: fileSystem, storeID: manifest.storeID, after: manifest.position,
+            directory: directory, fileSystem: fileSystem, storeID: manifest.storeID,
+            after: logStart ?? manifest.position,
             options: logOptions, onDurable: { _ in }, onFailure: { _ in })
         self.log = log
         return log

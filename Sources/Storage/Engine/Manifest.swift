@@ -11,13 +11,16 @@ internal import Security
 struct Manifest: Sendable {
     static let fileName = "manifest"
     static let magic: [UInt8] = Array("MMAN".utf8)
-    static let formatVersion: UInt16 = 5
+    static let formatVersion: UInt16 = 6
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
-    /// requests, version 4 no users.
+    /// requests, version 4 no users, version 5 no capture of changes.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
-    private var neededVersion: UInt16 { schema.accounts.isEmpty ? (requests.isEmpty ? 3 : 4) : 5 }
+    private var neededVersion: UInt16 {
+        if schema.capture != ChangeCapture() { return 6 }
+        return schema.accounts.isEmpty ? (requests.isEmpty ? 3 : 4) : 5
+    }
 
     /// All ids are below this. It is twice the 2^35 nodes and relationships that Neo4j 1.8 can store (appendix B of its
     /// manual).
@@ -104,6 +107,10 @@ struct Manifest: Sendable {
             }
         }
         if version >= 5 { schema.accounts.encode(into: &writer) }
+        if version >= 6 {
+            writer.write(schema.capture.mode.rawValue)
+            writer.write(schema.capture.start.rawValue)
+        }
         writer.write(CRC32C.checksum(writer.bytes))
         return writer.bytes
     }
@@ -156,6 +163,9 @@ struct Manifest: Sendable {
             }
             if version >= 4 { requests = try Self.requests(&reader, through: position.transactionID) }
             if version >= 5 { schema.accounts = try Accounts(&reader) }
+            if version >= 6 {
+                schema.capture = try ChangeCapture(mode: CaptureMode(&reader), start: TransactionID(reader.read()))
+            }
             for name in allSegments.map(\.name) where !Self.isSegmentName(name) {
                 throw MalformedBytes(offset: 0, detail: "\"\(name)\" is no name of a segment")
             }

@@ -31,6 +31,7 @@ extension Store {
             }
             let after = publish(application)
             if after.view.schema !== before.view.schema { schemaWatch.wake() }
+            commitWatch.wake()
             measureOverlay()
         }
     }
@@ -129,6 +130,7 @@ struct Application {
         gathered.put(transaction)
         var schema = view.schema.schema
         try schema.apply(command)
+        if schema.capture.isOn, !view.schema.schema.capture.isOn { schema.capture.start = TransactionID(transaction) }
         view = StoreView(base: view.base, layers: view.layers, schema: view.schema.changed(to: schema))
     }
 
@@ -205,13 +207,14 @@ struct Application {
         case .addLabel(let id, let label): try changeLabel(label, ofNode: id, isAddition: true, transaction)
         case .removeLabel(let id, let label): try changeLabel(label, ofNode: id, isAddition: false, transaction)
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
-            .setAutoIndexing, .setAccount, .dropAccount:
+            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode:
             try applySchema(command, transaction)
         case .addToManualIndex(let index, let id, let key, let value):
             try changeManualIndex(index, id, key, value, isAddition: true, transaction)
         case .removeFromManualIndex(let index, let id, let key, let value):
             try changeManualIndex(index, id, key, value, isAddition: false, transaction)
         case .compareGraphs: asksForComparison = true
+        case .noteChanges: break
         case .noteRequest(let id): requests.append(.init(id: id, transaction: TransactionID(transaction)))
         }
     }

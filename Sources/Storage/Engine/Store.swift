@@ -68,6 +68,8 @@ public final class Store: Sendable {
         public var syncsLog = true
         /// How much of the log is kept for slaves and incremental backups, beyond what recovery needs.
         public var logRetention = LogRetention.bytes(512 << 20)
+        /// How much of the log is kept while the store captures changes.
+        package var changeRetention = ChangeRetention()
         /// Whether a new store gets node 0, the reference node of Neo4j 1.8's API.
         public var createsReferenceNode = true
         /// Whether the store belongs to a cluster member. If so, a damaged end of the log is cut off, because the other
@@ -111,7 +113,9 @@ public final class Store: Sendable {
     public let locks = LockManager()
     let populations = Populations()
     let requests: AppliedRequests
-    let schemaWatch = SchemaWatch()
+    let schemaWatch = StoreWatch()
+    /// Tells of transactions that have become readable.
+    package let commitWatch = StoreWatch()
     let hooks: Hooks
 
     /// Functions that the store calls, set once after it was opened.

@@ -49,6 +49,9 @@ package enum Command: Sendable, Equatable {
     /// Adds a user, or replaces the one of this name. Indirect, because it would make all other commands longer.
     indirect case setAccount(Account)
     case dropAccount(name: String)
+    case setCaptureMode(CaptureMode)
+    /// The bytes of a ``ChangeNote``, which only readers of changes decode. It is the last command of its transaction.
+    case noteChanges(ArraySlice<UInt8>)
 
     package static let provisionalBit: TokenID = 0x8000_0000
 
@@ -61,6 +64,7 @@ package enum Command: Sendable, Equatable {
         case createManualIndex, dropManualIndex, addToManualIndex, removeFromManualIndex, setAutoIndexing
         case noteRequest, compareGraphs
         case setAccount, dropAccount
+        case setCaptureMode, noteChanges
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -145,6 +149,13 @@ package enum Command: Sendable, Equatable {
         case .dropAccount(let name):
             tag(.dropAccount)
             writer.write(string: name)
+        case .setCaptureMode(let mode):
+            tag(.setCaptureMode)
+            writer.write(mode.rawValue)
+        case .noteChanges(let bytes):
+            tag(.noteChanges)
+            writer.write(UInt32(bytes.count))
+            writer.write(raw: bytes)
         }
     }
 
@@ -231,6 +242,8 @@ package enum Command: Sendable, Equatable {
         case .compareGraphs: return .compareGraphs
         case .setAccount: return .setAccount(try Account(&reader))
         case .dropAccount: return .dropAccount(name: try reader.readString())
+        case .setCaptureMode: return .setCaptureMode(try CaptureMode(&reader))
+        case .noteChanges: return .noteChanges(try reader.readRaw(reader.readCount(minimumByteCountOfElement: 1)))
         }
     }
 
@@ -262,7 +275,7 @@ package enum Command: Sendable, Equatable {
         switch self {
         case .createToken, .deleteNode, .deleteRelationship, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
-            .setAccount, .dropAccount:
+            .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
             return self
         case .createNode(let id, let labels, let properties):
             return .createNode(id, labels: labels.map { map(.label, $0) }, properties: keys(properties))

@@ -46,6 +46,8 @@ struct CommandText {
         case .setAccount(let account):
             "set user \(quoted(account.name)): \(account.roles.sorted().map(\.name).joined(separator: ", "))\(account.isSuspended ? ", suspended" : "")"
         case .dropAccount(let name): "drop user \(quoted(name))"
+        case .setCaptureMode(let mode): "capture changes: \(mode.name)"
+        case .noteChanges(let bytes): "note for readers of changes, \(bytes.count) bytes"
         case .noteRequest(let id): "request \(quoted(id.text))"
         case .setAutoIndexing(let entity, let settings):
             "set auto indexing of \(entity)s \(settings.isEnabled ? "on" : "off"): \(settings.keys.map(quoted).joined(separator: ", "))"

@@ -5,6 +5,14 @@ extension TransactionLog {
     /// The first transaction whose entry the log still has.
     package var firstAvailable: TransactionID { state.withLock { $0.files[0].firstTransactionID } }
 
+    /// The position before the first entry.
+    var start: LogPosition { state.withLock { $0.files[0].before } }
+
+    /// The position before the oldest file that has entries after a transaction.
+    func start(ofFileAfter transactionID: TransactionID) -> LogPosition {
+        state.withLock { ($0.files.last { $0.before.transactionID <= transactionID } ?? $0.files[0]).before }
+    }
+
     /// The position of a transaction. nil when its entry has been pruned or does not exist yet.
     package func position(of transactionID: TransactionID) throws(GraphError) -> LogPosition? {
         enum Place {

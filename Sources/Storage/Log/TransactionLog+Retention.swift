@@ -16,10 +16,21 @@ extension TransactionLog {
 
     package var pinCount: Int { state.withLock { $0.pins.count } }
 
+    /// The size of the files that hold the entries after a transaction.
+    func byteCount(after transactionID: TransactionID) -> UInt64 {
+        state.withLock { state in
+            let first = state.files.lastIndex { $0.before.transactionID <= transactionID } ?? 0
+            return state.files[first...].reduce(0) { $0 + $1.allocatedByteCount }
+        }
+    }
+
     /// Removes the oldest files that are no longer needed after a checkpoint, as far as ``LogRetention`` allows.
     ///
     /// - Parameter now: the wall clock, in ms since 1970. It is compared with the times in the entries.
-    package func prune(upTo checkpoint: TransactionID, now: Int64) throws(GraphError) {
+    /// - Parameter changes: since when changes are captured, and how many of them stay whatever the retention says.
+    package func prune(
+        upTo checkpoint: TransactionID, now: Int64, changes: (start: TransactionID, kept: ChangeRetention)? = nil
+    ) throws(GraphError) {
         let (superfluous, kept) = state.withLock { state in
             let checkpoint = min(checkpoint, state.pins.values.min() ?? checkpoint)
             // The latest file with an entry stays, whatever the setting says.
@@ -28,7 +39,13 @@ extension TransactionLog {
             while count < last, state.files[count + 1].before.transactionID <= checkpoint { count += 1 }
             return (Array(state.files[..<count]), Array(state.files[count...]))
         }
-        let count = try removableCount(superfluous, kept, now)
+        var count = try removableCount(superfluous, kept, now, options.retention)
+        if let changes, count > 0 {
+            let uncaptured = followers(superfluous, kept).count { $0.before.transactionID <= changes.start }
+            let tooOld = try removableCount(superfluous, kept, now, .age(changes.kept.age.rawValue))
+            let tooMany = try removableCount(superfluous, kept, now, .bytes(changes.kept.byteCount))
+            count = min(count, max(uncaptured, tooOld, tooMany))
+        }
         guard count > 0 else { return }
         let removable = superfluous[..<count].map(\.path)
         do throws(FileError) {
@@ -43,11 +60,11 @@ extension TransactionLog {
         }
     }
 
-    /// How many of the oldest files the retention setting lets go.
+    /// How many of the oldest files a retention lets go.
     private func removableCount(
-        _ superfluous: [LogFile], _ kept: [LogFile], _ now: Int64
+        _ superfluous: [LogFile], _ kept: [LogFile], _ now: Int64, _ retention: LogRetention
     ) throws(GraphError) -> Int {
-        switch options.retention {
+        switch retention {
         case .all: return 0
         case .none: return superfluous.count
         case .files(let limit): return min(superfluous.count, max(0, superfluous.count + kept.count - limit))

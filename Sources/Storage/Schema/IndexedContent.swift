@@ -25,7 +25,7 @@ extension Command {
         case .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex,
             .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs, .setAccount,
-            .dropAccount:
+            .dropAccount, .setCaptureMode, .noteChanges:
             nil
         }
     }

@@ -6,19 +6,12 @@ extension Command {
     var changesSchema: Bool {
         switch self {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
-            .setAutoIndexing, .setAccount, .dropAccount:
+            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode:
             true
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
-            .compareGraphs:
+            .compareGraphs, .noteChanges:
             false
-        }
-    }
-
-    var changesAccounts: Bool {
-        switch self {
-        case .setAccount, .dropAccount: true
-        default: false
         }
     }
 
@@ -43,6 +36,7 @@ struct Schema: Sendable, Equatable {
     private var nodeAutoIndexing = AutoIndexing()
     private var relationshipAutoIndexing = AutoIndexing()
     var accounts = Accounts()
+    var capture = ChangeCapture()
 
     init() {}
 
@@ -117,14 +111,15 @@ struct Schema: Sendable, Equatable {
                 throw GraphError(.invalidRequest, "user '\(name)' cannot be dropped: there is none")
             }
             accounts.remove(name)
+        case .setCaptureMode(let mode): capture.mode = mode
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
-            .compareGraphs:
+            .compareGraphs, .noteChanges:
             break
         }
     }
 
-    /// Writes everything but the users, for which a manifest has a place of its own.
+    /// Writes everything but the users and the capture of changes, for which a manifest has places of their own.
     func encode(into writer: inout ByteWriter) {
         writer.write(nextID)
         writer.write(UInt32(rules.count))

@@ -8,7 +8,7 @@ extension Store {
 
 extension Transaction {
     /// The users as this transaction sees them, with its own changes.
-    package var accounts: Accounts { currentSchema.accounts }
+    package var accounts: Accounts { isReadOnly ? view.schema.schema.accounts : currentSchema.accounts }
 
     /// Changes the users. Like all changes of the schema it is refused as a conflict when another one was faster.
     package func changeAccounts(_ body: (inout Accounts) throws(GraphError) -> Void) throws(GraphError) {

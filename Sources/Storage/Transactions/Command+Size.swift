@@ -10,7 +10,8 @@ extension Command {
         return switch self {
         case .createToken(_, _, let name), .setSchemaRuleState(_, _, let name): 16 + name.utf8.count
         case .createSchemaRule(let rule): 32 + rule.name.utf8.count + 4 * rule.keys.count
-        case .dropSchemaRule, .dropManualIndex, .compareGraphs: 16
+        case .dropSchemaRule, .dropManualIndex, .compareGraphs, .setCaptureMode: 16
+        case .noteChanges(let bytes): 5 + bytes.count
         case .createManualIndex(let index):
             32 + index.name.utf8.count
                 + index.configuration.reduce(0) { $0 + 8 + $1.key.utf8.count + $1.value.utf8.count }

@@ -100,7 +100,7 @@ extension Sequencer {
             try requireUndeleted(EntityKey(id: entity, isNode: indexes.last?.isOfNodes ?? true), writeSet)
         case .removeFromManualIndex(let id, _, _, _): try requireManualIndex(id, writeSet, &indexes.created)
         case .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex, .setAutoIndexing, .setAccount,
-            .dropAccount:
+            .dropAccount, .setCaptureMode, .noteChanges:
             break
         }
     }
@@ -156,6 +156,12 @@ extension Sequencer {
                 conflictingTransaction: since)
         }
         if writeSet.base < constraintChange { throw conflict("a constraint came into force", constraintChange) }
+        if writeSet.base < captureChange { throw conflict("txLogEnrichment was set", captureChange) }
+        for node in writeSet.namedNodes {
+            if let since = claims[.init(renaming: node)], since > writeSet.base {
+                throw conflict("a label or a key of node \(node) was changed", since)
+            }
+        }
         for claim in writeSet.claims {
             if let since = claims[claim], since > writeSet.base {
                 throw conflict("a value that a constraint keeps unique was taken", since)

@@ -14,7 +14,8 @@ public import GraphModel
 /// | deletion of a node | any change of it, any new relationship at it |
 /// | deletion of a relationship | change or deletion of it |
 /// | claim of a unique key | claim of the same key |
-/// | anything | constraint that comes into force |
+/// | anything | constraint that comes into force, new mode of capture |
+/// | captured change of a relationship | change of its nodes' labels or keys |
 /// | change of the schema or of users | change of either |
 /// | addition to a named index | deletion of the entity, drop of the index |
 /// | removal from a named index | drop of the index |
@@ -40,6 +41,8 @@ public struct Sequencer: Sendable {
     var schemaChange = TransactionID.zero
     /// The transaction with which a constraint last came into force. Older snapshots were not checked against it.
     var constraintChange = TransactionID.zero
+    /// The transaction that set the mode of capture last. Older snapshots have noted their changes in another mode.
+    var captureChange = TransactionID.zero
     /// For each transaction the number of entities and claims that are remembered because of it, the oldest first.
     private var history = ReleasingQueue<(TransactionID, Int)>()
     private var historyKeyCount = 0
@@ -177,6 +180,7 @@ public struct Sequencer: Sendable {
                 try schema.apply(final(command))
                 schemaChange = transaction
                 if command.bringsConstraintIntoForce { constraintChange = transaction }
+                if case .setCaptureMode = command { captureChange = transaction }
             }
             remember(command, transaction, &created, &touchedCount)
         }
@@ -216,7 +220,7 @@ public struct Sequencer: Sendable {
         switch command {
         case .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest,
-            .compareGraphs, .setAccount, .dropAccount:
+            .compareGraphs, .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
             break
         case .createNode(let id, _, _): created.insert(id)
         case .createRelationship(_, _, let start, let end, _):

@@ -32,7 +32,7 @@ extension Store {
                 needNode(relationship.end.rawValue, .attaching)
             case .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
                 .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest,
-                .compareGraphs, .setAccount, .dropAccount:
+                .compareGraphs, .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
                 break
             }
         }

@@ -24,6 +24,8 @@ public struct WriteOptions {
     public var writeSetByteCountMaximum = 512 << 20
     /// The request that the transaction carries out. The log keeps it.
     public var requestID: RequestID?
+    /// The member that runs the transaction, for captured changes; empty outside a cluster.
+    package var serverName = ""
     /// Called on the transaction's thread when the reserve is empty. It gets the numbers of ids for nodes and
     /// relationships that are needed, and may block. With nil the transaction ends instead and must be run again; see
     /// ``Transaction/missingIDs``.

@@ -39,6 +39,10 @@ public final class Transaction {
     private(set) var isClosed = false
     /// The highest privilege that a statement has needed to write in it.
     package var usedPrivilege = Privilege.anybody
+    /// The client, for captured changes.
+    package var author: (any TransactionAuthor)?
+    /// When it began, since 1970; 0 unless its changes are captured.
+    private var startMilliseconds: Int64 = 0
     /// What exists only in results.
     var virtual = VirtualEntities()
     /// Reused for the keys of index look-ups.
@@ -72,6 +76,7 @@ public final class Transaction {
         ownerThread = currentThreadNumber()
         isReadOnly = false
         writes = Writes()
+        if state.capture.isOn { startMilliseconds = wallClockMilliseconds() }
     }
 
     /// The last transaction that this one sees.
@@ -108,11 +113,25 @@ public final class Transaction {
         }
         try checkExistence()
         let claims = try uniquenessClaims()
-        isClosed = true
-        return WriteSet(
+        var writeSet = WriteSet(
             base: state.position, idEpoch: writes.idEpoch, newNames: writes.newNames, commands: writes.commands,
             claims: claims + writes.manualClaims, requestID: options.requestID
-        ).encode()
+        )
+        if captureMode != .off { try capture(&writeSet) }
+        isClosed = true
+        return writeSet.encode()
+    }
+
+    /// Adds what readers of changes need. It counts towards the limit of the write set.
+    private func capture(_ writeSet: inout WriteSet) throws(GraphError) {
+        let recorder = ChangeRecorder(writeSet.commands, over: state)
+        guard recorder.changesEntities else { return }
+        let note = recorder.command(
+            ChangeOrigin(author, server: options.serverName, startMilliseconds: startMilliseconds))
+        try count(note)
+        writeSet.changeNote = note
+        writeSet.namedNodes = recorder.namedNodes
+        writeSet.claims += recorder.renamedNodes.map(WriteSet.Claim.init(renaming:))
     }
 
     // MARK: Life
@@ -148,6 +167,11 @@ public final class Transaction {
     /// Adds a command to the write set. When that becomes too long, the transaction is marked for rollback, and
     /// `.transactionTooLarge` is thrown.
     func record(_ command: Command) throws(GraphError) {
+        try count(command)
+        writes?.commands.append(command)
+    }
+
+    private func count(_ command: Command) throws(GraphError) {
         let byteCount = (writes?.byteCount ?? 0) + command.approximateByteCount
         guard byteCount <= options.writeSetByteCountMaximum else {
             let error = GraphError(
@@ -158,7 +182,6 @@ public final class Transaction {
             throw error
         }
         writes?.byteCount = byteCount
-        writes?.commands.append(command)
     }
 
     /// Memory for building a key. The caller returns it by ``giveBack(_:)``.

@@ -6,17 +6,19 @@ package import GraphModel
 ///
 /// The layout, little-endian:
 /// - `UInt8` version
-/// - from version 4 on: the id of the request, a string; in version 5 it may be empty
+/// - from version 4 on: the id of the request, a string; from version 5 on it may be empty
 /// - `UInt64` transaction id of the snapshot, `UInt64` epoch of the reserved ids
 /// - new names (kind, name)
 /// - `UInt32` number of commands, commands
 /// - from version 2 on: `UInt32` number of claims, claims (rule, hash)
 /// - from version 3 on: `UInt64` epoch of the snapshot
+/// - from version 6 on: `UInt32` number of named nodes, their ids
 ///
-/// A write set that changes users is written as version 5, which older masters refuse; another one with a request as
-/// version 4, all others as version 3.
+/// A write set has the oldest version that can hold it, because older masters refuse later ones: 6 for captured
+/// changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 5
+    static let formatVersion: UInt8 = 6
+    private static let formatVersionWithUsers: UInt8 = 5
     private static let formatVersionWithRequest: UInt8 = 4
     private static let formatVersionWithoutRequest: UInt8 = 3
     /// The oldest version that can still be read. It has no claims.
@@ -31,8 +33,12 @@ package struct WriteSet: Sendable {
     var idEpoch: Epoch
     var newNames: [NewName]
     var commands: [Command]
+    /// Is encoded as one more command. It stands apart so that the others need not be copied for it.
+    var changeNote: Command?
     /// Keys that this transaction adds and that must be unique.
     var claims: [Claim]
+    /// See ``ChangeRecorder/namedNodes``.
+    var namedNodes: [UInt64] = []
     /// The request that this transaction carries out, if the client has given it an id.
     var requestID: RequestID?
     /// The range of the commands in the bytes from which this was decoded.
@@ -66,9 +72,10 @@ package struct WriteSet: Sendable {
     }
 
     func encode() -> [UInt8] {
-        var writer = ByteWriter(reservingByteCount: 64 + commands.count * 48)
-        if commands.contains(where: \.changesAccounts) {
-            writer.write(Self.formatVersion)
+        var writer = ByteWriter(reservingByteCount: 64 + commands.count * 48 + (changeNote?.approximateByteCount ?? 0))
+        let content = changeNote?.content ?? commands.reduce(LogContent.graph) { max($0, $1.content) }
+        if content > .graph {
+            writer.write(content == .users ? Self.formatVersionWithUsers : Self.formatVersion)
             writer.write(string: requestID?.text ?? "")
         } else if let requestID {
             writer.write(Self.formatVersionWithRequest)
@@ -83,14 +90,19 @@ package struct WriteSet: Sendable {
             writer.write(name.kind.rawValue)
             writer.write(string: name.name)
         }
-        writer.write(UInt32(commands.count))
+        writer.write(UInt32(commands.count + (changeNote == nil ? 0 : 1)))
         for command in commands { command.encode(into: &writer) }
+        changeNote?.encode(into: &writer)
         writer.write(UInt32(claims.count))
         for claim in claims {
             writer.write(claim.rule.rawValue)
             writer.write(claim.keyHash)
         }
         writer.write(baseEpoch?.rawValue ?? 0)
+        if content == .capturedChanges {
+            writer.write(UInt32(namedNodes.count))
+            for node in namedNodes { writer.write(node) }
+        }
         return writer.bytes
     }
 
@@ -101,8 +113,10 @@ package struct WriteSet: Sendable {
         return try? RequestID(&reader)
     }
 
-    /// Whether a write set changes users. Members of older releases cannot read it then.
-    package static func changesAccounts(in bytes: [UInt8]) -> Bool { bytes.first == formatVersion }
+    /// What a member must know to read a write set.
+    package static func content(of bytes: [UInt8]) -> LogContent {
+        bytes.first == formatVersion ? .capturedChanges : bytes.first == formatVersionWithUsers ? .users : .graph
+    }
 
     /// Throws `.conflict` when a write set does not name the epoch of its snapshot. Without it, nobody can tell whether
     /// the snapshot belongs to the same history, because two histories may use the same transaction ids for different
@@ -127,7 +141,7 @@ package struct WriteSet: Sendable {
         }
         if version == Self.formatVersionWithRequest {
             requestID = try RequestID(&reader)
-        } else if version == Self.formatVersion {
+        } else if version >= Self.formatVersionWithUsers {
             requestID = try Self.optionalRequestID(&reader)
         }
         base = TransactionID(try reader.read())
@@ -156,6 +170,9 @@ package struct WriteSet: Sendable {
             }
         }
         if version >= 3 { baseEpoch = Epoch(try reader.read()) }
+        if version >= 6 {
+            for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { namedNodes.append(try reader.read()) }
+        }
         guard reader.isAtEnd else { throw MalformedBytes(offset: reader.offset, detail: "bytes after the last field") }
     }
 

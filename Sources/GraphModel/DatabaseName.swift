@@ -1,5 +1,3 @@
-package import GraphModel
-
 /// The names that the one database has.
 package enum DatabaseName {
     /// The one that clients are told.

@@ -1,0 +1,26 @@
+internal import GraphModel
+
+extension Parser {
+    /// Parses `ALTER DATABASE name SET OPTION txLogEnrichment mode`, or `… REMOVE OPTION txLogEnrichment`, as a call of
+    /// the procedure behind it; nil when another statement begins here.
+    mutating func alterDatabase() throws(GraphError) -> QueryBody? {
+        guard dialect == .cypher9, isWord("ALTER"), isNext(.database, 1) else { return nil }
+        let offset = current.start
+        func literal(_ text: String) -> Expression { Expression(.literal(.string(text)), at: offset) }
+        position += 2
+        let isName = current.kind == .word || current.kind == .quotedName
+        let database = try isName ? literal(symbolicName("the name of a database")) : expression()
+        _ = try acceptIfExists()
+        let isRemoval = accept(.remove)
+        if !isRemoval { try expect(.set) }
+        guard acceptWord("OPTION"), acceptWord("TXLOGENRICHMENT") else { throw expected("OPTION txLogEnrichment") }
+        let mode = isRemoval ? literal("OFF") : try expression()
+        // The statement always waits for its commit.
+        _ = acceptWord("WAIT") || acceptWord("NOWAIT")
+        let call = ProcedureCall(
+            name: "martlet.setCaptureMode", arguments: [database, mode], yields: nil, offset: offset)
+        return QueryBody(
+            branches: [[Clause(kind: .call(call), offset: offset)]], unionIsDistinct: true, offset: offset,
+            text: text(from: offset))
+    }
+}
