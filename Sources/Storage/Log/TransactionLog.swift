@@ -156,6 +156,15 @@ package final class TransactionLog: Sendable {
         return batch
     }
 
+    /// How many zeros to write behind a batch. A sync that reaches a block which was only reserved must also sync the
+    /// file system's own records, and takes half as long again. So a small batch that begins a new stretch of the file
+    /// writes the whole stretch, and the syncs after it write only data.
+    private static func zeroCount(behind batch: Range<UInt64>, within allocated: UInt64) -> Int {
+        let stretch: UInt64 = 128 << 10
+        guard batch.count < stretch / 4, batch.lowerBound / stretch != batch.upperBound / stretch else { return 0 }
+        return Int(min((batch.upperBound / stretch + 1) * stretch, allocated) - batch.upperBound)
+    }
+
     private func write(_ batch: [LogRecord]) {
         guard let end = batch.last?.position else { return }
         do throws(FileError) {
@@ -183,6 +192,9 @@ package final class TransactionLog: Sendable {
                 let step = min(options.preallocationByteCount, max(options.rotationByteCount, 4096))
                 allocated = (newEnd / step + 1) * step
                 try current.file.preallocate(to: allocated)
+            }
+            if options.syncs {
+                buffer += repeatElement(0, count: Self.zeroCount(behind: current.endOffset..<newEnd, within: allocated))
             }
             do throws(FileError) {
                 try current.file.write(buffer, at: current.endOffset)
