@@ -52,6 +52,7 @@ var targets: [Target] = [
     module("FileSystem", ["CBriefLock", "CByteSearch", "CMalloc", "CCRC32C", "CThreadStack"]),
     module("LuceneQuery", ["GraphModel"]),
     module("JSON", ["GraphModel"]),
+    module("Tar", ["GraphModel"]),
     module("Authentication", ["GraphModel", "Security", "FileSystem", "JSON", "COpenSSL"]),
     module(
         "Storage", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Gzip", "JSON", "CPrefetch"],
@@ -192,11 +193,13 @@ if !coreOnly {
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
+        .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
+        module("Neo4jStore", ["GraphModel", "FileSystem", "Gzip", "Tar", "CZstd"], exclude: ["DESIGN.md"]),
         module(
             "Tools",
             [
-                "GraphModel", "FileSystem", "Gzip", "JSON", "Storage", "Transfer", "Cypher", "QueryEngine",
-                "Replication", "Database", "HTTPClient",
+                "GraphModel", "Security", "FileSystem", "Gzip", "JSON", "Storage", "Transfer", "Cypher", "QueryEngine",
+                "Replication", "Database", "HTTPClient", "BoltClient", "Neo4jStore",
             ], exclude: ["DESIGN.md"]),
         module(
             "HTTPServer",
@@ -225,14 +228,18 @@ if !coreOnly {
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ], exclude: ["DESIGN.md"]),
+        module(
+            "BoltClient",
+            [
+                "GraphModel", "FileSystem", "Transport", "BoltServer",
+                .product(name: "NIOCore", package: "swift-nio"),
+                .product(name: "NIOPosix", package: "swift-nio"),
+            ]),
         .systemLibrary(name: "CWideCharacters"),
         module(
             "Shell",
-            [
-                "GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltServer", "CWideCharacters",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ], exclude: ["DESIGN.md"]),
+            ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CWideCharacters"],
+            exclude: ["DESIGN.md"]),
         module(
             "ServerRuntime",
             [
@@ -246,7 +253,8 @@ if !coreOnly {
         .executableTarget(
             name: "martlet",
             dependencies: [
-                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "Tools", "Shell", "ServerRuntime", "CCommit",
+                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "BoltClient", "Tools", "Shell",
+                "ServerRuntime", "CCommit",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Sources/MartletCommand", swiftSettings: swiftSettings, linkerSettings: oneFile),
         tests(

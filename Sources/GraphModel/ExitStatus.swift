@@ -5,7 +5,7 @@ package enum ExitStatus: Int32, Sendable {
     case failure = 1
     /// The command line or the configuration is wrong.
     case usage = 2
-    /// `martlet check` found the store inconsistent.
+    /// `martlet check` found the store inconsistent, or an import from Neo4j has left something out.
     case inconsistent = 3
 
     package init(_ error: GraphError) { self = error.code == .configuration ? .usage : .failure }

@@ -8,7 +8,7 @@ internal import Tools
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Load CSV or JSON Lines files into a new store, or bring a running graph up to date with them.",
+        abstract: "Load CSV, JSON Lines or a Neo4j database into a new store, or update a running graph from files.",
         discussion: """
             The first row of a file names its columns: name:type for a property, :ID, :LABEL for nodes, :START_ID, \
             :END_ID, :TYPE for relationships. Several files with the same columns go with commas between; only the \
@@ -29,6 +29,9 @@ struct ImportCommand: AsyncParsableCommand {
             _id and _source in each line; --relationship makes relationships of fields that have ids of other documents.
 
             With --compare files and graph are counted by label and type: exit code 0 when equal, 1 when not.
+
+            --neo4j reads a store of Neo4j 1.5 to 5 that is not running, or a dump; --from-bolt reads a running Neo4j \
+            4.4 or 5. Exit code 3 when the store is made but something was left out; the summary says what.
             """)
 
     @Option(help: "Directory of the new store; empty or missing.")
@@ -133,6 +136,9 @@ struct ImportCommand: AsyncParsableCommand {
         help: "More bad rows than this end the import. (default: 1000, and no more than a tenth of ten rows or more)")
     var badTolerance: Int?
 
+    @OptionGroup(title: "From Neo4j")
+    var neo4j: Neo4jOptions
+
     @Flag(help: "Print the statistics as JSON.")
     var json = false
 
@@ -145,6 +151,9 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if [into, upsert, compare].count(where: { $0 != nil }) != 1 {
             throw ValidationError("expected one of --into, --upsert and --compare")
+        }
+        if neo4j.isGiven, into == nil || !(nodes + relationships + jsonLines + documents).isEmpty {
+            throw ValidationError("--neo4j and --from-bolt go with --into, and with no other files")
         }
         if !(1...1_000_000).contains(batch) { throw ValidationError("--batch \(batch): expected 1 to 1000000") }
         if retrySeconds < 0 { throw ValidationError("--retry-for \(retrySeconds): expected 0 or more") }
@@ -163,6 +172,7 @@ struct ImportCommand: AsyncParsableCommand {
             if status != .success { throw status }
             return
         }
+        if let into, neo4j.isGiven { return try neo4j.run(into: into, memory: maxMemory, asJSON: json) }
         var options = ImportTool.Options()
         options.directory = into ?? ""
         options.files = files

@@ -11,7 +11,7 @@ struct Martlet: AsyncParsableCommand {
         commandName: "martlet", abstract: "A highly available graph database.",
         discussion: """
             Exit codes: 0 done, 1 something failed while it ran, 2 the command line or the configuration is wrong, \
-            3 a check found the store inconsistent.
+            3 a check found the store inconsistent, or an import from Neo4j left something out.
             """,
         version: martletVersion,
         subcommands: [

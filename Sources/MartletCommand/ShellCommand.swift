@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Backup
+internal import BoltClient
 internal import FileSystem
-internal import Glibc
 internal import GraphModel
 internal import ServerRuntime
 internal import Shell
@@ -94,7 +94,7 @@ struct ShellCommand: AsyncParsableCommand {
 
     func run() async throws {
         let environment = processEnvironment()
-        let scratch = try at.map { _ in try ScratchDirectory(in: environment["TMPDIR"] ?? "/tmp") }
+        let scratch = at != nil ? try ScratchDirectory(for: "shell") : nil
         defer { scratch?.remove() }
         let server = try await openStore(copyingTo: scratch.map { $0.path + "/graph.db" })
         let named = address ?? environment["NEO4J_URI"] ?? environment["NEO4J_ADDRESS"] ?? "\(host):\(port)"
@@ -128,26 +128,6 @@ struct ShellCommand: AsyncParsableCommand {
             ["\(Settings.location.name)=\(absolutePath(copy ?? path))"]
             + (isReadOnly || copy != nil ? ["read_only=true"] : [])
         return try await PrivateServer(try ServerCommand.ConfigurationOptions.load(config, overrides))
-    }
-}
-
-/// A new directory that only this user can read.
-private struct ScratchDirectory {
-    let path: String
-
-    init(in parent: String) throws(GraphError) {
-        path = parent + "/martlet-shell." + String(UInt64.random(in: .min ... .max), radix: 36)
-        guard mkdir(path, 0o700) == 0 else {
-            throw GraphError(.storageIO, "cannot create \(path): \(String(cString: strerror(errno)))")
-        }
-    }
-
-    func remove() {
-        func remove(_ path: String) {
-            for name in (try? POSIXFileSystem().list(path)) ?? [] { remove(path + "/" + name) }
-            try? POSIXFileSystem().remove(path)
-        }
-        remove(path)
     }
 }
 

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import Cypher
 internal import FileSystem
 internal import GraphModel
@@ -6,17 +7,17 @@ internal import GraphModel
 extension Session {
     /// Asks for a password if the server wants one, and for a new one if it has expired.
     func logOnByAsking() throws {
-        do { try connection.connect() } catch let error as ShellError {
+        do { try connection.connect() } catch let error as ClientError {
             guard error.code == ErrorCode.unauthorized.name, connection.options.password == nil else { throw error }
             let password = try console.secret("Password of \(connection.options.user ?? "neo4j"): ")
             connection.options.password = password
         }
-        do { try connection.run("CALL db.ping()") } catch let error as ShellError {
+        do { try connection.run("CALL db.ping()") } catch let error as ClientError {
             guard error.code == ErrorCode.credentialsExpired.name, let old = connection.options.password else {
                 throw error
             }
             let new = try console.secret("The password must be changed. New password: ")
-            guard try console.secret("Once more: ") == new else { throw ShellError("the two passwords differ") }
+            guard try console.secret("Once more: ") == new else { throw ClientError("the two passwords differ") }
             try connection.run(
                 "ALTER CURRENT USER SET PASSWORD FROM $old TO $new", ["old": .string(old), "new": .string(new)])
             connection.options.password = new

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 
 // What the commands need to know about the graph.
@@ -14,12 +15,12 @@ extension Session {
     }
 
     func currentNode() throws -> Entity {
-        guard here.isNode else { throw ShellError("this command needs a node: go to one with cd start or cd end") }
+        guard here.isNode else { throw ClientError("this command needs a node: go to one with cd start or cd end") }
         return try find(here)
     }
 
-    private static func missing(_ entity: Entity) -> ShellError {
-        ShellError("there is no \(entity.word) \(entity.id)")
+    private static func missing(_ entity: Entity) -> ClientError {
+        ClientError("there is no \(entity.word) \(entity.id)")
     }
 
     /// Runs clauses in which `e` is the entity, and returns the entities in their result.

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import Cypher
 internal import FileSystem
 internal import Glibc
@@ -56,15 +57,15 @@ final class Session {
             }
         } catch is End {
         } catch { report(error) }
-        if connection.depth > 0 { report(ShellError("the open transaction is rolled back: commit is missing")) }
+        if connection.depth > 0 { report(ClientError("the open transaction is rolled back: commit is missing")) }
         console.flush()
-        if console.isClosed { report(ShellError("the output takes no more")) }
+        if console.isClosed { report(ClientError("the output takes no more")) }
         return !hasFailed || editor != nil
     }
 
     func report(_ error: any Error) {
         hasFailed = true
-        let error = ShellError(error)
+        let error = ClientError(error)
         console.remark("error: \(error)")
         if variables["STACKTRACES"] == "true", let code = error.code { console.remark(code) }
     }
@@ -95,21 +96,21 @@ final class Session {
     func run(file path: String) throws { try runScript(named: path == "-" ? "input" : path, ScriptFile(path).nextLine) }
 
     private func runScript(named name: String?, _ nextLine: () throws -> String?) throws {
-        guard scriptDepth < 16 else { throw ShellError("more than 16 scripts run within each other") }
+        guard scriptDepth < 16 else { throw ClientError("more than 16 scripts run within each other") }
         scriptDepth += 1
         defer { scriptDepth -= 1 }
         var splitter = InputSplitter()
         var firstLine = 1
-        func located(_ error: ShellError) -> ShellError {
-            name.map { ShellError("\($0) line \(firstLine): \(error)", code: error.code) } ?? error
+        func located(_ error: ClientError) -> ClientError {
+            name.map { ClientError("\($0) line \(firstLine): \(error)", code: error.code) } ?? error
         }
         for number in 1... {
             if !splitter.isWithinStatement { firstLine = number }
             let line: String?
-            do { line = try nextLine() } catch { throw located(ShellError(error)) }
+            do { line = try nextLine() } catch { throw located(ClientError(error)) }
             do {
                 for input in line.map({ splitter.take($0) }) ?? splitter.finish().map({ [$0] }) ?? [] { try run(input) }
-            } catch let error as ShellError {
+            } catch let error as ClientError {
                 if connection.options.stopsAtError { throw located(error) }
                 report(located(error))
             }

@@ -69,7 +69,7 @@ struct SchemaChanges {
             try createUniqueness(target, keys, name)
         }
         guard !hasExistence, let unique = find(.uniqueness, target, keys, inForce: true) else { return true }
-        try createExistence(target, keys, Constraint.partnerName(of: unique.name))
+        try createExistence(target, keys, SchemaRule.partnerName(of: unique.name))
         return true
     }
 

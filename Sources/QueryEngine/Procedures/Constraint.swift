@@ -30,8 +30,6 @@ struct Constraint {
     var kind: Kind { isKey ? .key : rule.kind == .uniqueness ? .uniqueness : .existence }
     var rules: [SchemaRule] { [rule] + (partner.map { [$0] } ?? []) }
 
-    static func partnerName(of name: String) -> String { "\(name)_exists" }
-
     static func all(in transaction: Transaction) -> [Constraint] {
         let rules = transaction.schemaRules
         let keys = rules.filter { $0.kind == .uniqueness }.map { rule in
@@ -69,7 +67,7 @@ extension SchemaRule {
     /// Whether both rules make one key.
     fileprivate func isPartner(of rule: SchemaRule) -> Bool {
         kind == .existence && entity == rule.entity && token == rule.token && keys == rule.keys
-            && (keys.count > 1 || codeUnitsEqual(name, Constraint.partnerName(of: rule.name)))
+            && (keys.count > 1 || codeUnitsEqual(name, SchemaRule.partnerName(of: rule.name)))
     }
 }
 

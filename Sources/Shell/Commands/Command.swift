@@ -1,3 +1,5 @@
+internal import BoltClient
+
 /// Something that the shell does besides Cypher.
 struct Command: Sendable {
     let name: String
@@ -24,10 +26,10 @@ struct Command: Sendable {
         let usual = ["man": "help", "quit": "exit", "params": "param"][name] ?? name
         if let command = all.first(where: { $0.name == usual }) { return command }
         if ["eval", "gsh", "jsh"].contains(name) {
-            throw ShellError(
+            throw ClientError(
                 "\(name) ran scripts in the server's Java machine, which Martlet does not have: use Cypher")
         }
-        throw ShellError("\(word) is no command and no beginning of Cypher: help lists the commands")
+        throw ClientError("\(word) is no command and no beginning of Cypher: help lists the commands")
     }
 
     var usage: String { "\(name) \(options.isEmpty ? "" : "[OPTIONS] ")\(arguments)".trimmed }
@@ -49,7 +51,7 @@ struct Words {
         while let word = rest.popFirst() {
             guard word.hasPrefix("-"), word.drop(while: { $0 == "-" }).first?.isLetter == true else {
                 if word.unquoted == word, word.first == "'" || word.first == "\"" {
-                    throw ShellError("\(word) has no closing quote")
+                    throw ClientError("\(word) has no closing quote")
                 }
                 arguments.append(word.unquoted)
                 continue
@@ -57,16 +59,16 @@ struct Words {
             for name in word.hasPrefix("--") ? [word] : word.dropFirst().map({ "-\($0)" }) {
                 guard let form = forms.first(where: { $0.contains(name) }),
                     let long = form.last(where: { $0.hasPrefix("--") })
-                else { throw ShellError("\(command.name) has no option \(name): see help \(command.name)") }
+                else { throw ClientError("\(command.name) has no option \(name): see help \(command.name)") }
                 guard let value = form.last == long ? "" : rest.popFirst() else {
-                    throw ShellError("\(name) needs a value")
+                    throw ClientError("\(name) needs a value")
                 }
                 options[String(long.dropFirst(2))] = value.unquoted
             }
         }
         let expected = command.arguments.split(separator: " ")
         guard expected.count(where: { !$0.hasPrefix("[") })...expected.count ~= arguments.count else {
-            throw ShellError("usage: \(command.usage); put quotes around a text with spaces")
+            throw ClientError("usage: \(command.usage); put quotes around a text with spaces")
         }
     }
 

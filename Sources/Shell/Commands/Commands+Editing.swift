@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import Cypher
 internal import GraphModel
 
@@ -18,7 +19,7 @@ extension Command {
             session, words in
             let (old, new) = (try session.property(words.arguments[0]), words.arguments[1])
             if !words.has("overwrite"), (try? session.property(new)) != nil {
-                throw ShellError("the property \(new) exists: mv -o overwrites it")
+                throw ClientError("the property \(new) exists: mv -o overwrites it")
             }
             try session.change("WITH e, \(old) AS value REMOVE \(old) SET e.\(new.cypherName) = value")
         },
@@ -42,7 +43,7 @@ extension Command {
             session, words in
             let node = try words[0].map(session.find(node:)) ?? session.currentNode()
             if !words.has("force"), try !session.entities(at: node, "MATCH (e)-[r]-() RETURN r LIMIT 1").isEmpty {
-                throw ShellError("\(session.title(node)) has relationships: rmnode -f deletes them too")
+                throw ClientError("\(session.title(node)) has relationships: rmnode -f deletes them too")
             }
             try session.entities(at: node, words.has("force") ? "DETACH DELETE e" : "DELETE e")
             if session.here.isNode, session.here.id == node.id { session.here = session.trail.popLast() ?? node }
@@ -61,7 +62,7 @@ extension Session {
     /// The expression for a property of the current place. Throws when it has none of this key.
     func property(_ key: String) throws -> String {
         guard try find(here).properties.contains(where: { codeUnitsEqual($0.key, key) }) else {
-            throw ShellError("the current \(here.word) has no property \(key)")
+            throw ClientError("the current \(here.word) has no property \(key)")
         }
         return "e.\(key.cypherName)"
     }
@@ -71,7 +72,7 @@ extension Session {
     fileprivate func relate(_ words: Words) throws {
         let other = try (words["node"] ?? words[0]).map(find(node:))
         guard let type = words["type"], words.has("create") == (other == nil), other == nil || !words.has("np") else {
-            throw ShellError("mkrel needs -t TYPE, and either the id of a node or -c; --np goes with -c")
+            throw ClientError("mkrel needs -t TYPE, and either the id of a node or -c; --np goes with -c")
         }
         let link = "-[r:\(type.cypherName) $rp]-"
         let arrow = try words["direction"]?.choice() == Way.incoming ? "<" + link : link + ">"
@@ -101,14 +102,14 @@ extension Session {
             try !entities(at: node, match + clauses + " RETURN n", id).isEmpty
         }
         guard try holds("") else {
-            throw ShellError("the current node has no relationship \(words.arguments[0]): see ls -rv")
+            throw ClientError("the current node has no relationship \(words.arguments[0]): see ls -rv")
         }
         let deletesNode = try words.has("delete") && holds("AND n <> e AND COUNT { (n)--() } = 1")
         guard
             try deletesNode || words.has("force") || holds("AND n = e")
                 || holds("MATCH shortestPath((e)-[way*]-(n)) WHERE all(step IN way WHERE id(step) <> $r)")
         else {
-            throw ShellError(
+            throw ClientError(
                 "no other way joins the two nodes: -f deletes it anyway, -d with a node that it leaves alone")
         }
         try entities(at: node, match + (deletesNode ? "DELETE r, n" : "DELETE r"), id)

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import Cypher
 internal import GraphModel
 
@@ -48,11 +49,11 @@ private struct IndexCall {
             for row in try indexes() { session.console.print("\(row[0].string) index \(row[1].string)") }
         case ("get-config", 1):
             guard let row = try indexes().first(where: { $0[0].string == "\(kind)" && $0[1].string == words[0] }) else {
-                throw ShellError("there is no \(kind) index \(words.arguments[0]): see index --indexes")
+                throw ClientError("there is no \(kind) index \(words.arguments[0]): see index --indexes")
             }
             session.console.print(ValueText(row: row).json(row[2]))
         default:
-            throw ShellError(
+            throw ClientError(
                 "index needs one action with its arguments, as in index -g people name Ada: see help index")
         }
     }
@@ -63,7 +64,7 @@ private struct IndexCall {
         let hits = try session.entities(
             "CYPHER 1.8 START e = \(kind):\(words.arguments[0].cypherName)(\(question)) RETURN e", parameters)
         if words.has("cd") {
-            guard hits.count == 1 else { throw ShellError("--cd needs one hit, and there are \(hits.count)") }
+            guard hits.count == 1 else { throw ClientError("--cd needs one hit, and there are \(hits.count)") }
             session.go(to: hits[0])
         }
         for hit in hits {

@@ -1,10 +1,11 @@
+internal import BoltClient
 internal import GraphModel
 
 extension Command {
     static let ofServer = [
         Command("hainfo", "", "Show this member's role, and a master's slaves.") { session, _ in
             guard let cluster = try session.beans()["High Availability"] else {
-                throw ShellError("this server is no member of a cluster")
+                throw ClientError("this server is no member of a cluster")
             }
             guard cluster[field: "Master"].isTrue else { return session.console.print("I'm currently slave") }
             session.console.print("I'm currently master")
@@ -46,7 +47,7 @@ extension Session {
         if let name = words[0] {
             let attributes = beans[name]?.entries.filter { words[1] == nil || $0.key == words[1] } ?? []
             if attributes.isEmpty {
-                throw ShellError("there is no \(words.arguments.joined(separator: " ")): see dbinfo -l")
+                throw ClientError("there is no \(words.arguments.joined(separator: " ")): see dbinfo -l")
             }
             let json = ValueText(row: Row()).json(.map(MapValue(attributes)), .manual)
             lines = words.has("list") ? attributes.map(\.key) : json.split(separator: "\n").map(String.init)

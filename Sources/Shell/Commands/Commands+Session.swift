@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 
 extension Command {
@@ -17,7 +18,7 @@ extension Command {
         Command("use", "[DATABASE]", "Choose neo4j or system.") { session, words in
             let (connection, before) = (session.connection, session.connection.options.database)
             guard connection.depth == 0 else {
-                throw ShellError("a transaction is open: commit or rollback comes first")
+                throw ClientError("a transaction is open: commit or rollback comes first")
             }
             connection.options.database = words[0]
             do { try connection.run("CALL db.ping()") } catch {
@@ -31,7 +32,7 @@ extension Command {
         Command("export", "NAME=...", "Set a variable; without a value, remove it.") { session, words in
             let parts = words.text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(
                 \.trimmed.unquoted)
-            guard parts.count == 2, !parts[0].isEmpty else { throw ShellError("usage: export NAME=VALUE") }
+            guard parts.count == 2, !parts[0].isEmpty else { throw ClientError("usage: export NAME=VALUE") }
             if parts[0] == "TITLE_KEYS" { _ = try Filter(parts[1]) }
             session.variables[parts[0]] = parts[1].isEmpty ? nil : parts[1]
         },

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 
 extension Command {
@@ -43,12 +44,12 @@ extension Session {
         case nil: (here, trail) = (Entity(isNode: true, id: 0), [])
         case "..": here = trail.popLast() ?? here
         case "start", "end":
-            guard !here.isNode else { throw ShellError("only a relationship has a start and an end") }
+            guard !here.isNode else { throw ClientError("only a relationship has a start and an end") }
             go(to: try find(Entity(isNode: true, id: words[0] == "start" ? here.ends.start : here.ends.end)))
         case let word?:
             let target = try find(Entity(isNode: !words.has("relationship"), id: word.number()))
             guard try words.has("absolute") || touches(target) else {
-                throw ShellError("\(title(target)) is not next to the current \(here.word): cd -a goes anywhere")
+                throw ClientError("\(title(target)) is not next to the current \(here.word): cd -a goes anywhere")
             }
             go(to: target)
         }

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 internal import Transport
 
@@ -28,14 +29,14 @@ final class Connection {
         each: (Row) throws -> Void = { _ in }
     ) throws -> Value {
         try exchange { link in
-            let portion = Value(fields: ["n": .integer(2000)])
-            link.send(.run, .string(text), Value(fields: parameters), depth > 0 ? Value(fields: [:]) : settings)
-            link.send(.pull, portion)
-            columns(try link.answer()[field: "fields"].strings)
-            while true {
-                let summary = try link.answer(each)
-                guard summary[field: "has_more"].isTrue else { return summary }
-                link.send(.pull, portion)
+            var row = Row()
+            return try link.run(
+                text, parameters, settings: depth > 0 ? [:] : settings,
+                entities: { tag, fields throws(GraphError) in try row.readEntity(tag, fields) }, columns: columns
+            ) { values in
+                row.values = values
+                try each(row)
+                row = Row()
             }
         }
     }
@@ -46,16 +47,16 @@ final class Connection {
         return rows
     }
 
-    private var settings: Value {
+    private var settings: [String: Value] {
         var fields: [String: Value] = ["bookmarks": .list(bookmarks), "mode": .string(options.isReadOnly ? "r" : "w")]
         fields["db"] = options.database.map { .string($0) }
-        return Value(fields: fields)
+        return fields
     }
 
     @discardableResult
     private func exchange(_ body: (BoltLink) throws -> Value) throws -> Value {
         if hasFailed {
-            throw ShellError("an error has ended the transaction, and nothing of it is stored: enter rollback")
+            throw ClientError("an error has ended the transaction, and nothing of it is stored: enter rollback")
         }
         let link = try connect()
         do {
@@ -76,7 +77,7 @@ final class Connection {
     func begin() throws {
         if depth == 0 {
             try exchange { link in
-                link.send(.begin, settings)
+                link.send(.begin, Value(fields: settings))
                 return try link.answer()
             }
         }
@@ -85,9 +86,9 @@ final class Connection {
 
     /// Only the outermost commit stores anything.
     func commit() throws {
-        guard depth > 0 else { throw ShellError("no transaction is open") }
+        guard depth > 0 else { throw ClientError("no transaction is open") }
         defer { (depth, hasFailed) = (depth - 1, hasFailed && depth > 1) }
-        if hasFailed { throw ShellError("an error has ended the transaction, and nothing of it is stored") }
+        if hasFailed { throw ClientError("an error has ended the transaction, and nothing of it is stored") }
         if depth > 1 { return }
         try exchange { link in
             link.send(.commit)
@@ -97,7 +98,7 @@ final class Connection {
 
     /// Ends all open transactions.
     func rollBack() throws {
-        guard depth > 0 else { throw ShellError("no transaction is open") }
+        guard depth > 0 else { throw ClientError("no transaction is open") }
         (depth, hasFailed) = (0, false)
         reset()
     }
@@ -116,12 +117,7 @@ final class Connection {
             link = other
         }
         link.checkIn = checkIn
-        var hello = ["user_agent": "martlet-shell/\(martletVersion)", "scheme": "none"]
-        if let password = options.password {
-            hello.merge(["scheme": "basic", "principal": options.user ?? "neo4j", "credentials": password]) { $1 }
-        }
-        link.send(.hello, Value(fields: hello.mapValues { .string($0) }))
-        try link.answer()
+        try link.greet(as: options.user, password: options.password, program: "martlet-shell")
         try learnMembers(link)
         self.link = link
         return link

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 
 /// A node or relationship as a result has shown it.
@@ -75,18 +76,4 @@ final class Row {
         }
         return .path(Path(nodes: visited, relationships: walked))
     }
-}
-
-// The parts of a server's answer; empty where it has something else.
-extension Value {
-    var integer: Int64 { if case .integer(let number) = self { number } else { 0 } }
-    var string: String { if case .string(let text) = self { text.text } else { "" } }
-    var isTrue: Bool { if case .boolean(true) = self { true } else { false } }
-    var elements: [Value] { if case .list(let list) = self { list.elements } else { [] } }
-    var strings: [String] { elements.map(\.string) }
-    var entries: [(key: String, value: Value)] { if case .map(let map) = self { map.entries } else { [] } }
-
-    subscript(field name: String) -> Value { entries.first { $0.key == name }?.value ?? .null }
-
-    init(fields: [String: Value]) { self = .map(MapValue(fields.sorted { $0.key < $1.key })) }
 }

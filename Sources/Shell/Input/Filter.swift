@@ -1,3 +1,5 @@
+internal import BoltClient
+
 /// Regular expressions for the keys and values of properties, or for types with a direction: `na.*:Ada,KNOWS:out`.
 struct Filter {
     enum Heading: CaseIterable { case outgoing, incoming, both }
@@ -10,7 +12,7 @@ struct Filter {
         self.isLoose = isLoose
         func expression(_ text: String) throws -> Regex<AnyRegexOutput> {
             do { return try Regex(text).ignoresCase(ignoresCase).dotMatchesNewlines() } catch {
-                throw ShellError("\(text) is no regular expression: \(error)")
+                throw ClientError("\(text) is no regular expression: \(error)")
             }
         }
         for (key, text) in text?.pairs ?? [] {

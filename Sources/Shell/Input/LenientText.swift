@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 
 // The manual's shell takes JSON without its quotes and outer brackets.
@@ -59,7 +60,7 @@ extension String {
         var fields: [String: Value] = [:]
         for (key, text) in pairs {
             guard let text else {
-                throw ShellError("\(key) has no value; write properties as {'name': 'Ada', 'age': 36}")
+                throw ClientError("\(key) has no value; write properties as {'name': 'Ada', 'age': 36}")
             }
             fields[key] = text.hasPrefix("[") ? .list(text.listed.map(\.scalar)) : text.scalar
         }
@@ -90,9 +91,10 @@ extension String {
             case "int", "integer": Int32(self).map { .integer(Int64($0)) }
             case "long": Int64(self).map(Value.integer)
             case "float", "double": Double(self).map(Value.float)
-            default: throw ShellError("\(type) is none of String, char, boolean, byte, short, int, long, float, double")
+            default:
+                throw ClientError("\(type) is none of String, char, boolean, byte, short, int, long, float, double")
             }
-        guard let value else { throw ShellError("\(self) is no value of the type \(type)") }
+        guard let value else { throw ClientError("\(self) is no value of the type \(type)") }
         return value
     }
 
@@ -100,12 +102,12 @@ extension String {
     func choice<Choice: CaseIterable>() throws -> Choice {
         let fitting = Choice.allCases.filter { "\($0)".hasPrefix(lowercased()) }
         if fitting.count == 1 { return fitting[0] }
-        throw ShellError(
+        throw ClientError(
             "\(self) must be the beginning of one of \(Choice.allCases.map { "\($0)" }.joined(separator: ", "))")
     }
 
     func number() throws -> Int64 {
-        guard let number = Int64(self), number >= 0 else { throw ShellError("\(self) must be a whole number from 0") }
+        guard let number = Int64(self), number >= 0 else { throw ClientError("\(self) must be a whole number from 0") }
         return number
     }
 }

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import Glibc
 internal import Storage
 
@@ -10,7 +11,7 @@ final class ScriptFile {
     /// - Parameter path: `-` for the standard input.
     init(_ path: String) throws {
         guard let stream = path == "-" ? fdopen(dup(STDIN_FILENO), "r") : fopen(path, "r") else {
-            throw ShellError("cannot read \(path): \(String(cString: strerror(errno)))")
+            throw ClientError("cannot read \(path): \(String(cString: strerror(errno)))")
         }
         self.stream = stream
     }
@@ -22,7 +23,7 @@ final class ScriptFile {
             if isAtStart, bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) {
                 while let more = try nextBytes() { bytes += more }
             } else if String(validating: bytes, as: UTF8.self) == nil {
-                throw ShellError("the line is not UTF-8; it may be windows-1252: save the file as UTF-8")
+                throw ClientError("the line is not UTF-8; it may be windows-1252: save the file as UTF-8")
             }
             isAtStart = false
             waiting = TextEncoding.lines(of: bytes)[...]
@@ -35,7 +36,7 @@ final class ScriptFile {
         var (line, capacity) = (UnsafeMutablePointer<CChar>?.none, 0)
         defer { free(line) }
         let count = getline(&line, &capacity, stream)
-        guard ferror(stream) == 0 else { throw ShellError("cannot read on: \(String(cString: strerror(errno)))") }
+        guard ferror(stream) == 0 else { throw ClientError("cannot read on: \(String(cString: strerror(errno)))") }
         return count < 0 ? nil : Array(UnsafeRawBufferPointer(start: line, count: count))
     }
 }

@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import GraphModel
 internal import JSON
 

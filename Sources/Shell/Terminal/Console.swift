@@ -1,3 +1,4 @@
+internal import BoltClient
 internal import CWideCharacters
 internal import FileSystem
 internal import Glibc
@@ -47,7 +48,7 @@ final class Console {
 
     /// Asks at the terminal, which does not show the answer.
     func secret(_ prompt: String) throws -> String {
-        guard let answer = getpass(prompt) else { throw ShellError("there is no terminal to ask for a password") }
+        guard let answer = getpass(prompt) else { throw ClientError("there is no terminal to ask for a password") }
         try Interruption.check()
         return String(cString: answer)
     }

@@ -254,18 +254,9 @@ struct SortedAdjacency {
     func add(_ node: Int, to builder: inout AdjacencyBuilder) {
         let range = starts[node]..<starts[node + 1]
         if range.isEmpty { return }
-        if types.isEmpty {
-            for place in range {
-                builder.add(type: onlyType, neighbour: UInt64(neighbours[place]), relationship: relationships[place])
-            }
-            return
-        }
-        let first = types[range.lowerBound]
-        if range.allSatisfy({ types[$0] == first }) {
-            for place in range {
-                builder.add(type: first, neighbour: UInt64(neighbours[place]), relationship: relationships[place])
-            }
-            return
+        let first = types.isEmpty ? onlyType : types[range.lowerBound]
+        if types.isEmpty || range.allSatisfy({ types[$0] == first }) {
+            return builder.add(type: first, neighbours: neighbours[range], relationships: relationships[range])
         }
         for place in range.sorted(by: { (types[$0], $0) < (types[$1], $1) }) {
             builder.add(type: types[place], neighbour: UInt64(neighbours[place]), relationship: relationships[place])

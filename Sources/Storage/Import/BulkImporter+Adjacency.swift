@@ -39,7 +39,7 @@ extension BulkImporter {
     /// processors allow.
     func writeNodeSegments(_ partitions: inout AdjacencyPartitions) throws(GraphError) {
         let plan = Plan(
-            directory: directory, fileSystem: fileSystem, labelSets: labelSets, nodeCount: statistics.nodeCount,
+            directory: directory, fileSystem: fileSystem, labelSets: labelSets, nodeCount: nodeIDCount,
             rangeBits: Int(options.nodeRangeBits), shape: partitions.shape, partitionCount: partitions.count,
             rowFile: rows.file, adjacencyFile: partitions.file)
         // An entry takes 12 bytes when sorted and 16 in the builder of a segment, and then some in the segment's bytes.
@@ -62,7 +62,7 @@ extension BulkImporter {
             reported = done
             onProgress(
                 Progress(
-                    stage: "adjacency", part: Double(done) / Double(max(statistics.nodeCount, 1)), rowCount: done))
+                    stage: "adjacency", part: Double(done) / Double(max(nodeIDCount, 1)), rowCount: done))
             if isOver { break }
         }
         for thread in threads { thread.join() }
@@ -120,11 +120,12 @@ extension BulkImporter {
             let rows = try ImportedRows.bytes(part, plan.rowFile)
             do throws(MalformedBytes) {
                 try ImportedRows.forEach(rows) { labelSet, properties in
+                    defer { node += 1 }
+                    guard let labelSet else { return builder.addAbsent() }
                     builder.addEntity(labels: plan.labelSets[labelSet], properties: properties)
                     outgoing.add(node, to: &builder.outgoing)
                     incoming.add(node, to: &builder.incoming)
                     builder.endNode()
-                    node += 1
                 }
             } catch {
                 throw FileError(.io, operation: "read", path: plan.rowFile.path, detail: error.description)

@@ -11,6 +11,8 @@ struct ImportGroup {
     /// The columns with properties, sorted by key. Several columns may have the same key when their types differ; each
     /// row may have a value in only one of them.
     let properties: [(column: Int, key: TokenID)]
+    /// For each column of single numbers their usual form.
+    let plainNumbers: [ImportColumn.PlainNumber?]
     /// The first rows. They were read together with the header, which is row 0.
     let first: CSVBatch
 }
@@ -44,7 +46,8 @@ extension BulkImporter {
             properties.sort { $0.key < $1.key }
             return ImportGroup(
                 paths: input.paths, reader: reader, columns: columns,
-                nameless: columns.indices.filter { columns[$0].isNameless }, properties: properties, first: first)
+                nameless: columns.indices.filter { columns[$0].isNameless }, properties: properties,
+                plainNumbers: columns.map { $0.plainNumber(rules) }, first: first)
         } catch {
             reader.stop()
             throw error

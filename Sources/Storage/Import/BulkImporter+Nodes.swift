@@ -41,7 +41,7 @@ extension BulkImporter {
         var ids = idSpaces.removeValue(forKey: CodeUnitKey(roles.space)) ?? ImportIDMap()
         defer { idSpaces[CodeUnitKey(roles.space)] = ids }
         var scratch = ByteWriter()
-        var last = LastLabels(set: try labelSet(roles.fileLabels))
+        var last = LastLabels(set: labelSet(roles.fileLabels))
         try forEachBatch(group, stage: "nodes", rowCount: { statistics.nodeCount }) {
             batch, firstRow throws(GraphError) in
             var malformed = batch.malformed[...]
@@ -107,7 +107,7 @@ extension BulkImporter {
                     if !labels.contains(label) { labels.append(label) }
                 }
             }
-            set = try labelSet(labels)
+            set = labelSet(labels)
         }
         guard statistics.nodeCount < Int(UInt32.max) else {
             throw GraphError(.argumentError, "\(group.paths[batch.file]): an import holds at most \(UInt32.max) nodes")
@@ -124,14 +124,19 @@ extension BulkImporter {
             let field = batch.field(row, roles.labels[0], bytes)
             lastLabels = LastLabels(text: Array(field.bytes), isQuoted: field.isQuoted, set: set)
         }
-        do throws(FileError) { try rows.add(labelSet: set, propertyCount: propertyCount, scratch) } catch {
+        try addNode(labelSet: set, propertyCount: propertyCount, scratch)
+        return nil
+    }
+
+    /// Adds a node with the next id.
+    func addNode(labelSet set: UInt32, propertyCount: Int, _ properties: ByteWriter) throws(GraphError) {
+        do throws(FileError) { try rows.add(labelSet: set, propertyCount: propertyCount, properties) } catch {
             throw GraphError(error)
         }
         statistics.nodeCount += 1
         statistics.propertyCount += propertyCount
         counts.nodes += 1
         for label in labelSets[Int(set)] { counts.add(1, label: label) }
-        return nil
     }
 
     /// Encodes a property. Returns false when the field has no value.
@@ -158,7 +163,7 @@ extension BulkImporter {
     }
 
     /// The number of a set of labels. A new set gets the next number.
-    private func labelSet(_ labels: [TokenID]) throws(GraphError) -> UInt32 {
+    func labelSet(_ labels: [TokenID]) -> UInt32 {
         let labels = labels.sorted()
         if let number = labelSetNumbers[labels] { return number }
         let number = UInt32(labelSets.count)

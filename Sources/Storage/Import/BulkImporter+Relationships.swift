@@ -7,6 +7,7 @@ struct RelationshipStage {
     let writer: RelationshipSegmentWriter
     let rangeLength: Int
     var builder: RelationshipSegmentBuilder?
+    /// The next id.
     var count = 0
     var propertyCount = 0
     /// Those of the next relationship. One array serves all rows.
@@ -19,16 +20,25 @@ struct RelationshipStage {
     mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
         throws(FileError)
     {
-        if count % rangeLength == 0 {
-            try endRange()
-            builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength)
-        }
+        if count % rangeLength == 0 { try beginRange() }
         builder?.add(type: type, start: UInt64(start), end: UInt64(end), properties: properties)
         try partitions.add(type, start, end, UInt64(count))
         count += 1
         propertyCount += properties.count
         if type != self.type { endType(type, &counts) }
         typeCount += 1
+    }
+
+    /// Leaves out the next id.
+    mutating func addAbsent() throws(FileError) {
+        if count % rangeLength == 0 { try beginRange() }
+        builder?.addAbsent()
+        count += 1
+    }
+
+    private mutating func beginRange() throws(FileError) {
+        try endRange()
+        builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength)
     }
 
     mutating func endType(_ next: TokenID, _ counts: inout Counts) {
@@ -128,7 +138,7 @@ extension BulkImporter {
         let rest = options.heldByteCountMaximum - ids - rows.heldByteCount
         return RelationshipStage(
             partitions: AdjacencyPartitions(
-                nodeCount: statistics.nodeCount, nodeRangeBits: options.nodeRangeBits, byteCountMaximum: max(rest, 0),
+                nodeCount: nodeIDCount, nodeRangeBits: options.nodeRangeBits, byteCountMaximum: max(rest, 0),
                 file: SpillFile(directory + "/import-adjacency.tmp", fileSystem)),
             writer: RelationshipSegmentWriter(directory, fileSystem),
             rangeLength: 1 << Int(options.relationshipRangeBits))
@@ -136,7 +146,7 @@ extension BulkImporter {
 
     func finish(_ stage: inout RelationshipStage) throws(GraphError) {
         stage.endType(0, &counts)
-        statistics.relationshipCount = stage.count
+        statistics.relationshipCount = counts.relationships
         statistics.propertyCount += stage.propertyCount
         do throws(FileError) {
             try stage.endRange()
@@ -192,17 +202,24 @@ extension BulkImporter {
         var counts = self.counts
         defer { self.counts = counts }
         var types = RelationshipTypeCache()
+        var nodes: ContiguousArray<(start: UInt32?, end: UInt32?)> = []
         try forEachBatch(group, stage: "relationships", rowCount: { stage.count }) {
             batch, firstRow throws(GraphError) in
             var malformed = batch.malformed[...]
             try batch.withBytes { bytes throws(GraphError) in
+                // In a short loop of their own, the look-ups wait for memory at the same time.
+                nodes.removeAll(keepingCapacity: true)
+                for row in 0..<batch.rowCount {
+                    let (start, end) = (batch.field(row, roles.start, bytes), batch.field(row, roles.end, bytes))
+                    nodes.append((starts.find(start.name), ends.find(end.name)))
+                }
                 for row in firstRow..<batch.rowCount {
                     if let next = malformed.first, next.row <= row {
                         malformed.removeFirst()
                         if next.row == row { continue }
                     }
                     if let problem = try add(
-                        row, of: batch, bytes, group, roles, fileType, starts, ends, &types, &stage, &counts)
+                        row, of: batch, bytes, group, roles, fileType, nodes[row], &types, &stage, &counts)
                     {
                         try bad(group.paths[batch.file], batch.lines[row], problem)
                     }
@@ -215,8 +232,7 @@ extension BulkImporter {
     @inline(__always)
     private func add(
         _ row: Int, of batch: CSVBatch, _ bytes: UnsafeBufferPointer<UInt8>, _ group: ImportGroup,
-        _ roles: RelationshipColumns, _ fileType: TokenID?, _ starts: borrowing ImportIDMap,
-        _ ends: borrowing ImportIDMap,
+        _ roles: RelationshipColumns, _ fileType: TokenID?, _ nodes: (start: UInt32?, end: UInt32?),
         _ types: inout RelationshipTypeCache, _ stage: inout RelationshipStage, _ counts: inout Counts
     ) throws(GraphError) -> String? {
         let fieldCount = batch.fieldCount(row)
@@ -226,13 +242,10 @@ extension BulkImporter {
         if let problem = batch.surplus(row, bytes, columnCount: group.columns.count, nameless: group.nameless) {
             return problem
         }
-        let startID = batch.field(row, roles.start, bytes).name
-        let endID = batch.field(row, roles.end, bytes).name
-        guard let start = starts.find(startID) else {
-            return "no node has the :START_ID \"\(String(decoding: startID, as: UTF8.self))\""
-        }
-        guard let end = ends.find(endID) else {
-            return "no node has the :END_ID \"\(String(decoding: endID, as: UTF8.self))\""
+        guard let start = nodes.start, let end = nodes.end else {
+            let (name, column) = nodes.start == nil ? (":START_ID", roles.start) : (":END_ID", roles.end)
+            return
+                "no node has the \(name) \"\(String(decoding: batch.field(row, column, bytes).name, as: UTF8.self))\""
         }
         var type = fileType
         if let column = roles.type {
@@ -253,6 +266,12 @@ extension BulkImporter {
             do throws(BadField) {
                 for (column, key) in group.properties {
                     let field = batch.field(row, column, bytes)
+                    if key != stage.properties.last?.key,
+                        let number = group.plainNumbers[column]?.value(field.bytes)
+                    {
+                        stage.properties.append(Property(key: key, value: number))
+                        continue
+                    }
                     // In place: a copy of the column would cost more than reading a number.
                     let value = try group.columns.withUnsafeBufferPointer { columns throws(BadField) in
                         try columns[column].value(field, arraySeparator: options.arraySeparator, rules)

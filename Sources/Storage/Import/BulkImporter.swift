@@ -129,6 +129,9 @@ public final class BulkImporter {
     var labelSets: [[TokenID]] = []
     var labelSetNumbers: [[TokenID]: UInt32] = [:]
     var manifest: Manifest
+    /// Ids that were left out, because the nodes keep those of another database.
+    var skippedNodeIDCount = 0
+    var nodeIDCount: Int { statistics.nodeCount + skippedNodeIDCount }
     /// The size of all files of this stage, and of those that are done, in bytes.
     var stageByteCount: UInt64 = 0
     var stageDoneByteCount: UInt64 = 0
@@ -154,6 +157,23 @@ public final class BulkImporter {
     /// Runs the import. The directory must be empty or missing. Throws `.argumentError` with file and line when the
     /// files cannot be imported.
     public func run(nodes: [Input], relationships: [Input]) throws(GraphError) -> Statistics {
+        try run { () throws(GraphError) in
+            try beginStage(nodes)
+            for input in nodes { try importNodes(input) }
+            // When every row was bad, an empty store would hide that.
+            if statistics.nodeCount == 0 { try requireNoBadRows() }
+        } addingRelationships: { stage throws(GraphError) in
+            try beginStage(relationships)
+            let earlier = statistics.badRowCount
+            for input in relationships { try importRelationships(input, &stage) }
+            if stage.count == 0, statistics.badRowCount > earlier { try requireNoBadRows() }
+        }
+    }
+
+    func run(
+        addingNodes: () throws(GraphError) -> Void,
+        addingRelationships: (inout RelationshipStage) throws(GraphError) -> Void
+    ) throws(GraphError) -> Statistics {
         let start = monotonicNanoseconds()
         do throws(FileError) {
             try fileSystem.createDirectory(directory)
@@ -167,7 +187,8 @@ public final class BulkImporter {
             throw GraphError(error)
         }
         do throws(GraphError) {
-            try load(nodes, relationships)
+            try addingNodes()
+            try writeStore(addingRelationships)
         } catch {
             removeEverything()
             throw error
@@ -188,18 +209,13 @@ public final class BulkImporter {
         return statistics
     }
 
-    private func load(_ nodes: [Input], _ relationships: [Input]) throws(GraphError) {
-        try beginStage(nodes)
-        for input in nodes { try importNodes(input) }
-        // When every row was bad, an empty store would hide that.
-        if statistics.nodeCount == 0 { try requireNoBadRows() }
+    private func writeStore(
+        _ addingRelationships: (inout RelationshipStage) throws(GraphError) -> Void
+    ) throws(GraphError) {
         try translatingErrors(of: rows.finish())
-        try beginStage(relationships)
         var stage = try makeRelationshipStage()
         do throws(GraphError) {
-            let earlier = statistics.badRowCount
-            for input in relationships { try importRelationships(input, &stage) }
-            if stage.count == 0, statistics.badRowCount > earlier { try requireNoBadRows() }
+            try addingRelationships(&stage)
             try finish(&stage)
         } catch {
             stage.writer.stop()
@@ -214,8 +230,8 @@ public final class BulkImporter {
             try fileSystem.syncDirectory(directory)
             manifest.counts = counts
             manifest.tokens = tokens
-            manifest.nextNodeID = UInt64(statistics.nodeCount)
-            manifest.nextRelationshipID = UInt64(statistics.relationshipCount)
+            manifest.nextNodeID = UInt64(nodeIDCount)
+            manifest.nextRelationshipID = UInt64(stage.count)
             manifest.generation = 2
             manifest.position = LogPosition(
                 epoch: .zero, transactionID: TransactionID(1),
@@ -256,7 +272,8 @@ public final class BulkImporter {
         onProgress(Progress(stage: stage, part: part, rowCount: rowCount))
     }
 
-    func token(_ kind: TokenKind, _ name: String) -> TokenID {
+    /// The number of a name in the new store.
+    package func token(_ kind: TokenKind, _ name: String) -> TokenID {
         if let token = tokens.token(kind, name) { return token }
         let token = TokenID(tokens.count(kind))
         _ = tokens.add(kind, token, name)

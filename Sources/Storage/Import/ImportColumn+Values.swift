@@ -15,6 +15,22 @@ package struct BadField: Error {
 }
 
 extension ImportColumn {
+    /// The form that nearly all fields of a column of numbers have. Reading it needs nothing else of the column.
+    enum PlainNumber {
+        case integer, decimal
+
+        /// nil for a field in another form.
+        @inline(__always)
+        func value(_ bytes: UnsafeBufferPointer<UInt8>) -> Value? {
+            self == .integer ? Int64(ascii: bytes).map(Value.integer) : shortDecimal(bytes).map(Value.float)
+        }
+    }
+
+    func plainNumber(_ rules: ImportValueRules) -> PlainNumber? {
+        if isArray || rules.hasOwnNullValues { return nil }
+        return kind == .integer ? .integer : kind == .float && rules.numberFormat == nil ? .decimal : nil
+    }
+
     /// The value of a field. nil when there is nothing between the separators, or a text that stands for a missing
     /// value, such as `NULL`. Empty quotes are an empty string or array.
     func value(_ field: CSVField, arraySeparator: UInt8, _ rules: ImportValueRules) throws(BadField) -> Value? {

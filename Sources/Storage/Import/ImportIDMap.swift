@@ -32,19 +32,19 @@ struct ImportIDMap: Sendable {
 
     /// Adds an id. Returns false when the map has it already.
     mutating func insert(_ id: UnsafeBufferPointer<UInt8>, _ node: UInt32) -> Bool {
-        if let number = Self.canonical(id) {
-            if find(number) != nil { return false }
-            count += 1
-            if number < 0 || number > 1024 + 2 * Int64(count) { return insert(Self.key(number), node) }
-            let index = Int(number)
-            if index >= dense.count {
-                dense.append(contentsOf: repeatElement(Self.noNode, count: index + 1 - dense.count))
-            }
-            dense[index] = node
-            return true
-        }
+        if let number = Self.canonical(id) { return insert(number, node) }
         guard insert(key(id), node) else { return false }
         count += 1
+        return true
+    }
+
+    mutating func insert(_ number: Int64, _ node: UInt32) -> Bool {
+        if find(number) != nil { return false }
+        count += 1
+        if number < 0 || number > 1024 + 2 * Int64(count) { return insert(Self.key(number), node) }
+        let index = Int(number)
+        if index >= dense.count { dense.append(contentsOf: repeatElement(Self.noNode, count: index + 1 - dense.count)) }
+        dense[index] = node
         return true
     }
 
@@ -55,7 +55,7 @@ struct ImportIDMap: Sendable {
     }
 
     @inline(__always)
-    private func find(_ number: Int64) -> UInt32? {
+    func find(_ number: Int64) -> UInt32? {
         if number >= 0, number < Int64(dense.count), dense[Int(number)] != Self.noNode { return dense[Int(number)] }
         // An id that was far above the others when it was added is in the hash table.
         return slots.isEmpty ? nil : find(Self.key(number))

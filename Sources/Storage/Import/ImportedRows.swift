@@ -5,7 +5,7 @@ internal import GraphModel
 /// range, in memory or in a temporary file.
 ///
 /// A node consists of a `UInt32` with the number of its label set, a `UInt32` count of properties, and for each
-/// property a `UInt32` key and a value as in ``ValueCodec``.
+/// property a `UInt32` key and a value as in ``ValueCodec``. An id without a node has the label set `UInt32.max`.
 struct ImportedRows: Sendable {
     enum Part: Sendable {
         case memory([UInt8])
@@ -32,6 +32,8 @@ struct ImportedRows: Sendable {
         openCount += 1
         if openCount == rangeLength { try finish() }
     }
+
+    mutating func addAbsent() throws(FileError) { try add(labelSet: .max, propertyCount: 0, ByteWriter()) }
 
     /// Ends the range that is being filled. It stays in memory or goes to the file.
     mutating func finish() throws(FileError) {
@@ -79,9 +81,9 @@ struct ImportedRows: Sendable {
         }
     }
 
-    /// Decodes a part and calls `body` for each of its nodes.
+    /// Decodes a part and calls `body` for each of its ids; with nil for one without a node.
     static func forEach(
-        _ bytes: [UInt8], _ body: (_ labelSet: Int, _ properties: [Property]) -> Void
+        _ bytes: [UInt8], _ body: (_ labelSet: Int?, _ properties: [Property]) -> Void
     ) throws(MalformedBytes) {
         var reader = ByteReader(bytes)
         var properties: [Property] = []
@@ -92,7 +94,7 @@ struct ImportedRows: Sendable {
             for _ in 0..<count {
                 properties.append(Property(key: try reader.read(), value: try ValueCodec.decode(&reader)))
             }
-            body(Int(labelSet), properties)
+            body(labelSet == .max ? nil : Int(labelSet), properties)
         }
     }
 }

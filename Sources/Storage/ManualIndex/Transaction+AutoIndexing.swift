@@ -73,6 +73,17 @@ extension Transaction {
         for value in IndexedValue.values(of: new) { try add(id, to: index, key, value) }
     }
 
+    /// Adds an entity that is older than the settings to the automatic index.
+    package func addToAutoIndex(_ entity: EntityID) throws(GraphError) {
+        try requireWritable()
+        let properties =
+            switch entity {
+            case .node(let id): properties(ofNode: id)
+            case .relationship(let id): properties(ofRelationship: id)
+            }
+        try follow(entity.kind, entity.number, properties.map(Property.init))
+    }
+
     /// Adds a new entity to the automatic index.
     func follow(_ kind: SchemaRule.EntityKind, _ id: UInt64, _ properties: [Property]) throws(GraphError) {
         let settings = currentSchema.autoIndexing(kind)

@@ -55,6 +55,9 @@ public struct SchemaRule: Sendable, Equatable {
     /// The most property keys that a rule can have.
     public static let keyCountMaximum = 16
 
+    /// The name of the existence rule that makes a key of the uniqueness rule with this name.
+    package static func partnerName(of name: String) -> String { "\(name)_exists" }
+
     var hasIndex: Bool { kind != .existence && state != .failed }
     /// Whether transactions that violate the rule are refused.
     var isEnforced: Bool { kind != .index && (state == .validating || state == .online) }

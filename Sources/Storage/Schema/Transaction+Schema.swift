@@ -72,7 +72,8 @@ extension Transaction {
         try record(command)
     }
 
-    private func create(
+    /// What all of the above do.
+    package func create(
         _ kind: SchemaRule.Kind, _ entity: SchemaRule.EntityKind, _ tokenName: String, _ keyNames: [String],
         _ givenName: String?
     ) throws(GraphError) {

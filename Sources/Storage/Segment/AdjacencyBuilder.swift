@@ -31,6 +31,13 @@ struct AdjacencyBuilder {
         relationshipIDs.append(relationship)
     }
 
+    /// Adds at least one relationship, all of one type.
+    mutating func add(type: TokenID, neighbours others: ArraySlice<UInt32>, relationships: ArraySlice<UInt64>) {
+        open(type)
+        neighbours.append(contentsOf: others.lazy.map(UInt64.init))
+        relationshipIDs.append(contentsOf: relationships)
+    }
+
     /// Adds a part of an older segment's run. All of its relationships must have this type.
     mutating func add(type: TokenID, _ entries: Range<Int>, of adjacency: Adjacency) {
         if entries.isEmpty { return }

@@ -9,6 +9,23 @@ struct ColumnSetBuilder {
         var slots: [UInt64] = []
         var numbers: [UInt64] = []
         var blob: [UInt8] = []
+
+        mutating func add(slot: Int, _ value: Value) {
+            slots.append(UInt64(slot))
+            switch value {
+            case .boolean(let flag): numbers.append(flag ? 1 : 0)
+            case .integer(let number): numbers.append(UInt64(bitPattern: number) ^ (1 << 63))
+            case .float(let number): numbers.append(number.bitPattern)
+            case .string(let string):
+                numbers.append(UInt64(blob.count))
+                blob.append(contentsOf: string.text.utf8)
+            default:
+                numbers.append(UInt64(blob.count))
+                var writer = ByteWriter()
+                ValueCodec.encode(value, into: &writer)
+                blob.append(contentsOf: writer.bytes)
+            }
+        }
     }
     private struct ColumnKey: Hashable {
         let key: TokenID
@@ -28,27 +45,19 @@ struct ColumnSetBuilder {
 
     mutating func add(slot: Int, _ key: TokenID, _ value: Value) {
         let index = self.index(key, ColumnKind(value))
-        builders[index].slots.append(UInt64(slot))
-        switch value {
-        case .boolean(let flag): builders[index].numbers.append(flag ? 1 : 0)
-        case .integer(let number): builders[index].numbers.append(UInt64(bitPattern: number) ^ (1 << 63))
-        case .float(let number): builders[index].numbers.append(number.bitPattern)
-        case .string(let string):
-            builders[index].numbers.append(UInt64(builders[index].blob.count))
-            builders[index].blob.append(contentsOf: string.text.utf8)
-        default:
-            builders[index].numbers.append(UInt64(builders[index].blob.count))
-            var writer = ByteWriter()
-            ValueCodec.encode(value, into: &writer)
-            builders[index].blob.append(contentsOf: writer.bytes)
-        }
+        builders[index].add(slot: slot, value)
     }
 
+    @inline(__always)
     private mutating func index(_ key: TokenID, _ kind: ColumnKind) -> Int {
         if expected < builders.count, builders[expected].key == key, builders[expected].kind == kind {
             defer { expected += 1 }
             return expected
         }
+        return unexpectedIndex(key, kind)
+    }
+
+    private mutating func unexpectedIndex(_ key: TokenID, _ kind: ColumnKind) -> Int {
         let columnKey = ColumnKey(key: key, kind: kind)
         let index: Int
         if let known = indexes[columnKey] {

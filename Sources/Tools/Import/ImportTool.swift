@@ -99,7 +99,7 @@ package enum ImportTool {
         return input
     }
 
-    private static func memory(_ text: String) throws(GraphError) -> Int {
+    static func memory(_ text: String) throws(GraphError) -> Int {
         var digits = text[...]
         var shift = 0
         if let suffix = digits.last?.uppercased(), let index = ["K", "M", "G"].firstIndex(of: suffix) {
@@ -150,8 +150,8 @@ package enum ImportTool {
         return bytes[0]
     }
 
-    private static func text(_ statistics: BulkImporter.Statistics) -> String {
-        func size(_ byteCount: UInt64) -> String { "\(ProgressDisplay.grouped(Int(clamping: byteCount))) bytes" }
+    /// What the new store holds, for people.
+    static func countLines(_ statistics: BulkImporter.Statistics) -> [String] {
         var lines = [
             "store           \(statistics.storeID)",
             "nodes           \(ProgressDisplay.grouped(statistics.nodeCount))",
@@ -159,8 +159,15 @@ package enum ImportTool {
         for (name, count) in statistics.labels { lines.append("  \(name)  \(ProgressDisplay.grouped(count))") }
         lines.append("relationships   \(ProgressDisplay.grouped(statistics.relationshipCount))")
         for (name, count) in statistics.types { lines.append("  \(name)  \(ProgressDisplay.grouped(count))") }
+        return lines + [
+            "properties      \(ProgressDisplay.grouped(statistics.propertyCount)), \(statistics.propertyKeyCount) keys"
+        ]
+    }
+
+    private static func text(_ statistics: BulkImporter.Statistics) -> String {
+        func size(_ byteCount: UInt64) -> String { "\(ProgressDisplay.grouped(Int(clamping: byteCount))) bytes" }
+        var lines = countLines(statistics)
         lines += [
-            "properties      \(ProgressDisplay.grouped(statistics.propertyCount)), \(statistics.propertyKeyCount) keys",
             "bad rows        \(ProgressDisplay.grouped(statistics.badRowCount))",
             "store size      \(size(statistics.storeByteCount))",
             "peak memory     \(size(statistics.peakMemoryByteCount))",
@@ -183,8 +190,8 @@ package enum ImportTool {
             : "\(ProgressDisplay.grouped(count)) \(count == 1 ? "field stands" : "fields stand") for no value, as NULL or n/a do (--null-values)"
     }
 
-    private static func json(_ statistics: BulkImporter.Statistics) -> String {
-        var json = JSONWriter(.manual)
+    /// The same as ``countLines(_:)``, as fields of an object.
+    static func writeCounts(_ statistics: BulkImporter.Statistics, into json: inout JSONWriter) {
         func counts(_ key: String, _ list: [(name: String, count: Int)]) {
             json.key(key)
             json.beginObject()
@@ -193,19 +200,28 @@ package enum ImportTool {
             }
             json.endObject()
         }
-        json.beginObject()
         json.field("store_id", statistics.storeID.description)
         for (key, count) in [
             ("nodes", statistics.nodeCount), ("relationships", statistics.relationshipCount),
             ("properties", statistics.propertyCount), ("property_keys", statistics.propertyKeyCount),
+        ] {
+            json.field(key, count)
+        }
+        counts("labels", statistics.labels.map { ($0.name, $0.nodeCount) })
+        counts("types", statistics.types.map { ($0.name, $0.relationshipCount) })
+    }
+
+    private static func json(_ statistics: BulkImporter.Statistics) -> String {
+        var json = JSONWriter(.manual)
+        json.beginObject()
+        writeCounts(statistics, into: &json)
+        for (key, count) in [
             ("bad_rows", statistics.badRowCount), ("store_bytes", Int(clamping: statistics.storeByteCount)),
             ("peak_memory_bytes", Int(clamping: statistics.peakMemoryByteCount)),
             ("temporary_bytes", Int(clamping: statistics.spilledByteCount)),
         ] {
             json.field(key, count)
         }
-        counts("labels", statistics.labels.map { ($0.name, $0.nodeCount) })
-        counts("types", statistics.types.map { ($0.name, $0.relationshipCount) })
         json.field("notes", notes(statistics))
         json.field("seconds", statistics.seconds)
         json.field("rows_per_second", statistics.rowsPerSecond.rounded())

@@ -1,13 +1,13 @@
 internal import BoltServer
 internal import FileSystem
-internal import GraphModel
+package import GraphModel
 internal import NIOCore
 internal import NIOPosix
 internal import Transport
 
-/// One Bolt connection, for a thread that may block. It speaks version 5.0.
-final class BoltLink {
-    enum Request: UInt8 {
+/// One Bolt connection, for a thread that may block. It speaks version 5.0, or 4.4. Its calls throw ``ClientError``.
+package final class BoltLink {
+    package enum Request: UInt8 {
         case hello = 0x01
         case reset = 0x0F
         case run = 0x10
@@ -29,12 +29,18 @@ final class BoltLink {
     private var writer = PackStreamWriter()
     private var unansweredCount = 0
     /// Called every 20 ms of a wait, which ends when it throws.
-    var checkIn: () throws -> Void = {}
+    package var checkIn: () throws -> Void = {}
+    /// Whether dates with a time zone come as instants. A server of version 4.4 says so when it is greeted.
+    private var usesUTC = true
 
-    private static let version: UInt32 = 5
+    package typealias EntityReader = (_ tag: UInt8, _ fields: [Value]) throws(GraphError) -> Value
+
+    /// The minor version, then the major one.
+    private static let (version5, version44): (UInt32, UInt32) = (0x0005, 0x0404)
     private static let greetingNanoseconds: UInt64 = 10_000_000_000
 
-    init(_ destination: Destination) throws {
+    /// - Parameter acceptsVersion4: for a caller that reads no nodes and relationships, whose form differs there.
+    package init(_ destination: Destination, acceptsVersion4: Bool = false) throws {
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).channelInitializer {
             [received] channel in
             channel.eventLoop.makeCompletedFuture {
@@ -48,28 +54,65 @@ final class BoltLink {
         case .process(let connect): channel = try bootstrap.withConnectedSocket(connect()).wait()
         case .server(let server, _, _):
             guard let connected = try? bootstrap.connect(host: server.host, port: server.port).wait() else {
-                throw ShellError("no server answers at \(server): start one, or name its Bolt port with --address")
+                throw ClientError("no server answers at \(server): start one, or name its port for Bolt")
             }
             channel = connected
         }
         var greeting = ByteBuffer()
-        for word in [0x6060_B017, Self.version, 0, 0, 0] { greeting.writeInteger(word) }
+        let versions = [Self.version5] + (acceptsVersion4 ? [Self.version44] : [])
+        for word in ([0x6060_B017] + versions + [0, 0, 0]).prefix(5) { greeting.writeInteger(word) }
         channel.writeAndFlush(greeting, promise: nil)
         let chosen = received.wait(untilNanoseconds: monotonicNanoseconds() + Self.greetingNanoseconds) {
             $0.bytes.readInteger(as: UInt32.self) ?? $0.end.map { _ in 0 }
         }
-        guard chosen == Self.version else {
+        guard let chosen, versions.contains(chosen) else {
             let reason = received.withLock { $0.end }.map { " (\($0))" } ?? ""
-            throw ShellError("the server does not answer in Bolt 5\(reason): check the port, and whether it needs TLS")
+            throw ClientError(
+                "the server does not answer in Bolt \(acceptsVersion4 ? "4.4 or 5" : "5")\(reason): check the port, and whether it needs TLS"
+            )
         }
+        usesUTC = chosen == Self.version5
     }
 
     deinit { channel.close(promise: nil) }
 
-    var isOpen: Bool { received.withLock { $0.end == nil } }
+    package var isOpen: Bool { received.withLock { $0.end == nil } }
+
+    /// Logs on; without a password as nobody.
+    ///
+    /// - Parameter program: this client's name.
+    package func greet(as user: String?, password: String?, program: String) throws {
+        var hello: [String: Value] = ["user_agent": .string("\(program)/\(martletVersion)"), "scheme": .string("none")]
+        if let password {
+            hello["scheme"] = .string("basic")
+            (hello["principal"], hello["credentials"]) = (.string(user ?? "neo4j"), .string(password))
+        }
+        if !usesUTC { hello["patch_bolt"] = .list([.string("utc")]) }
+        send(.hello, Value(fields: hello))
+        if try answer()[field: "patch_bolt"].strings.contains("utc") { usesUTC = true }
+    }
+
+    /// Runs a statement and takes its rows in portions. Returns the summary. After a throw, call ``reset()``.
+    ///
+    /// - Parameter settings: those of the statement's own transaction; none within an open one.
+    @discardableResult
+    package func run(
+        _ text: String, _ parameters: [String: Value] = [:], settings: [String: Value] = [:],
+        entities: EntityReader? = nil, columns: ([String]) -> Void = { _ in }, each: ([Value]) throws -> Void
+    ) throws -> Value {
+        let portion = Value(fields: ["n": .integer(2000)])
+        send(.run, .string(text), Value(fields: parameters), Value(fields: settings))
+        send(.pull, portion)
+        columns(try answer()[field: "fields"].strings)
+        while true {
+            let summary = try answer(entities: entities, each)
+            guard summary[field: "has_more"].isTrue else { return summary }
+            send(.pull, portion)
+        }
+    }
 
     /// Queues a request. It leaves when an answer is awaited.
-    func send(_ request: Request, _ fields: Value...) {
+    package func send(_ request: Request, _ fields: Value...) {
         writer.beginMessage(request.rawValue, fieldCount: UInt8(fields.count))
         for field in fields { writer.value(field, ValueForm(), in: nil) }
         writer.endMessage()
@@ -78,19 +121,16 @@ final class BoltLink {
 
     /// Waits for the answer to the oldest request, and returns its summary. After a throw, call ``reset()``.
     @discardableResult
-    func answer(_ take: (Row) throws -> Void = { _ in }) throws -> Value {
+    package func answer(entities: EntityReader? = nil, _ take: ([Value]) throws -> Void = { _ in }) throws -> Value {
         while true {
-            let row = Row()
-            var reader = PackStreamReader(try nextMessage())
-            reader.readEntity = row.readEntity
+            var reader = PackStreamReader(try nextMessage(), usesUTC: usesUTC)
+            reader.readEntity = entities
             let (tag, fieldCount) = try reader.message()
             let content = fieldCount > 0 ? try reader.value() : .null
             switch tag {
             case Self.success: return content
-            case Self.record:
-                row.values = content.elements
-                try take(row)
-            default: throw ShellError(content[field: "message"].string, code: content[field: "code"].string)
+            case Self.record: try take(content.elements)
+            default: throw ClientError(content[field: "message"].string, code: content[field: "code"].string)
             }
         }
     }
@@ -98,7 +138,7 @@ final class BoltLink {
     private static let (success, record): (UInt8, UInt8) = (0x70, 0x71)
 
     /// Ends what runs, and rolls back.
-    func reset() throws {
+    package func reset() throws {
         send(.reset)
         while unansweredCount > 0 { _ = try nextMessage() }
     }
@@ -117,7 +157,7 @@ final class BoltLink {
             }
             guard var news else { continue }
             if news.bytes.readableBytes == 0, let end = news.end {
-                throw ShellError("\(end): the last statement may or may not have taken effect")
+                throw ClientError("\(end): the last statement may or may not have taken effect")
             }
             chunks.append(&news.bytes)
         }

@@ -1,0 +1,114 @@
+internal import FileSystem
+package import GraphModel
+
+extension Neo4jStore {
+    /// All indexes and constraints. The index that a constraint owns is not listed. Call it once.
+    package func readSchema() throws(GraphError) -> [SchemaEntry] {
+        guard let file = records[.schema], file.count > 0 else { return [] }
+        var entries: [SchemaEntry?] = []
+        for id in 1..<file.count {
+            let record = try file.record(id)
+            if records.format.release >= .v4 {
+                let word = record.u64(0)
+                if word[56, 57] == 3 { entries.append(try rule(id, propertiesFrom: word[0, 55], file)) }
+            } else if try records.dynamic(id, record, in: file)?.isFirst == true {
+                entries.append(try records.chain(.schema, from: id, rule(decoding:)))
+            }
+        }
+        return entries.compactMap(\.self)
+    }
+
+    private func entry(
+        _ kind: SchemaEntry.Kind, name: String? = nil, isOfNodes: Bool = true, tokens: [Int], keys: [Int]
+    ) throws(MalformedBytes) -> SchemaEntry {
+        func names(_ numbers: [Int], _ table: Tokens) throws(MalformedBytes) -> [String] {
+            try numbers.map { number throws(MalformedBytes) in
+                guard let name = table[number] else { throw MalformedBytes("a rule names the unknown token \(number)") }
+                return name
+            }
+        }
+        return try SchemaEntry(
+            kind, name: name, isOfNodes: isOfNodes, tokens: names(tokens, isOfNodes ? labels : types),
+            keys: names(keys, propertyKeys))
+    }
+
+    // MARK: Neo4j 4 and later
+
+    private func rule(_ id: UInt64, propertiesFrom first: UInt64, _ file: RecordFile) throws(GraphError) -> SchemaEntry?
+    {
+        var fields: [String: Value] = [:]
+        try values.properties(from: first) { key, value in
+            guard let name = propertyKeys[key] else { return false }
+            fields[name] = value
+            return true
+        }
+        func text(_ name: String) -> String? {
+            if case .string(let text)? = fields["__org.neo4j.SchemaRule." + name] { text.text } else { nil }
+        }
+        func numbers(_ name: String) -> [Int] {
+            guard case .list(let list)? = fields["__org.neo4j.SchemaRule." + name] else { return [] }
+            return list.elements.map { if case .integer(let number) = $0 { Int(number) } else { -1 } }
+        }
+        let kind: SchemaEntry.Kind?
+        if text("schemaRuleType") == "INDEX" {
+            kind = text("indexRuleType") == "UNIQUE" ? nil : SchemaEntry.kind(ofIndex: text("indexType") ?? "BTREE")
+        } else {
+            let type = text("constraintRuleType") ?? "unknown"
+            kind =
+                ["UNIQUE": .uniqueness, "EXISTS": .existence, "UNIQUE_EXISTS": .key][type]
+                ?? .other("\(type) constraint")
+        }
+        guard let kind else { return nil }
+        do throws(MalformedBytes) {
+            return try entry(
+                kind, name: text("name"), isOfNodes: text("schemaEntityType") != "RELATIONSHIP",
+                tokens: numbers("schemaEntityIds"), keys: numbers("schemaPropertyIds"))
+        } catch {
+            throw file.damage(id, error.detail)
+        }
+    }
+
+    // MARK: Neo4j 2 and 3
+
+    private func rule(decoding bytes: [UInt8]) throws(MalformedBytes) -> SchemaEntry? {
+        var reader = BigEndianReader(bytes)
+        let (token, number) = try (Int(reader.read(Int32.self)), reader.byte())
+        if [1, 11].contains(number) { for _ in 0..<2 { try reader.skip(reader.count()) } }
+        switch number {
+        case 1: return try entry(.index, tokens: [token], keys: reader.list(UInt16.self, of: Int64.self))
+        case 2: return nil
+        case 3: return try entry(.uniqueness, tokens: [token], keys: reader.list(UInt8.self, of: Int64.self))
+        case 4, 5:
+            return try entry(.existence, isOfNodes: number == 4, tokens: [token], keys: [Int(reader.read(Int32.self))])
+        case 11: return try reader.byte() == 31 ? rule(.index, &reader) : nil
+        case 12:
+            let type = try reader.byte()
+            guard let kind: SchemaEntry.Kind = [61: .existence, 62: .uniqueness, 63: .key][type] else { break }
+            if kind != .existence { try reader.skip(8) }
+            return try rule(kind, &reader)
+        default: break
+        }
+        return SchemaEntry(.other("schema rule of kind \(number)"), name: nil, isOfNodes: true, tokens: [], keys: [])
+    }
+
+    /// Reads what a rule of Neo4j 3.2 or later is about, and its name.
+    private func rule(_ kind: SchemaEntry.Kind, _ reader: inout BigEndianReader) throws(MalformedBytes) -> SchemaEntry {
+        let form = try reader.byte()
+        let isFullText = form == 93
+        let isOfNodes = try (isFullText ? reader.byte() : form) == 91
+        let tokens = try isFullText ? reader.list(UInt16.self, of: Int32.self) : [Int(reader.read(Int32.self))]
+        let keys = try reader.list(UInt16.self, of: Int32.self)
+        let name = reader.isAtEnd ? "" : try reader.utf8(reader.count())
+        return try entry(
+            isFullText ? .other("FULLTEXT index") : kind, name: name.isEmpty ? nil : name, isOfNodes: isOfNodes,
+            tokens: tokens, keys: keys)
+    }
+}
+
+extension BigEndianReader {
+    fileprivate mutating func list(
+        _ count: (some FixedWidthInteger).Type, of element: (some FixedWidthInteger).Type
+    ) throws(MalformedBytes) -> [Int] {
+        try (0..<Int(read(count))).map { _ throws(MalformedBytes) in Int(try read(element)) }
+    }
+}

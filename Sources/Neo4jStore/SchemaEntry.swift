@@ -1,0 +1,52 @@
+/// An index or a constraint of a Neo4j database, from its files or from SHOW.
+package struct SchemaEntry: Sendable {
+    package enum Kind: Sendable, Equatable {
+        /// Finds entities by equal values and by ranges.
+        case index
+        case uniqueness
+        case existence
+        /// Both uniqueness and existence.
+        case key
+        /// What Martlet does not have, in Neo4j's words: `FULLTEXT index`.
+        case other(String)
+    }
+
+    package var kind: Kind
+    /// Rules before Neo4j 4 mostly have none.
+    package var name: String?
+    package var isOfNodes: Bool
+    /// Labels or types; several only in full-text indexes.
+    package var tokens: [String]
+    package var keys: [String]
+
+    package init(_ kind: Kind, name: String?, isOfNodes: Bool, tokens: [String], keys: [String]) {
+        (self.kind, self.name, self.isOfNodes, self.tokens, self.keys) = (kind, name, isOfNodes, tokens, keys)
+    }
+
+    /// The kind of an index by its type in Neo4j 4 and later; nil for the look-up of labels, which needs no index here.
+    package static func kind(ofIndex type: String) -> Kind? {
+        type == "LOOKUP" ? nil : ["BTREE", "RANGE"].contains(type) ? .index : .other("\(type) index")
+    }
+
+    /// For people: `uniqueness constraint name on :Person(id)`.
+    package var description: String {
+        let what =
+            switch kind {
+            case .index: "index"
+            case .uniqueness: "uniqueness constraint"
+            case .existence: "existence constraint"
+            case .key: "key constraint"
+            case .other(let words): words
+            }
+        let subject = tokens.isEmpty ? "" : " on :\(tokens.joined(separator: "|"))(\(keys.joined(separator: ", ")))"
+        return what + (name.map { " " + $0 } ?? "") + subject
+    }
+}
+
+/// Something that an import does not take over.
+package struct Omission: Sendable {
+    package let what: String
+    package let why: String
+
+    package init(_ what: String, why: String) { (self.what, self.why) = (what, why) }
+}

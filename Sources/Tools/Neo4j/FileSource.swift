@@ -1,0 +1,94 @@
+internal import GraphModel
+internal import Neo4jStore
+internal import QueryEngine
+internal import Storage
+
+/// A Neo4j database in files. Its nodes and relationships keep their ids.
+struct FileSource: Neo4jSource {
+    let name: String
+    private let files: Neo4jStore
+    private let options: Neo4jImportTool.Options
+    private let progress: ProgressDisplay
+
+    private static let entitiesPerUpdate = 1 << 14
+
+    init(
+        _ path: String, _ options: Neo4jImportTool.Options, scratch: String, _ progress: ProgressDisplay
+    ) throws(GraphError) {
+        files = try Neo4jStore(
+            path, database: options.database, scratch: scratch,
+            zonedTime: Temporal.dateTime(seconds:nanoseconds:inZone:),
+            onUnpacking: { progress.update(stage: "unpacking", part: $0, rowCount: nil) })
+        name = "\(files.directory ?? path) (\(files.formatName))"
+        (self.options, self.progress) = (options, progress)
+    }
+
+    func copyGraph(into importer: BulkImporter) throws(GraphError) -> BulkImporter.Statistics {
+        var labels = Translation(files.labels, .label, importer)
+        var types = Translation(files.types, .relationshipType, importer)
+        var keys = Translation(files.propertyKeys, .propertyKey, importer)
+        var properties: [Property] = []
+        var count = 0
+        func take(_ entity: borrowing Neo4jStore.Entity, _ stage: StaticString, _ idLimit: UInt64) {
+            properties.removeAll(keepingCapacity: true)
+            for (key, value) in entity.properties { properties.append(Property(key: keys[key], value: value)) }
+            if count % Self.entitiesPerUpdate == 0 {
+                progress.update(stage: "\(stage)", part: Double(entity.id) / Double(idLimit), rowCount: count)
+            }
+            count += 1
+        }
+        let limits = files.idLimits
+        return try importer.run(keepingIDs: true) { feed throws(GraphError) in
+            var own: [TokenID] = []
+            try files.readNodes { node throws(GraphError) in
+                take(node, "nodes", limits.nodes)
+                own.removeAll(keepingCapacity: true)
+                for label in node.tokens { own.append(labels[label]) }
+                try feed.add(node.id, labels: own, &properties)
+            }
+        } relationships: { feed throws(GraphError) in
+            count = 0
+            try files.readRelationships { link throws(GraphError) in
+                take(link, "relationships", limits.relationships)
+                _ = try feed.add(
+                    link.id, type: types[link.tokens[0]], from: link.ends.start, to: link.ends.end, &properties)
+            }
+        }
+    }
+
+    /// Gives the new store's token for one of Neo4j's. A name gets there only when an entity has it.
+    private struct Translation {
+        private let names: [String?]
+        private let kind: TokenKind
+        private let importer: BulkImporter
+        private var known: [TokenID?]
+
+        init(_ tokens: Tokens, _ kind: TokenKind, _ importer: BulkImporter) {
+            (names, self.kind, self.importer) = (tokens.names, kind, importer)
+            known = names.map { _ in nil }
+        }
+
+        subscript(number: Int) -> TokenID {
+            mutating get {
+                if let token = known[number] { return token }
+                known[number] = importer.token(kind, names[number] ?? "")
+                return self[number]
+            }
+        }
+    }
+
+    func copyRest(into store: ImportedStore) throws(GraphError) {
+        if let count = files.replayedTransactionCount {
+            store.notes.append("the store was not shut down: \(count) transactions of its log were replayed")
+        }
+        for (key, value) in try files.readGraphProperties() {
+            store.omissions.append(
+                Omission(
+                    "the graph's own property \(key) = \(CypherText.literal(value))",
+                    why: "only nodes and relationships have properties here"))
+        }
+        try store.add(schema: files.readSchema())
+        try NamedIndexCopy(files, store, options.automaticIndexes, progress).run()
+        store.omissions += files.omissionsInValues
+    }
+}
