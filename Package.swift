@@ -53,7 +53,8 @@ var targets: [Target] = [
     module("LuceneQuery", ["GraphModel"]),
     module("JSON", ["GraphModel"]),
     module("Tar", ["GraphModel"]),
-    module("Authentication", ["GraphModel", "Security", "FileSystem", "JSON", "COpenSSL"]),
+    module("Cryptography", ["COpenSSL"]),
+    module("Authentication", ["GraphModel", "Security", "FileSystem", "JSON", "COpenSSL", "Cryptography"]),
     module(
         "Storage", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Gzip", "JSON", "CPrefetch"],
         exclude: ["DESIGN.md"]),
@@ -158,7 +159,7 @@ if !coreOnly {
         module(
             "Backup",
             [
-                "GraphModel", "FileSystem", "Gzip", "Storage", "Transport",
+                "GraphModel", "FileSystem", "Gzip", "Tar", "Cryptography", "Storage", "Transport", "S3",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
@@ -193,6 +194,7 @@ if !coreOnly {
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
+        module("S3", ["GraphModel", "FileSystem", "Cryptography", "Transport", "HTTPClient"]),
         .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
         module("Neo4jStore", ["GraphModel", "FileSystem", "Gzip", "Tar", "CZstd"], exclude: ["DESIGN.md"]),
         module(

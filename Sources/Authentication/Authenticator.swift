@@ -1,3 +1,4 @@
+internal import Cryptography
 internal import FileSystem
 package import GraphModel
 package import Security

@@ -16,8 +16,10 @@ public struct BackupTool: Sendable {
     public struct Options: Sendable {
         public var source: BackupSource
         public var kind = Kind.full
-        /// Where the backup goes.
+        /// Where the backup goes: a directory, `s3://bucket/path`, or `-` for the standard output.
         public var directory: String
+        /// For the last two.
+        public var offsite = OffsiteOptions()
         /// Makes each backup a directory of its own within ``directory`` and keeps so many of them, at least 1.
         public var keep: Int?
         /// Takes a full backup where the log that an incremental one needs is pruned.
@@ -138,6 +140,9 @@ public struct BackupTool: Sendable {
     public static func run(
         _ options: Options, fileSystem: any FileSystem = POSIXFileSystem(), report: (Event) -> Void = { _ in }
     ) throws(GraphError) -> Summary {
+        if OffsiteOptions.isBucket(options.directory) { return try BucketBackup(options).run(report) }
+        if options.directory == OffsiteOptions.pipe { return try PipeBackup.run(options, report) }
+        try options.offsite.requireNoKey(for: options.directory)
         var options = options
         let destination = try makeDestination(&options, fileSystem, report)
         let tool = BackupTool(options, fileSystem)

@@ -1,5 +1,6 @@
 package import FileSystem
 package import GraphModel
+internal import S3
 internal import Storage
 internal import Transport
 
@@ -21,6 +22,9 @@ package struct LogFollower {
     private let limits: Limits
     private let note: (String) -> Void
     private let lock: any FileLock
+    /// nil in a directory.
+    private var lease: BucketLease?
+    private let metrics: (path: String, fileSystem: any FileSystem)
     private var archive: LogArchive
     private let storeID: StoreID
     /// When a master had nothing that the archive lacks, by the wall clock in ms; nil before the first time.
@@ -30,6 +34,7 @@ package struct LogFollower {
     private var byteCount: UInt64 = 0
     private var isNearLimit: Bool { byteCount > limits.byteCount / 4 * 3 }
 
+    private static let metricsName = "follow.prom"
     private static let pauseNanoseconds: UInt64 = 250_000_000
 
     /// Throws `.configuration` when the directory has no generation, and `.storeLocked` when it has a follower.
@@ -37,6 +42,22 @@ package struct LogFollower {
         _ options: BackupTool.Options, _ limits: Limits, fileSystem: any FileSystem = POSIXFileSystem(),
         note: @escaping (String) -> Void
     ) throws(GraphError) {
+        var (options, fileSystem) = (options, fileSystem)
+        var rotationByteCount = limits.byteCount / 16
+        if OffsiteOptions.isBucket(options.directory) {
+            options.offsite.patienceSeconds = min(options.offsite.patienceSeconds, limits.lagSeconds ?? .infinity)
+            let bucket = try Bucket(options.directory, options.offsite)
+            let work = try options.offsite.workDirectory(for: bucket.client)
+            let lease = try translatingErrors(of: BucketLease(bucket.client, kind: "follower", work: work))
+            metrics = (work + "/" + Self.metricsName, fileSystem)
+            (options.directory, fileSystem) = (bucket.url, BucketFileSystem(bucket, lease: lease))
+            self.lease = lease
+            rotationByteCount = min(rotationByteCount, BucketFileSystem.logFileByteCount)
+            note("metrics are in \(metrics.path)")
+        } else {
+            try options.offsite.requireNoKey(for: options.directory)
+            metrics = ("\(options.directory)/\(BackupGeneration.logName)/\(Self.metricsName)", fileSystem)
+        }
         (tool, self.limits, self.note) = (BackupTool(options, fileSystem), limits, note)
         guard let latest = try BackupGeneration.listings(options.directory, fileSystem).last?.listing else {
             throw GraphError(
@@ -44,13 +65,13 @@ package struct LogFollower {
         }
         storeID = latest.storeID
         archive = LogArchive(options.directory + "/" + BackupGeneration.logName, fileSystem)
-        archive.rotationByteCount = min(archive.rotationByteCount, limits.byteCount / 16)
+        archive.rotationByteCount = min(archive.rotationByteCount, rotationByteCount)
         do throws(FileError) {
             try fileSystem.createDirectory(archive.directory)
             try fileSystem.syncDirectory(options.directory)
             lock = try fileSystem.lock(archive.directory + "/lock")
         } catch {
-            throw error.kind == .locked
+            throw error.kind == .locked && lease == nil
                 ? GraphError(.storeLocked, "another process follows into \(options.directory)") : GraphError(error)
         }
         try archive.resume()
@@ -60,6 +81,7 @@ package struct LogFollower {
     /// Follows until it cannot: the disk fails, the members no longer have what it needs, or it lags too long.
     package mutating func run() throws(GraphError) {
         for round in 0... {
+            try translatingErrors(of: lease?.hold())
             let problem = try askMembers()
             if round % 20 == 0 { try prune() }
             if round % 4 == 0 { try writeMetrics() }
@@ -155,6 +177,6 @@ package struct LogFollower {
             martlet_backup_log_bytes \(byteCount)
 
             """
-        try translatingErrors(of: tool.fileSystem.replace(archive.directory + "/follow.prom", with: Array(text.utf8)))
+        try translatingErrors(of: metrics.fileSystem.replace(metrics.path, with: Array(text.utf8)))
     }
 }

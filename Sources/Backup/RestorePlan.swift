@@ -26,12 +26,24 @@ public enum Moment: Sendable, Equatable {
 /// The backup with which a restore begins, and how far the log beside it is replayed.
 struct RestorePlan: Sendable {
     let backup: String
+    /// Where the backup and the log are.
+    let fileSystem: any FileSystem
     private let logDirectory: String
     /// nil for all that there is.
     private let end: TransactionID?
 
     /// Throws `.configuration` when there is no backup, and `.logPruned` when none leads to the moment.
-    init(_ path: String, to moment: Moment?, _ fileSystem: any FileSystem) throws(GraphError) {
+    init(_ source: String, to moment: Moment?, _ offsite: OffsiteOptions, _ local: any FileSystem) throws(GraphError) {
+        var path = source
+        if OffsiteOptions.isBucket(source) {
+            let last = lastPathComponent(of: source)
+            let isGeneration = BackupGeneration.isName(last)
+            let bucket = try Bucket(isGeneration ? parentDirectory(source) : source, offsite)
+            (path, fileSystem) = (bucket.url + (isGeneration ? "/" + last : ""), BucketFileSystem(bucket))
+        } else {
+            try offsite.requireNoKey(for: source)
+            fileSystem = local
+        }
         logDirectory = path + "/" + BackupGeneration.logName
         guard let moment else {
             end = nil
@@ -62,7 +74,7 @@ struct RestorePlan: Sendable {
 
     /// Applies the log to a copy of the backup.
     func replay(on store: Store, _ report: (BackupTool.Event) -> Void) throws(GraphError) {
-        try LogArchive(logDirectory, store.fileSystem).read(after: store.applied, upTo: end) {
+        try LogArchive(logDirectory, fileSystem).read(after: store.applied, upTo: end) {
             records throws(GraphError) in
             try store.append(records)
             try store.applyAppended()

@@ -5,8 +5,10 @@ internal import Storage
 /// What `martlet restore` does: copies a backup to where a server has its store, verified, and leaves the backup as it is.
 public struct RestoreTool: Sendable {
     public struct Options: Sendable {
-        /// A backup, or a directory with generations of backups, of which the latest is taken.
+        /// A backup, or a directory with generations of backups, of which the latest is taken. It may be in a bucket,
+        /// `s3://bucket/path`; `-` is the standard input.
         public var source: String
+        public var offsite = OffsiteOptions()
         /// `org.neo4j.server.database.location` of the server, which must not run.
         public var target: String
         /// Sets aside what is at the target; without it the target must be empty or not exist.
@@ -37,8 +39,9 @@ public struct RestoreTool: Sendable {
         public var isConsistent: Bool { check?.problems.isEmpty ?? true }
     }
 
-    private let plan: RestorePlan
-    private var source: String { plan.backup }
+    /// nil for the standard input.
+    private let plan: RestorePlan?
+    private var source: String { plan?.backup ?? OffsiteOptions.pipe }
     private let target: String
     private let options: Options
     private let fileSystem: any FileSystem
@@ -68,7 +71,11 @@ public struct RestoreTool: Sendable {
             return path
         }
         target = trimmed(options.target)
-        plan = try RestorePlan(trimmed(options.source), to: options.moment, fileSystem)
+        let isPipe = options.source == OffsiteOptions.pipe
+        guard !isPipe || options.moment == nil else {
+            throw GraphError(.configuration, "a pipe brings one backup: a moment needs generations and their log")
+        }
+        plan = isPipe ? nil : try RestorePlan(trimmed(options.source), to: options.moment, options.offsite, fileSystem)
         guard target != source, !target.hasPrefix(source + "/") else {
             throw GraphError(.configuration, "the backup \(source) cannot be restored into itself: name another target")
         }
@@ -90,7 +97,12 @@ public struct RestoreTool: Sendable {
         do throws(GraphError) {
             try remove(work + "/store")
             report(.note("restoring \(source)"))
-            let byteCount = try copy(to: work + "/store", report)
+            let byteCount =
+                if let plan {
+                    try copy(from: plan.fileSystem, to: work + "/store", report)
+                } else {
+                    try PipeBackup.unpack(into: work + "/store", options.offsite, fileSystem, report)
+                }
             var summary = try open(work + "/store", byteCount, report)
             if summary.isConsistent { summary.setAside = try putInPlace(work + "/store") }
             try remove(work + "/store")
@@ -165,19 +177,23 @@ public struct RestoreTool: Sendable {
     // MARK: The copy
 
     /// Copies the files of the store, the manifest last, and compares each with what the backup's listing says.
-    private func copy(to directory: String, _ report: (BackupTool.Event) -> Void) throws(GraphError) -> UInt64 {
-        let listing = try BackupListing.read(source, fileSystem: fileSystem)
+    private func copy(from origin: any FileSystem, to directory: String, _ report: (BackupTool.Event) -> Void)
+        throws(GraphError) -> UInt64
+    {
+        let listing = try BackupListing.read(source, fileSystem: origin)
         var copied: UInt64 = 0
         do throws(FileError) {
             try fileSystem.createDirectory(directory)
-            let present = try fileSystem.list(source).filter(Store.isContent)
+            let present = try origin.list(source).filter(Store.isContent)
             let names = listing?.files.map(\.name) ?? present
-            let total = try byteCount(of: present)
+            let total = try byteCount(of: present, origin)
             var meter = RateMeter(now: monotonicNanoseconds())
             for name in names.filter({ $0 != Store.manifestName }) + [Store.manifestName] {
                 var (byteCount, checksum): (UInt64, UInt32) = (0, 0)
                 let path = source + "/" + name
-                try fileSystem.copy(path, to: directory + "/" + name) { bytes in
+                let content = try origin.open(path, .readOnly)
+                defer { content.close() }
+                try fileSystem.copy(content, to: directory + "/" + name) { bytes in
                     byteCount += UInt64(bytes.count)
                     checksum = CRC32C.checksum(bytes, continuing: checksum)
                     report(
@@ -198,10 +214,10 @@ public struct RestoreTool: Sendable {
         return copied
     }
 
-    private func byteCount(of names: [String]) throws(FileError) -> UInt64 {
+    private func byteCount(of names: [String], _ origin: any FileSystem) throws(FileError) -> UInt64 {
         var sum: UInt64 = 0
         for name in names {
-            let file = try fileSystem.open(source + "/" + name, .readOnly)
+            let file = try origin.open(source + "/" + name, .readOnly)
             sum += try file.byteCount()
             file.close()
         }
@@ -216,7 +232,7 @@ public struct RestoreTool: Sendable {
         storeOptions.usesLogThread = false
         let store = try Store.open(directory, fileSystem: fileSystem, options: storeOptions)
         defer { store.close() }
-        try plan.replay(on: store, report)
+        try plan?.replay(on: store, report)
         var summary = Summary(
             source: source, target: target, storeID: store.storeID, position: store.applied, byteCount: byteCount)
         if options.checksResult { summary.check = BackupTool.check(store, report) }

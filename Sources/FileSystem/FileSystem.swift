@@ -129,6 +129,11 @@ extension FileSystem {
     ) throws(FileError) {
         let from = try open(source, .readOnly)
         defer { from.close() }
+        try copy(from, to: target, progress: progress)
+    }
+
+    /// The same from an open file, which may be of another file system.
+    package func copy(_ from: any File, to target: String, progress: ([UInt8]) -> Void) throws(FileError) {
         let to = try open(target, .createEmpty)
         defer { to.close() }
         var offset: UInt64 = 0

@@ -28,6 +28,9 @@ public enum StandardStream: Int32, Sendable {
     public func writeLine(_ text: String) { write(text + "\n") }
 }
 
+/// Makes a write to a pipe without a reader fail, instead of ending the process.
+package func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
+
 /// A pipe, a terminal or another file that can be read only once, from its beginning to its end.
 public final class StreamedFile: Sendable {
     /// The standard input of this process.

@@ -6,7 +6,7 @@ package struct WebAddress: Sendable, CustomStringConvertible {
     package let isSecure: Bool
     package let server: HostPort
     /// Host and port as they were written.
-    let authority: String
+    package let authority: String
     /// With the query.
     package let path: String
 

@@ -9,7 +9,7 @@ internal import Transport
 /// `martlet backup`: a running database into a directory that is a database.
 struct BackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "backup", abstract: "Copy a running database into a directory.",
+        commandName: "backup", abstract: "Copy a running database into a directory, a bucket or a pipe.",
         discussion: """
             The copy is consistent and as of its end; the server goes on reading and writing. -full copies everything, \
             -incremental adds to the backup that is in the directory what was committed since. Until the new backup is \
@@ -51,7 +51,8 @@ struct BackupCommand: ParsableCommand {
 
     @Option(
         name: .withOneOrTwoDashes("to"),
-        help: ArgumentHelp("Directory of the backup.", valueName: "DIR"))
+        help: ArgumentHelp("Directory of the backup, s3://bucket/path, or - for the standard output.", valueName: "DIR")
+    )
     var to: String
 
     @Option(
@@ -102,11 +103,21 @@ struct BackupCommand: ParsableCommand {
     @Flag(help: "Print the result as JSON.")
     var json = false
 
+    @OptionGroup(title: OffsiteArguments.title)
+    var offsite: OffsiteArguments
+
+    @Option(
+        help: ArgumentHelp(
+            "For a bucket or a pipe: where the backup is made, and kept for the next one. (default: ~/.cache/martlet; TMPDIR)",
+            valueName: "DIR"))
+    var workDir: String?
+
     func validate() throws {
         if [full, incremental, follow].count(where: \.self) != 1 {
             throw ValidationError("Say either -full or -incremental, or --follow.")
         }
         if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
+        if follow && to == OffsiteOptions.pipe { throw ValidationError("--follow needs a directory or a bucket") }
         if maxLag != nil && !follow { throw ValidationError("--max-lag goes with --follow") }
         if fallbackFull && full { throw ValidationError("--fallback-full goes with -incremental") }
         if let keep, !(1...999_999 ~= keep) { throw ValidationError("--keep \(keep): expected 1 to 999999") }
@@ -128,6 +139,8 @@ struct BackupCommand: ParsableCommand {
         if !follow { lowerThreadPriority() }
         var options = BackupTool.Options(
             source: try BackupSource(from), directory: to, kind: full ? .full : .incremental)
+        options.offsite = offsite.options
+        options.offsite.workDirectory = workDir
         options.keep = keep
         options.fallsBackToFull = fallbackFull
         options.byteCountPerSecond = maxRate.flatMap(Settings.copyRate.parse) ?? 0
@@ -147,7 +160,7 @@ struct BackupCommand: ParsableCommand {
             return try follower.run()
         }
         let summary = try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
-        StandardStream.output.writeLine(json ? Self.json(summary) : summary.text)
+        (to == OffsiteOptions.pipe ? StandardStream.error : .output).writeLine(json ? Self.json(summary) : summary.text)
         if !summary.isConsistent { throw ExitStatus.inconsistent }
     }
 

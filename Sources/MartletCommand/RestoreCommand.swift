@@ -18,7 +18,7 @@ struct RestoreCommand: ParsableCommand {
 
     @Option(
         name: .withOneOrTwoDashes("from"),
-        help: ArgumentHelp("Directory of the backup.", valueName: "DIR"))
+        help: ArgumentHelp("Directory of the backup, s3://bucket/path, or - for the standard input.", valueName: "DIR"))
     var from: String
 
     @Option(
@@ -43,6 +43,9 @@ struct RestoreCommand: ParsableCommand {
     @Flag(help: "Print the result as JSON.")
     var json = false
 
+    @OptionGroup(title: OffsiteArguments.title)
+    var offsite: OffsiteArguments
+
     func validate() throws {
         guard let toTime else { return }
         guard toTransaction == nil else { throw ValidationError("Name either a transaction or a time.") }
@@ -53,6 +56,7 @@ struct RestoreCommand: ParsableCommand {
 
     func run() throws {
         var options = RestoreTool.Options(source: from, target: to)
+        options.offsite = offsite.options
         options.replaces = force
         options.moment = toTransaction.map { .transaction(TransactionID($0)) } ?? toTime.flatMap(Moment.init)
         options.checksResult = !noCheck

@@ -74,6 +74,9 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(help: "File for typed lines, or disable; ~/.martlet_history by default.")
     var history: String?
 
+    @OptionGroup(title: OffsiteArguments.title)
+    var offsite: OffsiteArguments
+
     @Option(name: .withOneOrTwoDashes("name"), help: .hidden)
     var serviceName: String?
 
@@ -94,7 +97,7 @@ struct ShellCommand: AsyncParsableCommand {
 
     func run() async throws {
         let environment = processEnvironment()
-        let scratch = at != nil ? try ScratchDirectory(for: "shell") : nil
+        let scratch = at != nil || OffsiteOptions.isBucket(path ?? "") ? try ScratchDirectory(for: "shell") : nil
         defer { scratch?.remove() }
         let server = try await openStore(copyingTo: scratch.map { $0.path + "/graph.db" })
         let named = address ?? environment["NEO4J_URI"] ?? environment["NEO4J_ADDRESS"] ?? "\(host):\(port)"
@@ -121,7 +124,7 @@ struct ShellCommand: AsyncParsableCommand {
         guard let path else { return nil }
         if let copy {
             var options = RestoreTool.Options(source: path, target: copy)
-            (options.moment, options.checksResult) = (at.flatMap(Moment.init), false)
+            (options.moment, options.checksResult, options.offsite) = (at.flatMap(Moment.init), false, offsite.options)
             _ = try BackupDisplay.showing { show throws(GraphError) in try RestoreTool.run(options, report: show) }
         }
         let overrides =

@@ -68,7 +68,9 @@ package struct LogArchive {
     /// Returns the size of the rest.
     package func prune(upTo needless: TransactionID, byteCountMaximum: UInt64) throws(GraphError) -> UInt64 {
         let names = try names()
-        let sizes = try names.map { name throws(GraphError) in try open(name)?.allocatedByteCount ?? 0 }
+        let sizes = try names.map { name throws(GraphError) in
+            try translatingErrors(of: fileSystem.open(directory + "/" + name, .readOnly).byteCount())
+        }
         var byteCount = sizes.reduce(0, +)
         for index in names.indices.dropLast(2) {
             guard byteCount > byteCountMaximum || names[index + 1] <= LogFile.name(firstTransaction: needless.next)
@@ -116,7 +118,18 @@ package struct LogArchive {
     /// `.logPruned` unless the archive has both.
     package func transaction(at time: Int64) throws(GraphError) -> TransactionID {
         var following: TransactionID?
-        for name in try names().reversed() {
+        let names = try names()
+        // Halves the files first, because opening one may mean a download.
+        var (low, high) = (0, names.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if let file = try open(names[middle]), try file.firstEntryMilliseconds() ?? .min > time {
+                high = middle
+            } else {
+                low = middle + 1
+            }
+        }
+        for name in names.prefix(low + 1).reversed() {
             guard var file = try open(name), let first = try file.firstEntryMilliseconds() else { continue }
             if first > time {
                 following = file.firstTransactionID

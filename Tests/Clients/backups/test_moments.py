@@ -10,54 +10,7 @@ import time
 
 import pytest
 from client_support import PROGRAM, Instance, Members, until
-
-
-class Backups:
-    def __init__(self, directory):
-        self.path, self.source, self.process = directory / "backups", None, None
-
-    def words(self, *more):
-        return [PROGRAM, "backup", "--from", self.source, "--to", self.path, *more]
-
-    def make(self, keep=9):
-        subprocess.run(
-            self.words("--incremental", "--fallback-full", "--keep", str(keep)), check=True, capture_output=True
-        )
-
-    def follow(self, *more):
-        self.kill()
-        self.process = subprocess.Popen(self.words("--follow", *more))
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-
-    def catch_up(self, server):
-        """Returns the last transaction."""
-        last, metrics = json.loads(server.connect().ask("/hastatus")[1])["last"]["tx"], self.path / "log/follow.prom"
-        until("the log is complete", lambda: metrics.exists() and int(metrics.read_text().split()[3]) >= last)
-        return last
-
-    def restore(self, *more):
-        """The summary, or the error."""
-        self.restored = self.path.with_name(f"restored{time.monotonic_ns()}")
-        words = [PROGRAM, "restore", "--json", "--from", self.path, "--to", self.restored, *map(str, more)]
-        done = subprocess.run(words, capture_output=True, text=True)
-        assert self.restored.exists() == (done.returncode == 0)
-        return done.stderr if done.returncode else json.loads(done.stdout)
-
-
-def ask(path, statement, *more):
-    words = [PROGRAM, "shell", "--format", "json", "--path", path, *more, statement]
-    return list(json.loads(subprocess.run(words, capture_output=True, check=True).stdout).values())
-
-
-@pytest.fixture
-def backups(tmp_path):
-    backups = Backups(tmp_path)
-    yield backups
-    backups.kill()
+from conftest import ask
 
 
 @pytest.fixture
@@ -85,7 +38,9 @@ def transfer(member, number, a, b):
         return None
 
 
-def test_a_hundred_moments_between_kills(tmp_path, backups):
+@pytest.mark.parametrize("place", ["backups", "bucket"])
+def test_a_hundred_moments_between_kills(tmp_path, place, store, request):
+    backups = request.getfixturevalue(place)
     seed = random.randrange(1 << 30)
     print("seed", seed)
     chance, numbers, transfers, is_over = random.Random(seed), iter(range(10**9)), {}, threading.Event()
@@ -108,10 +63,12 @@ def test_a_hundred_moments_between_kills(tmp_path, backups):
             for _ in range(3):
                 backups.follow()
                 time.sleep(chance.random() / 2)
+            store.is_down = True
             master = members.master()
             master.end(signal.SIGKILL)
             master.start()
             members.whole()
+            store.is_down = False
             backups.make()
         is_over.set()
         for writer in writers:

@@ -1,9 +1,9 @@
 internal import COpenSSL
+internal import Cryptography
 internal import GraphModel
 internal import Security
 
-/// What the system's libcrypto is needed for.
-enum Crypto {
+extension Crypto {
     /// scrypt (RFC 7914). Throws `.general` when there is no memory for it.
     static func scrypt(
         _ password: String, salt: [UInt8], _ cost: PasswordHash.Cost
@@ -20,17 +20,5 @@ enum Crypto {
             throw GraphError(.general, "a password cannot be compared: there is no memory for its hash")
         }
         return key
-    }
-
-    static func sha256(_ bytes: [UInt8]) -> [UInt8] {
-        var digest = [UInt8](repeating: 0, count: 32)
-        EVP_Digest(bytes, bytes.count, &digest, nil, EVP_sha256(), nil)
-        return digest
-    }
-
-    /// Bytes that nobody can guess, from the operating system.
-    static func randomBytes(_ count: Int) -> [UInt8] {
-        var generator = SystemRandomNumberGenerator()
-        return (0..<count).map { _ in UInt8.random(in: .min ... .max, using: &generator) }
     }
 }

@@ -1,0 +1,79 @@
+internal import Cryptography
+internal import FileSystem
+internal import GraphModel
+
+/// One request to a bucket.
+struct S3Request {
+    let method: String
+    /// Empty for the bucket itself.
+    let key: String
+    var query: [String: String] = [:]
+    /// With names in lower case.
+    var headers: [String: String] = [:]
+    var body: [UInt8] = []
+
+    var queryText: String {
+        query.sorted { $0.key < $1.key }.map { "\(percentEncoded($0.key))=\(percentEncoded($0.value))" }.joined(
+            separator: "&")
+    }
+
+    /// All headers, with those of AWS's Signature Version 4. The signature covers the body.
+    ///
+    /// - Parameter milliseconds: the present time, since 1970.
+    func signedHeaders(
+        host: String, path: String, region: String, _ credentials: AWSProfile.Credentials, at milliseconds: Int64
+    ) -> [(String, String)] {
+        func hash(_ bytes: some Sequence<UInt8>) -> String { Crypto.hexadecimal(Crypto.sha256(Array(bytes))) }
+        let time = timestampText(milliseconds).prefix(19).filter { $0 != "-" && $0 != ":" } + "Z"
+        let bodyHash = hash(body)
+        var all = headers
+        (all["host"], all["x-amz-date"], all["x-amz-content-sha256"]) = (host, time, bodyHash)
+        all["x-amz-security-token"] = credentials.sessionToken
+        let sorted = all.sorted { $0.key < $1.key }
+        let names = sorted.map(\.key).joined(separator: ";")
+        let canonical = [method, path, queryText] + sorted.map { "\($0.key):\($0.value)" } + ["", names, bodyHash]
+        let scope = [String(time.prefix(8)), region, "s3", "aws4_request"]
+        let statement = [
+            "AWS4-HMAC-SHA256", time, scope.joined(separator: "/"), hash(canonical.joined(separator: "\n").utf8),
+        ]
+        let signature = (scope + [statement.joined(separator: "\n")]).reduce(Array("AWS4\(credentials.secret)".utf8)) {
+            Crypto.hmac(key: $0, $1.utf8)
+        }
+        let authorization =
+            "AWS4-HMAC-SHA256 Credential=\(credentials.id)/\(scope.joined(separator: "/")), SignedHeaders=\(names), Signature=\(Crypto.hexadecimal(signature))"
+        return sorted.map { ($0.key, $0.value) } + [("authorization", authorization)]
+    }
+}
+
+/// A part of an answer of S3. These are so plain that a search for tags reads them.
+struct XMLPart {
+    private let bytes: ArraySlice<UInt8>
+
+    init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
+
+    /// The contents of all elements with a name, which have no attributes.
+    func all(_ name: String) -> [XMLPart] {
+        let (opening, closing) = (Array("<\(name)>".utf8), Array("</\(name)>".utf8))
+        var (parts, rest) = ([XMLPart](), bytes)
+        while let start = rest.firstRange(of: opening)?.upperBound, let end = rest[start...].firstRange(of: closing) {
+            parts.append(XMLPart(rest[start..<end.lowerBound]))
+            rest = rest[end.upperBound...]
+        }
+        return parts
+    }
+
+    func has(_ name: String) -> Bool { bytes.firstRange(of: Array("<\(name)".utf8)) != nil }
+
+    /// The text of the first such element.
+    subscript(name: String) -> String? {
+        let escapes = [
+            ("&quot;", "\""), ("&#34;", "\""), ("&apos;", "'"), ("&#39;", "'"), ("&lt;", "<"), ("&gt;", ">"),
+            ("&amp;", "&"),
+        ]
+        return all(name).first.map { part in
+            let text = String(decoding: part.bytes, as: UTF8.self)
+            return part.bytes.contains(UInt8(ascii: "&"))
+                ? escapes.reduce(text) { $0.replacing($1.0, with: $1.1) } : text
+        }
+    }
+}
