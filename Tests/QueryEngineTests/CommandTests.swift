@@ -32,7 +32,7 @@ import Testing
         (
             "SHOW DATABASES",
             "name type aliases access address role writer requestedStatus currentStatus statusMessage default home constituents",
-            "databaseID serverID currentPrimariesCount currentSecondariesCount requestedPrimariesCount requestedSecondariesCount creationTime lastStartTime lastStopTime store lastCommittedTxn replicationLag"
+            "databaseID serverID currentPrimariesCount currentSecondariesCount requestedPrimariesCount requestedSecondariesCount creationTime lastStartTime lastStopTime store lastCommittedTxn replicationLag options"
         ),
     ])
     func commandsHaveTheColumnsOfNeo4j(command: String, byDefault: String, others: String) throws {

@@ -39,7 +39,7 @@ class Program:
                 break
             known = (*known, words[len(known)])
         for word in words[len(known) :]:
-            option = re.match(r"--?[a-z][a-z-]+", word)
+            option = re.match(r"--?[a-z][a-z0-9-]+", word)
             if option and not re.search(rf"(?<![\w-]){re.escape(option[0])}(?![\w-])", self.help(known) or "--version"):
                 return f"martlet {' '.join(known)} has no option {option[0]}"
         return None
