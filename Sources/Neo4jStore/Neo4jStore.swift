@@ -96,12 +96,7 @@ package final class Neo4jStore {
     package var idLimits: (nodes: UInt64, relationships: UInt64) { (records.nodes.count, records.relationships.count) }
 
     /// What the values that were read have lost.
-    package var omissionsInValues: [Omission] {
-        values.unknownZones.sorted { $0.key < $1.key }.map { zone, count in
-            Omission(
-                "the time zone \(zone) of \(count) values", why: "this machine has no rules for it; they are in UTC")
-        }
-    }
+    package var omissionsInValues: [Omission] { values.omissions }
 
     /// Calls `take` with each node, in the order of their ids.
     package func readNodes(_ take: (borrowing Entity) throws(GraphError) -> Void) throws(GraphError) {

@@ -44,7 +44,7 @@ package struct SchemaEntry: Sendable {
 }
 
 /// Something that an import does not take over.
-package struct Omission: Sendable {
+package struct Omission: Sendable, Hashable {
     package let what: String
     package let why: String
 

@@ -32,6 +32,9 @@ struct LuceneSegment {
             }
         }
         guard let segments else { throw laterFormat }
+        guard Set(segments.map(\.base)).count == segments.count else {
+            throw GraphError(.corrupt, "\(place.name(of: directory)): the list of segments names one twice")
+        }
         return segments
     }
 
@@ -67,11 +70,17 @@ struct LuceneSegment {
             throw GraphError(.corrupt, "\(starts.name) is too short for \(documentCount) documents")
         }
         let deleted = try deletedBits()
+        var lastEnd = 0
         for number in 0..<documentCount where deleted[number / 8] >> (number % 8) & 1 == 0 {
             let bounds = Record(
                 bytes: try starts.bytes(from: 4 + 8 * (first + number), upTo: 20 + 8 * (first + number))[...])
             let end = bounds.bytes.count == 16 ? Int(clamping: bounds.u64(8)) : .max
-            var reader = BigEndianReader(try documents.bytes(from: Int(clamping: bounds.u64(0)), upTo: end))
+            let start = Int(clamping: bounds.u64(0))
+            guard start >= lastEnd else {
+                throw GraphError(.corrupt, "\(starts.name): document \(number) overlaps another")
+            }
+            lastEnd = end
+            var reader = BigEndianReader(try documents.bytes(from: start, upTo: end))
             try take(
                 decoding("\(documents.name): document \(number)") { () throws(MalformedBytes) in
                     try Self.fields(&reader, names)

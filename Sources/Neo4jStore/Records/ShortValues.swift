@@ -63,11 +63,12 @@ struct PropertyWords {
         return bits[0, width - 1]
     }
 
-    mutating func shortArray() throws(MalformedBytes) -> Value {
+    /// The type, and the bits of each element.
+    mutating func shortArray() throws(MalformedBytes) -> (type: PropertyType, bits: [UInt64]) {
         let (count, width) = (Int(first[32, 37]), first[38, 43] == 0 ? 64 : Int(first[38, 43]))
         try use(bitCount: 44 + count * width)
         guard let type = PropertyType(rawValue: first[28, 31]) else { throw MalformedBytes("an array has no type") }
-        return try type.array(bits: (0..<count).map { field(at: 44 + $0 * width, width: width) })
+        return (type, (0..<count).map { field(at: 44 + $0 * width, width: width) })
     }
 
     mutating func shortString() throws(MalformedBytes) -> Value {

@@ -5,8 +5,12 @@ internal import GraphModel
 final class ValueReader {
     private let records: Records
     private let zonedTime: Neo4jStore.ZonedTime
-    /// Zones without rules on this machine, and how many values were given in UTC because of that.
-    private(set) var unknownZones: [String: Int] = [:]
+    /// What values have lost, and how many of them.
+    private var losses: [Omission: Int] = [:]
+
+    var omissions: [Omission] {
+        losses.sorted { $0.key.what < $1.key.what }.map { Omission("\($0.what), in \($1) values", why: $0.why) }
+    }
 
     init(_ records: Records, zonedTime: @escaping Neo4jStore.ZonedTime) {
         self.records = records
@@ -23,7 +27,8 @@ final class ValueReader {
             while index < record.wordCount, let type = PropertyType(rawValue: record.words[index][24, 27]) {
                 var words = PropertyWords(record, from: index)
                 let key = Int(words.first[0, 23])
-                guard take(key, try value(type, &words, id)) else {
+                let value = try value(type, &words, id)
+                guard value.isNull || take(key, value) else {
                     throw records.properties.damage(id, "there is no property key \(key)")
                 }
                 index += words.usedCount
@@ -33,6 +38,7 @@ final class ValueReader {
         }
     }
 
+    /// Null for a value that is left out.
     private func value(_ type: PropertyType, _ words: inout PropertyWords, _ id: UInt64) throws(GraphError) -> Value {
         let word = words.first
         switch type {
@@ -40,7 +46,7 @@ final class ValueReader {
             return try records.chain(.strings, from: word[28, 63]) { bytes throws(MalformedBytes) in
                 .string(try text(utf8: bytes))
             }
-        case .array: return try records.chain(.arrays, from: word[28, 63], array)
+        case .array: return try records.chain(.arrays, from: word[28, 63], array(decoding:))
         default:
             do throws(MalformedBytes) { return try inline(type, &words) } catch {
                 throw records.properties.damage(id, error.detail)
@@ -54,17 +60,19 @@ final class ValueReader {
         case .long: return .integer(Int64(bitPattern: word[28, 28] == 1 ? word[29, 63] : try words.next()))
         case .double: return .float(Double(bitPattern: try words.next()))
         case .shortString: return try words.shortString()
-        case .shortArray: return try words.shortArray()
+        case .shortArray: return try array(words.shortArray())
         case .point:
             var coordinates: [UInt64] = []
             for _ in 0..<word[32, 35] { coordinates.append(try words.next()) }
-            return try Self.point(code: word[40, 55], coordinates[...])
+            return try point(code: word[40, 55], coordinates[...])
         case .temporal: return try temporal(&words)
-        default: return type.value(bits: word[28, 63]) ?? .null
+        default:
+            if type == .character { noteSurrogates([word[28, 43]]) }
+            return type.value(bits: word[28, 63]) ?? .null
         }
     }
 
-    private func array(_ bytes: [UInt8]) throws(MalformedBytes) -> Value {
+    private func array(decoding bytes: [UInt8]) throws(MalformedBytes) -> Value {
         var reader = BigEndianReader(bytes)
         var elements: [Value] = []
         switch bytes.first.flatMap({ PropertyType(rawValue: UInt64($0)) }) {
@@ -75,7 +83,7 @@ final class ValueReader {
             try reader.skip(2)
             let (dimensionCount, _, code) = try (Int(reader.byte()), reader.byte(), UInt64(reader.read(UInt16.self)))
             for coordinates in try Self.groups(of: dimensionCount, reader.numbers().bits) {
-                elements.append(try Self.point(code: code, coordinates))
+                elements.append(try point(code: code, coordinates))
             }
         case .temporal:
             try reader.skip(1)
@@ -83,11 +91,20 @@ final class ValueReader {
             for fields in try Self.groups(of: kind.fieldCount, reader.numbers().bits) {
                 elements.append(try value(kind, fields.map(Int64.init(bitPattern:))))
             }
-        default:
-            let (type, bits) = try reader.numbers()
-            return try type.array(bits: bits)
+        default: return try array(reader.numbers())
         }
-        return .list(elements)
+        return elements.contains(where: \.isNull) ? .null : .list(elements)
+    }
+
+    private func array(_ numbers: (type: PropertyType, bits: [UInt64])) throws(MalformedBytes) -> Value {
+        if numbers.type == .character { noteSurrogates(numbers.bits) }
+        return try numbers.type.array(bits: numbers.bits)
+    }
+
+    private func noteSurrogates(_ units: [UInt64]) {
+        guard units.contains(where: { 0xD800...0xDFFF ~= $0 }) else { return }
+        losses[Omission("halves of UTF-16 pairs", why: "a string cannot hold one; U+FFFD stands there"), default: 0] +=
+            1
     }
 
     private static func groups(of length: Int, _ numbers: [UInt64]) throws(MalformedBytes) -> [ArraySlice<UInt64>] {
@@ -97,15 +114,18 @@ final class ValueReader {
         return stride(from: 0, to: numbers.count, by: length).map { numbers[$0..<$0 + length] }
     }
 
-    private static func point(code: UInt64, _ coordinates: ArraySlice<UInt64>) throws(MalformedBytes) -> Value {
+    private func point(code: UInt64, _ coordinates: ArraySlice<UInt64>) throws(MalformedBytes) -> Value {
         let coordinates = coordinates.map(Double.init(bitPattern:))
         guard let system = PointValue.System(rawValue: UInt32(code)) else {
             throw MalformedBytes("a point has the unknown coordinate system \(code)")
         }
-        guard let point = PointValue(system, coordinates) else {
+        guard coordinates.count == system.dimensionCount else {
             throw MalformedBytes("\(coordinates) is no point of \(system.name)")
         }
-        return .point(point)
+        if let point = PointValue(system, coordinates) { return .point(point) }
+        let loss = Omission("points beyond 90° of latitude or 180° of longitude", why: "a property cannot hold one")
+        losses[loss, default: 0] += 1
+        return .null
     }
 
     // MARK: Dates and times
@@ -170,7 +190,10 @@ final class ValueReader {
         guard zone & 1 == 0, plain.isValid else { return plain }
         let name = TimeZoneNumbers.name(zone >> 1)
         if let name, let zoned = zonedTime(seconds, nanoseconds, name) { return zoned }
-        unknownZones[name ?? "number \(zone >> 1)", default: 0] += 1
+        let loss = Omission(
+            "the time zone \(name ?? "with an unknown number")",
+            why: "this machine has no rules for it; UTC stands there")
+        losses[loss, default: 0] += 1
         return plain
     }
 }

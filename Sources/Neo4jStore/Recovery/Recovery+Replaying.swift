@@ -58,7 +58,7 @@ extension Recovery {
         let (start, end, type) = try (Pointer(&reader), Pointer(&reader), reader.raw(4).suffix(2))
         try reader.skip(32)
         let property = try Pointer(&reader)
-        var bytes = [1 | start.high & 7 << 1 | property.high << 4] + start.low + end.low
+        var bytes = [1 | (start.high & 7) << 1 | property.high << 4] + start.low + end.low
         bytes += [end.high << 4, 0] + type
         bytes += repeatElement(0, count: 16)
         return .record(.relationships, id: id, bytes + property.low)

@@ -45,7 +45,8 @@ struct Recovery {
 
     /// From 4.0 on the last checkpoint must point to the end of the newest log.
     private static func signOfCrash(_ place: StorePlace, isLittleEndian: Bool) throws(GraphError) -> String? {
-        let beside = "../../transactions/" + lastPathComponent(of: absolutePath(place.directory))
+        let beside =
+            "../../transactions/" + (absolutePath(place.directory).split(separator: "/").last { $0 != "." } ?? "")
         let directory = place.has(beside) ? beside : "."
         guard let number = try place.newest(logPrefix, in: directory) else {
             return "its log is neither there nor in \(beside)"

@@ -42,7 +42,11 @@ package struct Neo4jImportReport {
         lines += omissions.map { "LEFT OUT        \($0.what): \($0.why)" }
         if isComplete { lines.append("nothing was left out") }
         // Names come from the files, and must not steer a terminal.
-        return lines.map { String($0.map { $0.asciiValue ?? 32 < 32 ? "?" : $0 }) }.joined(separator: "\n")
+        return lines.map {
+            String(
+                String.UnicodeScalarView($0.unicodeScalars.map { $0.properties.generalCategory == .control ? "?" : $0 })
+            )
+        }.joined(separator: "\n")
     }
 
     /// One object.

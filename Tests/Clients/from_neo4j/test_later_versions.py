@@ -74,6 +74,7 @@ def test_stores_that_were_not_shut_down_are_refused(tmp_path):
         log.write(bytes(30))
     assert "checkpoint" in Import(tmp_path, "--neo4j", store).error
     store = published("SF4.0.0", tmp_path)
+    assert Import(tmp_path, "--neo4j", ".", cwd=store / "data/databases/neo4j").report
     with open(store / "data/transactions/neo4j/neostore.transaction.db.0", "r+b") as log:
         log.seek(0xAED5)
         log.write(b"\1")

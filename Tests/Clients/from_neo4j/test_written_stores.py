@@ -163,11 +163,21 @@ def test_dates_times_and_points(tmp_path):
     }
     nodes = {text: store.node([], value) for text, value in cases.items()}
     done = store.imported()
-    assert done.left_out == ["the time zone number 9999 of 1 values"]
+    assert done.left_out == ["the time zone with an unknown number, in 1 values"]
     with done.served() as server:
         for text, node in nodes.items():
             ((own, wanted),) = server.ask(f"MATCH (n) WHERE id(n) = {node} RETURN n.a, {text}")
             assert repr(own) == repr(wanted), text
+
+
+def test_values_that_cannot_be_kept_are_named(tmp_path):
+    store = Store(tmp_path, "standard")
+    beyond_the_pole = (13, 1 | 2 << 4 | 1 << 8 | 4326 << 12, 0, 0x4059 << 48)
+    store.node([], beyond_the_pole, (4, 0xD83D), integer(1))
+    done = store.imported()
+    assert [what.split()[0] for what in done.left_out] == ["halves", "points"]
+    with done.served() as server:
+        assert server.ask("MATCH (n) RETURN properties(n)") == [[{"b": "\ufffd", "c": 1}]]
 
 
 def test_rules_are_taken_over_or_named(tmp_path):
