@@ -26,6 +26,10 @@ export async function planOf(text, isMeasured, signal) {
 export function planView({ plan, isMeasured, writes }, again) {
   const all = steps(plan.operators);
   const longest = Math.max(1, ...all.map(({ own }) => own));
+  const total = Math.max(
+    1,
+    all.reduce((sum, { own }) => sum + own, 0),
+  );
   const head = make(
     "div",
     { class: "step soft" },
@@ -52,7 +56,7 @@ export function planView({ plan, isMeasured, writes }, again) {
             "span",
             {},
             duration(own / 1000),
-            make("span", { class: "share" }, make("span", { style: { width: `${(own / longest) * 100}%` } })),
+            make("span", { class: "share" }, make("span", { style: { width: `${(own / total) * 100}%` } })),
           ),
         ],
       ),

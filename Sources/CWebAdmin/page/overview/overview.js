@@ -137,7 +137,7 @@ function card(member, status) {
       "div",
       { class: "row" },
       make("span", { class: `dot ${level}` }),
-      step ?? (member.role === "master" ? "takes the writes" : "follows; its own page shows how closely"),
+      step ?? (member.role === "master" ? "takes the writes" : "its page shows its lag"),
     ),
     make("small", {}, isOwn ? "this page" : (address ?? member.address)),
   );
