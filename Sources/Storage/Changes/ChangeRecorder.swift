@@ -15,21 +15,14 @@ struct ChangeRecorder {
     private let state: AppliedState
     private let view: StoreView
     private let at: UInt64
-    /// The constraints that no entity has needed yet.
-    private var otherRules: [KeyRule]
-    /// Entities that are in the note, and whether with all properties.
-    private var nodes: [UInt64: Bool] = [:]
-    private var relationships: [UInt64: Bool] = [:]
+    private var nodes = DescribedEntities()
+    private var relationships = DescribedEntities()
 
     init(_ commands: [Command], over state: AppliedState) {
         self.state = state
         view = state.view
         at = state.position.transactionID.rawValue
         note = ChangeNote(mode: view.schema.schema.capture.mode)
-        otherRules = view.schema.schema.rules.compactMap { rule in
-            guard rule.kind == .uniqueness, rule.state == .online else { return nil }
-            return KeyRule(isOfNodes: rule.entity == .node, token: rule.token, keys: rule.keys)
-        }
         for command in commands { add(command) }
     }
 
@@ -79,13 +72,15 @@ struct ChangeRecorder {
     /// Notes a node with its labels, and with its keys or all properties. False when the snapshot does not have it.
     private mutating func describe(node id: UInt64, isWhole: Bool) -> Bool {
         guard id < state.nextNodeID, view.nodeExists(id, at: at) else { return false }
-        guard Self.mark(&nodes[id], isWhole: isWhole) else { return true }
+        guard nodes.mark(id, isWhole: isWhole) else { return true }
         let labels = view.labels(ofNode: id, at: at)
         for label in labels { useRules(of: label, ofNodes: true) }
         let properties =
             isWhole
             ? view.properties(ofNode: id, at: at)
             : keys(of: labels, ofNodes: true) { view.property($0, ofNode: id, at: at) }
+        // The old value of a property mostly follows.
+        if note.before.isEmpty { note.before.reserveCapacity(4) }
         note.before.append(.createNode(id, labels: labels, properties: properties))
         return true
     }
@@ -93,7 +88,7 @@ struct ChangeRecorder {
     /// The same for a relationship and its ends.
     private mutating func describe(relationship id: UInt64, isWhole: Bool) -> Bool {
         guard let record = view.relationship(id, at: at) else { return false }
-        guard Self.mark(&relationships[id], isWhole: isWhole) else { return true }
+        guard relationships.mark(id, isWhole: isWhole) else { return true }
         let (start, end) = (record.start.rawValue, record.end.rawValue)
         useRules(of: record.type, ofNodes: false)
         name(start)
@@ -106,16 +101,12 @@ struct ChangeRecorder {
         return true
     }
 
-    /// Marks an entity as described. False when the note says as much already.
-    private static func mark(_ wasWhole: inout Bool?, isWhole: Bool) -> Bool {
-        if let wasWhole, wasWhole || !isWhole { return false }
-        wasWhole = isWhole
-        return true
-    }
-
+    /// Notes the uniqueness constraints of a label or type, unless the note has them.
     private mutating func useRules(of token: TokenID, ofNodes: Bool) {
-        while let index = otherRules.firstIndex(where: { $0.token == token && $0.isOfNodes == ofNodes }) {
-            note.rules.append(otherRules.remove(at: index))
+        guard !note.rules.contains(where: { $0.token == token && $0.isOfNodes == ofNodes }) else { return }
+        for rule in view.schema.schema.rules where rule.token == token && (rule.entity == .node) == ofNodes {
+            guard rule.kind == .uniqueness, rule.state == .online else { continue }
+            note.rules.append(KeyRule(isOfNodes: ofNodes, token: token, keys: rule.keys))
         }
     }
 
@@ -125,6 +116,24 @@ struct ChangeRecorder {
             for key in rule.keys { properties.set(key, value(key)) }
         }
         return properties
+    }
+}
+
+/// The entities that a note has, each with whether it has all its properties. The first takes no allocation.
+private struct DescribedEntities {
+    private var firstID: UInt64?
+    private var firstIsWhole: Bool?
+    private var others: [UInt64: Bool] = [:]
+
+    /// Marks an entity as described. False when the note says as much already.
+    mutating func mark(_ id: UInt64, isWhole: Bool) -> Bool {
+        func mark(_ wasWhole: inout Bool?) -> Bool {
+            if let wasWhole, wasWhole || !isWhole { return false }
+            wasWhole = isWhole
+            return true
+        }
+        if firstID == nil { firstID = id }
+        return firstID == id ? mark(&firstIsWhole) : mark(&others[id])
     }
 }
 

@@ -201,7 +201,8 @@ extension [Property] {
         if index < count && self[index].key == key {
             if let value { self[index] = Property(key: key, value: value) } else { remove(at: index) }
         } else if let value {
-            insert(Property(key: key, value: value), at: index)
+            let property = Property(key: key, value: value)
+            if index == count { append(property) } else { insert(property, at: index) }
         }
     }
 }
