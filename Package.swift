@@ -201,7 +201,7 @@ if !coreOnly {
             "Tools",
             [
                 "GraphModel", "Security", "FileSystem", "Gzip", "JSON", "Storage", "Transfer", "Cypher", "QueryEngine",
-                "Replication", "Database", "HTTPClient", "BoltClient", "Neo4jStore",
+                "Replication", "Database", "HTTPClient", "BoltClient", "Neo4jStore", "Cryptography",
             ], exclude: ["DESIGN.md"]),
         module(
             "HTTPServer",

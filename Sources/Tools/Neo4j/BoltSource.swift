@@ -1,4 +1,5 @@
 internal import BoltClient
+internal import Cryptography
 internal import GraphModel
 internal import Neo4jStore
 internal import Security
@@ -147,10 +148,10 @@ final class BoltSource: Neo4jSource {
     }
 
     private func add(user name: String, roles: [String], to store: ImportedStore) throws(GraphError) {
-        func random(_ count: Int) -> [UInt8] { (0..<count).map { _ in .random(in: .min ... .max) } }
         // No password leads to this hash.
         let hash = PasswordHash(
-            .standard, salt: random(PasswordHash.saltByteCount), key: random(PasswordHash.keyByteCount))
+            .standard, salt: Crypto.randomBytes(PasswordHash.saltByteCount),
+            key: Crypto.randomBytes(PasswordHash.keyByteCount))
         do throws(GraphError) {
             let account = try Account(
                 name, password: hash, mustChangePassword: true, isSuspended: true,
