@@ -36,6 +36,7 @@ extension Value {
 }
 
 /// Adds two numbers that are not negative. Returns `Int.max` when the sum does not fit.
+@inlinable
 package func addSaturating(_ a: Int, _ b: Int) -> Int {
     let (sum, overflow) = a.addingReportingOverflow(b)
     return overflow ? .max : sum

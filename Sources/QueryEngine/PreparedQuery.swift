@@ -9,6 +9,8 @@ internal import Synchronization
 /// at the same time.
 public final class PreparedQuery: Sendable {
     private let plan: Plan
+    /// The same query planned without assumptions; nil when the plan makes none.
+    private let general: PreparedQuery?
     private let idle: IdleExecutions
     private let running: RunningQueries
     /// As clients are shown it: without passwords.
@@ -74,6 +76,10 @@ public final class PreparedQuery: Sendable {
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
         plan = Plan(try Planner.plan(query, over: transaction, options), options, mode: query.mode)
+        var plain = options
+        plain.makesAssumptions = false
+        general =
+            plan.assumptions.isEmpty ? nil : try PreparedQuery(query, over: transaction, plain, running, allowance)
         isExplain = query.mode == .explain
         columns = isExplain ? ["plan"] : plan.columns.map(\.name)
         plannedNodeCount = transaction.nodeCount()
@@ -81,9 +87,18 @@ public final class PreparedQuery: Sendable {
     }
 
     /// The number of executions that wait for the next run. Each of them keeps some memory.
-    package var idleExecutionCount: Int { idle.count }
+    package var idleExecutionCount: Int { idle.count + (general?.idleExecutionCount ?? 0) }
 
-    func dropIdleExecutions() { idle.dropAll() }
+    func dropIdleExecutions() {
+        idle.dropAll()
+        general?.dropIdleExecutions()
+    }
+
+    /// What has to run in this one's place; nil where this one's assumptions hold.
+    private func substitute(in transaction: Transaction) -> PreparedQuery? {
+        guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction) }) else { return nil }
+        return general
+    }
 
     /// Runs the query on the caller's thread, and hands out batches of rows in order.
     ///
@@ -112,6 +127,10 @@ public final class PreparedQuery: Sendable {
         in transaction: Transaction, parameters: [String: Value], control: ExecutionControl,
         commits: (any PartialCommits)?, onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
+        if let other = substitute(in: transaction) {
+            return try other.run(
+                in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)
+        }
         if isExplain {
             var statistics = QueryStatistics()
             let description = PlanDescription(plan.recorded, columns: plan.columns.map(\.name))
@@ -134,6 +153,9 @@ public final class PreparedQuery: Sendable {
         within frame: Frame, _ parameters: [String: Value], onBatch: (ResultBatch) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
         if isExplain { return QueryStatistics() }
+        if let other = substitute(in: frame.transaction) {
+            return try other.run(within: frame, parameters, onBatch: onBatch)
+        }
         if isWrite && frame.transaction.isReadOnly {
             throw GraphError(.readOnly, "a statement that writes cannot run within one that only reads")
         }

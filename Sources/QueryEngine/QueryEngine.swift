@@ -27,6 +27,8 @@ public final class QueryEngine: Sendable {
         package var vectorRowCountMinimum = 8
         /// A scan asks for other threads when its first part has taken so long.
         package var helpAfterNanoseconds: UInt64 = 150_000
+        /// Whether a plan may rely on facts about the graph that each execution has to check.
+        var makesAssumptions = true
         public init() {}
     }
 

@@ -27,13 +27,20 @@ public struct ResultBatch: Sendable {
             values.append(contentsOf: storage.columns[columns[0].index].values)
             return
         }
-        for row in 0..<rowCount {
-            for column in columns.indices { values.append(value(row: row, column: column)) }
+        // The columns of a few rows are not worth lending.
+        guard rowCount > 16 else {
+            for row in 0..<rowCount {
+                for column in columns.indices { values.append(value(row: row, column: column)) }
+            }
+            return
+        }
+        withColumns { columns in
+            for row in 0..<rowCount { for column in columns { values.append(column[row]) } }
         }
     }
 
     /// Lends the values of each column, for a reader that must not copy each one.
-    package func withColumns(_ body: ([UnsafeBufferPointer<Value>]) throws(GraphError) -> Void) throws(GraphError) {
+    package func withColumns<E: Error>(_ body: ([UnsafeBufferPointer<Value>]) throws(E) -> Void) throws(E) {
         let columns = storage.layout.columns.enumerated().map { column, place in
             place.holding == .value
                 ? storage.columns[place.index].values

@@ -51,12 +51,13 @@ import Testing
             ("MATCH (a:A)-->(b) RETURN id(a), count(*)", ["0 | 3"]),
             ("MATCH (a:A)--(b) RETURN count(*)", ["3"]), ("MATCH (a:B)-[r:T]->() RETURN count(r)", ["0"]),
             ("MATCH (a:B)-[r:T]->() RETURN a, count(r)", []),
+            ("MATCH (a)-[:T]->(b) RETURN id(b), count(a)", ["1 | 2", "2 | 1"]),
         ] {
             #expect(try plan(graph, query).contains { $0.contains("degree") }, "\(query)")
             #expect(try graph.sorted(query) == rows, "\(query)")
         }
         for query in [
-            "MATCH (a)-[:T]->(b) RETURN b, count(a)", "MATCH (a:A)-[:T]->(b) RETURN count(DISTINCT b)",
+            "MATCH (a)-[:T]->(b) RETURN a, b, count(a)", "MATCH (a:A)-[:T]->(b) RETURN count(DISTINCT b)",
             "MATCH (a:A)-[:T]->(b) RETURN count(b.x)", "MATCH (a:A)-[:T]->(b:B) RETURN count(*)",
             "MATCH (a:A)-[:T]->(b) RETURN count(*), max(b.x)", "MATCH (a:A)-[:T*]->(b) RETURN count(*)",
         ] {

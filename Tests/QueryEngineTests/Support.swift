@@ -22,10 +22,12 @@ final class Graph {
         var lines: [String] { rows.map { $0.map(\.text).joined(separator: " | ") } }
     }
 
-    init() throws {
-        store = try makeSmallStore()
+    init(_ store: Store) throws {
+        self.store = store
         committer = try LocalCommitter(store)
     }
+
+    convenience init() throws { try self.init(try makeSmallStore()) }
 
     convenience init(_ creation: String) throws {
         try self.init()

@@ -40,12 +40,17 @@ import Testing
                 "(№ + №)", "(№ - №)", "(№ * №)", "(№ / 4)", "(№ % 3)", "(№ % №)", "(-№)", "abs(№)", "floor(№)",
                 "ceil(№)",
                 "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
+                "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
             ],
-            "¶": ["toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)"],
+            "¶": [
+                "toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)",
+                "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)",
+            ],
             "¿": [
                 "(№ < №)", "(№ = №)", "(№ >= №)", "(¶ <> ¶)", "(¶ > ¶)", "(¶ = №)", "(¿ AND ¿)", "(¿ OR ¿)", "(NOT ¿)",
                 "(№ IS NULL)", "(¶ CONTAINS 'b')", "(¶ ENDS WITH '1')", "(¶ STARTS WITH '')", "(№ IN [1, 2.0, 0])",
                 "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')", "(n.m = №)",
+                "EXISTS { (n)<-[s]-(x) WHERE s.i > a.i OR x.s = 'ab' }",
             ],
         ]
         private static let leaves: [Character: [String]] = [
@@ -70,7 +75,8 @@ import Testing
         "RETURN №, min(№), max(¶), count(DISTINCT ¶)", "RETURN DISTINCT №, ¶",
         "RETURN n.m, count(¿), collect(DISTINCT №)",
         "RETURN id(r), ¶ ORDER BY № DESC, id(r) SKIP 2 LIMIT 9", "RETURN id(r) ORDER BY ¶, №, id(r)",
-        "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3",
+        "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3", "RETURN id(r) ORDER BY ¶, № DESC, ¿ LIMIT 7",
+        "RETURN min(¶), max(¶), min(№), max(№), sum(n.i), avg(r.f)",
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
 
@@ -100,9 +106,12 @@ import Testing
             (options.batchRowCount, options.vectorRowCountMinimum, options.helpAfterNanoseconds) = (40, rowCount, 0)
             let transaction = graph.store.beginRead()
             let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
-            return (try? Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers)).lines) ?? [
-                "error"
-            ]
+            let answer = try? Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers))
+            // All NaNs are one value, whatever their sign bit.
+            return answer?.lines.map {
+                $0.split(separator: "-nan", omittingEmptySubsequences: false).joined(separator: "nan")
+            }
+                ?? ["error"]
         }
         for ending in repeatElement(Self.endings, count: 12).joined() {
             let query = "MATCH (a:P)-[r:R]->(n) " + expressions.filled(ending)

@@ -28,6 +28,22 @@ import Testing
         return code { () throws(GraphError) in _ = try session.acquire(key, mode) } == nil
     }
 
+    /// The locks of two sessions lie mixed in the same tables.
+    @Test func releasingManyLocksLeavesThoseOfOthers() throws {
+        let manager = LockManager()
+        let sessions = (0..<3).map { _ in manager.makeSession(.blocking, timeout: 1) }
+        let keys = (0..<6000).map { LockTable.Key(NodeID($0 * $0)) }
+        for (number, key) in keys.enumerated() { try sessions[number % 2].acquire(key, .exclusive) }
+        sessions[0].release()
+        #expect(manager.statistics.lockedCount == 3000)
+        // Each finds its own lock again, and takes no second one.
+        for (number, key) in keys.enumerated() { try sessions[2 - number % 2].acquire(key, .exclusive) }
+        #expect(manager.statistics.lockedCount == 6000)
+        #expect(throws: GraphError.self) { try sessions[2].acquire(keys[4711], .exclusive) }
+        for session in sessions { session.release() }
+        #expect(manager.isEmpty)
+    }
+
     /// TX-19: a property locks its node or relationship, whatever is done to it.
     @Test func changingAPropertyLocksTheEntityAlone() throws {
         let (store, committer) = try makeStore()

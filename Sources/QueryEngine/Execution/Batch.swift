@@ -40,6 +40,12 @@ final class Batch {
         }
     }
 
+    /// Sets the value of one row in a column that is not live.
+    func put(_ value: Value, _ slot: Slot, _ row: Int) {
+        columns[slot.index].values.append(.null, count: max(0, row + 1 - columns[slot.index].values.count))
+        columns[slot.index].values[row] = value
+    }
+
     /// Empties these columns but keeps their memory.
     func clear(_ slots: [Slot]) {
         for slot in slots {
@@ -80,7 +86,7 @@ final class Batch {
                 if count == 1 {
                     columns[slot.index].values.append(value)
                 } else {
-                    columns[slot.index].values.append(contentsOf: repeatElement(value, count: count))
+                    columns[slot.index].values.append(value, count: count)
                 }
             }
         }
@@ -93,8 +99,7 @@ final class Batch {
         for slot in slots {
             guard slot.isID else {
                 for (index, count) in counts.enumerated() where count > 0 {
-                    let value = other.columns[slot.index].values[first + index]
-                    columns[slot.index].values.append(contentsOf: repeatElement(value, count: count))
+                    columns[slot.index].values.append(other.columns[slot.index].values[first + index], count: count)
                 }
                 continue
             }
@@ -120,6 +125,19 @@ final class Batch {
         }
     }
 
+    /// Appends some rows of another batch, in the given order.
+    func append(_ rows: ArraySlice<Int>, of other: Batch, _ slots: [Slot]) {
+        for slot in slots {
+            let source = other.columns[slot.index]
+            if slot.isID {
+                columns[slot.index].ids.append(count: rows.count) { source.ids[rows[rows.startIndex + $0]] }
+            } else {
+                columns[slot.index].values.append(count: rows.count) { source.values[rows[rows.startIndex + $0]] }
+            }
+        }
+        rowCount += rows.count
+    }
+
     /// Appends all rows of another batch.
     func append(all other: Batch, _ slots: [Slot]) {
         for slot in slots {
@@ -137,20 +155,12 @@ final class Batch {
         if selection.count == rowCount { return }
         for slot in slots {
             if slot.isID {
-                Self.compact(&columns[slot.index].ids, selection)
+                columns[slot.index].ids.keep(selection)
             } else {
-                Self.compact(&columns[slot.index].values, selection)
+                columns[slot.index].values.keep(selection)
             }
         }
         rowCount = selection.count
-    }
-
-    private static func compact<T>(_ column: inout ContiguousArray<T>, _ selection: ContiguousArray<Int>) {
-        precondition(selection.last ?? -1 < column.count, "a column lacks rows")
-        column.withUnsafeMutableBufferPointer { column in
-            for (target, source) in selection.enumerated() { column[target] = column[source] }
-        }
-        column.removeLast(column.count - selection.count)
     }
 
     /// Keeps only the rows in a range.
@@ -165,5 +175,41 @@ final class Batch {
             }
         }
         rowCount = range.count
+    }
+}
+
+extension ContiguousArray {
+    /// Appends an element for each number below `count`. A lazy map would cost two calls for each.
+    @inline(__always)
+    mutating func append(count: Int, _ element: (Int) -> Element) {
+        guard isEmpty, count >= 256 else {
+            for index in 0..<count { append(element(index)) }
+            return
+        }
+        // New memory costs less than so many appends.
+        self = ContiguousArray(unsafeUninitializedCapacity: Swift.max(count, capacity)) { elements, made in
+            for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
+            made = count
+        }
+    }
+
+    /// Keeps only the selected elements. The selection must be in ascending order.
+    mutating func keep(_ selection: ContiguousArray<Int>) {
+        precondition(selection.last ?? -1 < count, "a column lacks rows")
+        withUnsafeMutableBufferPointer { elements in
+            for (target, source) in selection.enumerated() { elements[target] = elements[source] }
+        }
+        removeLast(count - selection.count)
+    }
+}
+
+extension ContiguousArray<Value> {
+    /// Numbers have loops of their own, in which nothing asks each copy whether it holds a reference.
+    fileprivate mutating func append(_ value: Value, count: Int) {
+        switch value {
+        case .integer(let integer): append(count: count) { _ in .integer(integer) }
+        case .float(let float): append(count: count) { _ in .float(float) }
+        default: self += repeatElement(value, count: count)
+        }
     }
 }

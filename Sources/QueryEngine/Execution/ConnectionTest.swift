@@ -60,10 +60,7 @@ struct ConnectionTest {
         guard labels.allSatisfy(frame.isLabelOfAll), let types = types.resolve(frame) else {
             return result.produce(.integer, nodes.count) { Int64(degree(frame, of: nodes[$0], labels)) }
         }
-        let transaction = frame.transaction
-        result.produce(.integer, nodes.count) { row in
-            nodes[row] == noID ? 0 : Int64(transaction.degree(NodeID(nodes[row]), direction, types: types))
-        }
+        frame.transaction.degrees(of: nodes, direction, types: types, into: result)
     }
 
     mutating func holds(_ frame: Frame, from: UInt64, to: UInt64) -> Bool {
@@ -89,6 +86,16 @@ struct ConnectionTest {
         tableNode = node
         isTableOfFrom = isOfFrom
         return table.first(end) >= 0
+    }
+
+    /// The same for many pairs: 1 for those that are connected, else 0.
+    mutating func test(_ frame: Frame, from: ContiguousArray<UInt64>, to: ContiguousArray<UInt64>, into result: Vector)
+    {
+        result.produce(.integer, from.count) { row in
+            let (node, end) = isTableOfFrom ? (from[row], to[row]) : (to[row], from[row])
+            let isInTable = node == tableNode && node != noID
+            return (isInTable ? table.first(end) >= 0 : holds(frame, from: from[row], to: to[row])) ? 1 : 0
+        }
     }
 
     /// Searches the relationships of the node that has fewer of them.

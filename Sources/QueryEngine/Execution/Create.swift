@@ -145,7 +145,7 @@ extension Frame {
         case .node(_, let labels, _):
             let id = try transaction.createNode(labels: labels, properties: properties)
             statistics.nodesCreated += 1
-            statistics.labelsAdded += Set(labels).count
+            statistics.labelsAdded += labels.count > 1 ? Set(labels).count : labels.count
             return id.rawValue
         case .relationship(_, let source, let from, let to, _):
             let type = try self.type(source, typeRow ?? row)

@@ -75,6 +75,8 @@ final class Frame {
     /// Whether the index seek at the beginning of the plan finds its rows in the order that ORDER BY wants. Not when the
     /// index has been dropped since the query was planned.
     var isInIndexOrder = false
+    /// For the slot of a hash join, whether its equalities are true for all rows that it has made so far.
+    var isJoinExact: [Slot: Bool] = [:]
     var statistics = QueryStatistics()
     /// Set when the query is profiled.
     var profile: Profile?
@@ -204,6 +206,7 @@ final class Frame {
         for index in locals.indices { locals[index] = .null }
         for index in subplans.indices { subplans[index]?.argument.trim() }
         for index in connections.indices { connections[index].reset() }
+        if !isJoinExact.isEmpty { isJoinExact = [:] }
         instant = nil
         innerStatements.removeAll()
     }

@@ -44,6 +44,18 @@ struct IDSet {
         return insertIntoPages(id)
     }
 
+    func contains(_ id: UInt64) -> Bool {
+        guard directory.isEmpty else {
+            let page = Int(truncatingIfNeeded: id >> Self.pageShift)
+            guard page < directory.count, directory[page] >= 0 else { return false }
+            return words[Int(directory[page]) | Int(id >> 6 & 63)] &>> id & 1 != 0
+        }
+        if table.isEmpty { return false }
+        var place = Self.hash(id) & (table.count - 1)
+        while table[place] != id, table[place] != noID { place = (place + 1) & (table.count - 1) }
+        return table[place] == id
+    }
+
     /// Adds the first `count` ids.
     mutating func insert(contentsOf ids: ContiguousArray<UInt64>, count: Int) {
         var index = 0

@@ -24,6 +24,10 @@ private final class IndexSeekOperator: BatchingOperator {
     private var found: ContiguousArray<UInt64> = []
     /// Entities that earlier elements of a list have found.
     private var seen = IDSet()
+    private var vectors = VectorEvaluator()
+    private var counts: ContiguousArray<Int> = []
+    /// Enough rows for their look-ups to overlap.
+    private static let blockRowCount = 32
 
     init(_ frame: Frame, next: Operator, _ plan: IndexSeekPlan) {
         self.plan = plan
@@ -39,6 +43,7 @@ private final class IndexSeekOperator: BatchingOperator {
         index = findIndex(token)
         if index == nil { try frame.control.checkFound(nil) }
         if plan.seek.order != nil { frame.isInIndexOrder = index != nil }
+        if let index, let values = exactValues(of: batch) { return try seek(values, in: index, batch) }
         prepareTest(batch)
         for row in 0..<batch.rowCount {
             frame.batch = batch
@@ -48,6 +53,11 @@ private final class IndexSeekOperator: BatchingOperator {
             if !goesOn { return false }
         }
         return true
+    }
+
+    override func reset() {
+        vectors.reset()
+        super.reset()
     }
 
     private func findIndex(_ token: TokenID) -> SchemaRuleID? {
@@ -64,6 +74,30 @@ private final class IndexSeekOperator: BatchingOperator {
     }
 
     // MARK: Seeking
+
+    /// The value that each row looks up, if these fit a vector and the index finds them exactly.
+    private func exactValues(of batch: Batch) -> Vector? {
+        guard isEqual, plan.keys.count == 1, batch.rowCount > 1 else { return nil }
+        frame.batch = batch
+        vectors.begin()
+        guard let values = vectors.evaluate(plan.seek.leading[0].vector, frame) else { return nil }
+        return values.kind == .text || values.kind == .integer && values.isExactAsFloats ? values : nil
+    }
+
+    private func seek(_ values: Vector, in index: SchemaRuleID, _ batch: Batch) throws(GraphError) -> Bool {
+        var row = 0
+        while row < batch.rowCount {
+            counts.removeAll(keepingCapacity: true)
+            try frame.transaction.seek(
+                index, equalsEach: values, row..<min(row + Self.blockRowCount, batch.rowCount),
+                limit: frame.batchRowCount, into: &output.columns[column].ids, counts: &counts)
+            output.append(from: row, of: batch, carried, counts: counts)
+            output.rowCount = output.columns[column].ids.count
+            row += counts.count
+            if try !flushIfFull() { return false }
+        }
+        return true
+    }
 
     private func seek(_ batch: Batch, _ row: Int) throws(GraphError) -> Bool {
         guard let index else { return true }
@@ -92,7 +126,11 @@ private final class IndexSeekOperator: BatchingOperator {
             found.removeAll(keepingCapacity: true)
             for value in values.elements {
                 let start = found.count
-                try frame.transaction.seek(index, equals: leading + [value], into: &found)
+                if leading.isEmpty {
+                    try frame.transaction.seek(index, equals: value, into: &found)
+                } else {
+                    try frame.transaction.seek(index, equals: leading + [value], into: &found)
+                }
                 isExact = isExact && value.isFoundExactly
                 var kept = start
                 for place in start..<found.count where seen.insert(found[place]) {
@@ -129,7 +167,8 @@ private final class IndexSeekOperator: BatchingOperator {
         var hasMore = true
         let order = plan.seek.order
         let limitMaximum = max(frame.batchRowCount, 64)
-        var limit = order == nil ? limitMaximum : 64
+        // One row more than is wanted shows whether the next one has another value.
+        var limit = order == nil ? limitMaximum : min(wantedRowCount(), limitMaximum - 1) + 1
         while hasMore {
             found.removeAll(keepingCapacity: true)
             hasMore = try frame.transaction.scan(
@@ -142,7 +181,18 @@ private final class IndexSeekOperator: BatchingOperator {
         return true
     }
 
+    /// What SKIP and LIMIT take together. Their own operators report wrong values.
+    private func wantedRowCount() -> Int {
+        plan.seek.wantedCounts.reduce(0) { addSaturating($0, (try? frame.rowCount($1.evaluate, "LIMIT")) ?? 0) }
+    }
+
     private func emit(_ isExact: Bool, _ batch: Batch, _ row: Int) throws(GraphError) -> Bool {
+        if isExact, found.count <= frame.batchRowCount {
+            output.columns[column].ids.append(contentsOf: found)
+            output.append(row, of: batch, carried, count: found.count)
+            output.rowCount += found.count
+            return try flushIfFull()
+        }
         for id in found {
             if !isExact, try !passes(id, batch, row) { continue }
             output.columns[column].ids.append(id)

@@ -1,93 +1,6 @@
 internal import GraphModel
 internal import Storage
 
-/// Passes on the rows for which all conditions are true. Tests the conditions one after the other.
-struct FilterPlan: OperatorPlan {
-    struct Condition: Sendable {
-        let predicate: CompiledPredicate
-        /// Whether rows are also kept when the condition fails with an error. It is tested again later.
-        let isLenient: Bool
-        /// The slots that are still needed afterwards.
-        let slots: [Slot]
-    }
-    /// All conditions are in one operator. A query may have thousands of them, and each operator takes space on the
-    /// stack.
-    var conditions: [Condition]
-
-    func make(_ frame: Frame, next: Operator) -> Operator { FilterOperator(frame, next: next, self) }
-}
-
-private final class FilterOperator: Operator {
-    private let conditions: [FilterPlan.Condition]
-    private var filter = RowFilter()
-
-    init(_ frame: Frame, next: Operator, _ plan: FilterPlan) {
-        conditions = plan.conditions
-        super.init(frame, next: next)
-    }
-
-    override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        for condition in conditions where batch.rowCount > 0 {
-            try frame.checkControl()
-            try filter.keep(batch, condition.slots, where: condition.predicate, isLenient: condition.isLenient, frame)
-        }
-        return try pass(batch)
-    }
-
-    override func reset() {
-        filter.reset()
-        super.reset()
-    }
-}
-
-/// Removes the rows of a batch for which a condition is not true.
-struct RowFilter {
-    private var selection: ContiguousArray<Int> = []
-    private var vectors = VectorEvaluator()
-
-    /// - Parameters:
-    ///   - slots: those that are needed afterwards.
-    ///   - isLenient: whether rows stay for which the condition fails with an error.
-    mutating func keep(
-        _ batch: Batch, _ slots: [Slot], where predicate: CompiledPredicate, isLenient: Bool = false, _ frame: Frame
-    ) throws(GraphError) {
-        if case .label(let node, let label)? = predicate.vector, frame.isLabelOfAll(label),
-            !batch.columns[node.index].ids.contains(noID)
-        {
-            return
-        }
-        frame.batch = batch
-        vectors.begin()
-        if let truths = vectors.evaluate(predicate.vector, frame), truths.kind == .boolean {
-            truths.select(into: &selection)
-        } else {
-            selection.removeAll(keepingCapacity: true)
-            let test = predicate.test
-            for row in 0..<batch.rowCount {
-                do throws(GraphError) {
-                    if try test(frame, row) == .true { selection.append(row) }
-                } catch {
-                    guard isLenient else { throw error }
-                    selection.append(row)
-                }
-            }
-        }
-        batch.keep(selection, slots)
-    }
-
-    mutating func reset() { vectors.reset() }
-}
-
-extension Frame {
-    /// Whether every node has this label.
-    func isLabelOfAll(_ name: Int) -> Bool {
-        let label = token(name)
-        // The transaction itself may have deleted the node of a row.
-        guard label != noToken, transaction.isReadOnly else { return false }
-        return transaction.nodeCount(label: label) == transaction.nodeCount()
-    }
-}
-
 /// Computes the values of expressions, as new columns.
 struct ProjectPlan: OperatorPlan {
     /// Later ones may read the columns of earlier ones. All are in one operator, because a query may have thousands of
@@ -137,19 +50,24 @@ private final class ProjectOperator: Operator {
         vectors.begin()
         var byteCount = 0
         for item in items {
-            let index = item.target
-            batch.columns[index].values.removeAll(keepingCapacity: true)
-            batch.columns[index].values.reserveCapacity(batch.rowCount)
+            // Outside of the batch, so that the loops need not go through it for each row.
+            var values: ContiguousArray<Value> = []
+            swap(&values, &batch.columns[item.target].values)
+            defer { swap(&values, &batch.columns[item.target].values) }
+            values.removeAll(keepingCapacity: true)
+            values.reserveCapacity(batch.rowCount)
             let vector = vectors.evaluate(item.vector, frame)
             if let vector, vector.kind != .text {
-                batch.columns[index].values.append(contentsOf: vector.cells.rows.lazy.map { vector.value($0) })
+                vector.append(to: &values)
                 continue
             }
             let evaluate = item.evaluate
+            var texts = SharedTexts()
             for row in 0..<batch.rowCount {
-                let value = if let vector { vector.value(row) } else { try evaluate(frame, row) }
-                batch.columns[index].values.append(value)
+                let value =
+                    if let vector { texts.value(row, of: vector, made: values) } else { try evaluate(frame, row) }
                 byteCount = addSaturating(byteCount, value.byteCount)
+                values.append(value)
                 if byteCount > Self.largeByteCount {
                     heldByteCount = addSaturating(heldByteCount, byteCount)
                     try frame.hold(byteCount)
@@ -157,6 +75,26 @@ private final class ProjectOperator: Operator {
                 }
             }
         }
+    }
+}
+
+/// Lets rows share one value where their texts lie at the same address, as repeated strings in a segment do.
+private struct SharedTexts {
+    /// By a few bits of an address, the last row that had such a one, plus 1.
+    private var rows = SIMD64<UInt16>()
+
+    /// - Parameter made: the values of the rows before.
+    mutating func value(_ row: Int, of vector: Vector, made: ContiguousArray<Value>) -> Value {
+        let cells = vector.cells
+        let place = Int(truncatingIfNeeded: (UInt64(bitPattern: cells.words[row]) &* 0x9E37_79B9_7F4A_7C15) >> 58)
+        let earlier = Int(rows[place]) - 1
+        if earlier >= 0, cells.words[earlier] == cells.words[row], cells.lengths[earlier] == cells.lengths[row],
+            cells.lengths[row] > 0
+        {
+            return made[earlier]
+        }
+        rows[place] = UInt16(exactly: row + 1) ?? 0
+        return vector.value(row)
     }
 }
 
@@ -178,6 +116,11 @@ private final class EntityOperator: Operator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         batch.columns[plan.to.index].ids.removeAll(keepingCapacity: true)
+        if plan.from.holding == plan.to.holding {
+            let ids = batch.columns[plan.from.index].ids
+            batch.columns[plan.to.index].ids.append(contentsOf: ids)
+            return try pass(batch)
+        }
         for row in 0..<batch.rowCount {
             let id: UInt64
             switch (batch.value(plan.from, row), plan.to.holding) {

@@ -1,14 +1,26 @@
 internal import GraphModel
 internal import Storage
 
-/// Finds all nodes, the nodes with a label, or all relationships, for each row.
+/// Finds all nodes, the nodes with a label, all relationships or those of a type, for each row.
 struct ScanPlan: OperatorPlan {
     let slot: Slot
-    /// The label, as a number in the plan's ``References``.
+    /// The label or type, as a number in the plan's ``References``.
     let name: Int?
     let carried: [Slot]
 
     func make(_ frame: Frame, next: Operator) -> Operator { ScanOperator(frame, next: next, self) }
+
+    /// Appends the next ids below a bound. Returns false when there are no more.
+    func find(
+        _ frame: Frame, cursor: inout UInt64, below bound: UInt64 = .max, limit: Int,
+        into ids: inout ContiguousArray<UInt64>
+    ) -> Bool {
+        let token = name.map(frame.token)
+        if token == noToken { return false }
+        return slot.holding == .node
+            ? frame.transaction.scanNodes(label: token, cursor: &cursor, below: bound, limit: limit, into: &ids)
+            : frame.transaction.scanRelationships(type: token, cursor: &cursor, below: bound, limit: limit, into: &ids)
+    }
 }
 
 private final class ScanOperator: BatchingOperator {
@@ -25,25 +37,13 @@ private final class ScanOperator: BatchingOperator {
 extension BatchingOperator {
     /// Pairs each row with all that a scan finds. Returns false when no more rows are wanted.
     func scan(_ plan: ScanPlan, for batch: Batch) throws(GraphError) -> Bool {
-        var label: TokenID?
-        if let name = plan.name {
-            let token = frame.token(name)
-            if token == noToken { return true }
-            label = token
-        }
         let column = plan.slot.index
         for row in 0..<batch.rowCount {
             var cursor: UInt64 = 0
             var hasMore = true
             while hasMore {
                 let room = max(1, frame.batchRowCount - output.rowCount)
-                if plan.slot.holding == .node {
-                    hasMore = frame.transaction.scanNodes(
-                        label: label, cursor: &cursor, limit: room, into: &output.columns[column].ids)
-                } else {
-                    hasMore = frame.transaction.scanRelationships(
-                        type: nil, cursor: &cursor, limit: room, into: &output.columns[column].ids)
-                }
+                hasMore = plan.find(frame, cursor: &cursor, limit: room, into: &output.columns[column].ids)
                 let found = output.columns[column].ids.count - output.rowCount
                 output.append(row, of: batch, carried, count: found)
                 output.rowCount += found

@@ -18,7 +18,7 @@ protocol Gathering: Operator {
     func absorb(_ other: Operator) throws(GraphError)
 }
 
-/// The beginning of a query that several threads may share: a scan of nodes, operators that take each row on its own,
+/// The beginning of a query that several threads may share: a scan, operators that take each row on its own,
 /// and one that gathers.
 ///
 /// The ids are divided into *morsels*. The query's thread takes them from the front. Helpers take them from the back,
@@ -39,7 +39,7 @@ private final class SharedScanOperator: Operator {
     private let plan: SharedScanPlan
     fileprivate let gatherer: Operator
     private let head: Operator
-    private let nodes: Batch
+    private let found: Batch
 
     init(_ frame: Frame, next: Operator, _ plan: SharedScanPlan) {
         self.plan = plan
@@ -48,13 +48,13 @@ private final class SharedScanOperator: Operator {
         let gate = TakingSink(frame, next: nil)
         gate.take = gatherer.push
         head = plan.between.reversed().reduce(gate as Operator) { $1.make(frame, next: $0) }
-        nodes = Batch(slotCount: frame.slotCount)
+        found = Batch(slotCount: frame.slotCount)
         self.gatherer = gatherer
         super.init(frame, next: gatherer)
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let end = frame.transaction.nodeIDEnd
+        let end = plan.scan.slot.holding == .node ? frame.transaction.nodeIDEnd : frame.transaction.relationshipIDEnd
         let start = monotonicNanoseconds()
         let probed = max(end / 32, min(end, UInt64(frame.batchRowCount)))
         try scan(0..<probed)
@@ -85,16 +85,16 @@ private final class SharedScanOperator: Operator {
     }
 
     private func scan(_ ids: Range<UInt64>) throws(GraphError) {
-        let (label, column) = (plan.scan.name.map(frame.token), plan.scan.slot.index)
-        var (cursor, hasMore) = (ids.lowerBound, label != noToken)
+        let column = plan.scan.slot.index
+        var (cursor, hasMore) = (ids.lowerBound, true)
         while hasMore {
             try frame.checkControl()
-            nodes.columns[column].ids.removeAll(keepingCapacity: true)
-            hasMore = frame.transaction.scanNodes(
-                label: label, cursor: &cursor, below: ids.upperBound, limit: frame.batchRowCount,
-                into: &nodes.columns[column].ids)
-            nodes.rowCount = nodes.columns[column].ids.count
-            if nodes.rowCount > 0 { _ = try head.push(nodes) }
+            found.columns[column].ids.removeAll(keepingCapacity: true)
+            hasMore = plan.scan.find(
+                frame, cursor: &cursor, below: ids.upperBound, limit: frame.batchRowCount,
+                into: &found.columns[column].ids)
+            found.rowCount = found.columns[column].ids.count
+            if found.rowCount > 0 { _ = try head.push(found) }
         }
     }
 
@@ -109,7 +109,7 @@ private final class SharedScanOperator: Operator {
 
     override func reset() {
         head.reset()
-        nodes.trim()
+        found.trim()
         super.reset()
     }
 }

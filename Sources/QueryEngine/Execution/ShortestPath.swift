@@ -116,17 +116,13 @@ final class ShortestPathSearch {
             return [node]
         }
 
-        /// The nodes at each distance from the start.
-        func levels() -> [Set<UInt64>] {
-            var levels: [Set<UInt64>] = []
-            for (index, start) in starts.enumerated() {
-                var level: Set<UInt64> = []
-                for place in start..<(index + 1 < starts.count ? starts[index + 1] : nodes.count) {
-                    level.insert(nodes[place])
-                }
-                levels.append(level)
+        /// The nodes at each distance from the start, except for the last level.
+        func levels() -> [IDSet] {
+            zip(starts, starts.dropFirst()).map { start, end in
+                var level = IDSet()
+                for place in start..<end { level.insert(nodes[place]) }
+                return level
             }
-            return levels
         }
     }
 
@@ -220,7 +216,8 @@ final class ShortestPathSearch {
     func forEachPath(_ body: ([Value]) throws(GraphError) -> Bool) throws(GraphError) -> Bool {
         let near = forward.levels()
         let far = backward.levels()
-        for node in near[near.count - 1].intersection(far[far.count - 1]).sorted() {
+        let meetings = forward.frontier.map { forward.nodes[$0] }.filter { backward.nodes.contains(NodeID($0)) }
+        for node in meetings.sorted() {
             if try !forEachPath(through: node, near, far, body) { return false }
         }
         return true
@@ -234,11 +231,11 @@ final class ShortestPathSearch {
 
     /// Goes depth first from the node back to the beginning, and then from the same node on to the end.
     private func forEachPath(
-        through node: UInt64, _ near: [Set<UInt64>], _ far: [Set<UInt64>],
+        through node: UInt64, _ near: [IDSet], _ far: [IDSet],
         _ body: ([Value]) throws(GraphError) -> Bool
     ) throws(GraphError) -> Bool {
-        let nearLength = near.count - 1
-        let length = nearLength + far.count - 1
+        let nearLength = near.count
+        let length = nearLength + far.count
         var forks = [fork(at: node, 0, near, far)]
         var path: [UInt64] = []
         while let last = forks.indices.last {
@@ -263,12 +260,12 @@ final class ShortestPathSearch {
     }
 
     /// The ways on from a node, for a path that has this many relationships so far.
-    private func fork(at node: UInt64, _ count: Int, _ near: [Set<UInt64>], _ far: [Set<UInt64>]) -> Fork {
-        let nearLength = near.count - 1
+    private func fork(at node: UInt64, _ count: Int, _ near: [IDSet], _ far: [IDSet]) -> Fork {
+        let nearLength = near.count
         expand(node, count < nearLength ? direction.reversed : direction)
-        let level = count < nearLength ? near[nearLength - 1 - count] : far[far.count - 2 - (count - nearLength)]
+        let level = count < nearLength ? near[nearLength - 1 - count] : far[far.count - 1 - (count - nearLength)]
         return Fork(
-            steps: zip(neighbours, relationships).filter { level.contains($0.0) }.map {
+            steps: zip(neighbours, relationships).lazy.filter { level.contains($0.0) }.map {
                 (neighbour: $0.0, relationship: $0.1)
             })
     }

@@ -19,7 +19,8 @@ struct SortPlan: OperatorPlan {
         let projection: ProjectPlan
         /// The slots that the rows have before it.
         let inputs: [Slot]
-        let firstKey: VectorExpression
+        /// The keys, up to the first that has no form for vectors; at least one.
+        let firstKeys: [VectorExpression]
     }
 
     func make(_ frame: Frame, next: Operator) -> Operator { SortOperator(frame, next: next, self) }
@@ -27,16 +28,18 @@ struct SortPlan: OperatorPlan {
 
 private final class SortOperator: BatchingOperator, Gathering {
     private let projection: Operator?
-    /// True for the rows whose first key comes after those of enough other rows.
-    private var isTooLate: VectorExpression?
+    /// True for rows that come after enough other rows: one test by the first key, and one by the first few.
+    private var lateTests: [VectorExpression] = []
     private var vectors = VectorEvaluator()
     private var selection: ContiguousArray<Int> = []
     private let plan: SortPlan
-    private var rows: Batch
+    private let rows: Batch
     private var keys: SortKeys
     /// The number of sorted rows that are needed, including those that SKIP leaves out; nil for all.
     private var wanted: Int?
     private var isWantedKnown = false
+    /// Set when so many rows have come from an index in their final order, and no others are needed.
+    private var sortedCount: Int?
     /// Memory of the rows, in bytes, as far as the frame has counted it.
     private var heldByteCount = 0
     /// Keys keep their memory between executions for at most this many rows.
@@ -52,8 +55,9 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         frame.batch = batch
-        vectors.begin()
-        if let truths = vectors.evaluate(isTooLate, frame) {
+        for test in lateTests {
+            vectors.begin()
+            guard let truths = vectors.evaluate(test, frame) else { break }
             truths.select(false, into: &selection)
             if selection.isEmpty { return true }
             batch.keep(selection, plan.deferred?.inputs ?? plan.slots)
@@ -79,7 +83,10 @@ private final class SortOperator: BatchingOperator, Gathering {
         try hold(addSaturating(heldByteCount, byteCount(batch)))
         rows.append(all: batch, plan.slots)
         keys.append(batch)
-        if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder, keys.isComplete(first: wanted) { return false }
+        if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder, keys.isComplete(first: wanted) {
+            sortedCount = plan.keys.count == 1 ? wanted : nil
+            return false
+        }
         if let wanted, rows.rowCount > max(3 * wanted, (plan.keys[0].isIndexOrder ? 16 : 1) * frame.batchRowCount / 4) {
             try keepFirst()
         }
@@ -87,8 +94,8 @@ private final class SortOperator: BatchingOperator, Gathering {
     }
 
     /// The numbers of the needed rows, in order. Throws when the query must end.
-    private func order() throws(GraphError) -> ContiguousArray<Int> {
-        let order = keys.order(first: wanted) { frame.control.isOver }
+    private func order(sorts: Bool = true) throws(GraphError) -> ContiguousArray<Int> {
+        let order = keys.order(first: wanted, sorts: sorts) { frame.control.isOver }
         try frame.checkControl()
         return order
     }
@@ -110,27 +117,35 @@ private final class SortOperator: BatchingOperator, Gathering {
     }
 
     private func keepFirst() throws(GraphError) {
-        let first = try order()
-        let kept = Batch(slotCount: frame.slotCount)
-        for row in first { kept.append(row, of: rows, plan.slots) }
-        kept.rowCount = first.count
-        rows = kept
-        keys.keep(first)
+        let first = try order(sorts: false)
         // With an index the first row that is too late ends the search, so it has to be seen.
-        if case let key = plan.keys[0], !key.isIndexOrder, !key.slot.isID,
-            let last = rows.columns[key.slot.index].values.last
-        {
-            isTooLate = .compare(
-                key.isDescending ? .less : .greater, plan.deferred?.firstKey ?? .column(key.slot), .literal(last))
-        }
+        if !plan.keys[0].isIndexOrder, let last = first.last { lateTests = tests(after: last) }
+        // The rows stay in the order in which they came, which decides between equal ones.
+        var isKept = ContiguousArray(repeating: false, count: rows.rowCount)
+        for row in first { isKept[row] = true }
+        selection.removeAll(keepingCapacity: true)
+        for row in isKept.indices where isKept[row] { selection.append(row) }
+        rows.keep(selection, plan.slots)
+        keys.keep(selection)
         try hold(byteCount(rows))
     }
 
+    private func tests(after last: Int) -> [VectorExpression] {
+        let known = zip(plan.keys.prefix(3), plan.deferred?.firstKeys ?? plan.keys.map { .column($0.slot) })
+        let parts = known.prefix { !$0.0.slot.isID }.map {
+            key, own -> (late: VectorExpression, same: VectorExpression) in
+            let bound = VectorExpression.literal(rows.value(key.slot, last))
+            return (.compare(key.isDescending ? .less : .greater, own, bound), .compare(.equal, own, bound))
+        }
+        guard parts.count > 1, let end = parts.last else { return parts.map(\.late) }
+        return [parts[0].late, parts.dropLast().reversed().reduce(end.late) { .or($1.late, .and($1.same, $0)) }]
+    }
+
     override func finish() throws(GraphError) {
-        for row in try order() {
-            output.append(row, of: rows, carried)
-            output.rowCount += 1
-            if try !flushIfFull() { break }
+        let order = if let count = sortedCount.take() { ContiguousArray(0..<count) } else { try order() }
+        for start in stride(from: 0, to: order.count, by: frame.batchRowCount) {
+            output.append(order[start...].prefix(frame.batchRowCount), of: rows, carried)
+            if try !flush() { break }
         }
         rows.clear(plan.slots)
         rows.rowCount = 0
@@ -141,10 +156,11 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     override func reset() {
         isWantedKnown = false
-        wanted = nil
+        (wanted, sortedCount) = (nil, nil)
         heldByteCount = 0
         rows.trim()
-        isTooLate = nil
+        lateTests = []
+        if selection.capacity > Self.keptRowCount { selection = [] }
         vectors.reset()
         projection?.reset()
         super.reset()

@@ -33,17 +33,22 @@ struct SortKeys {
             }
         }
 
-        /// For each row a number. Where those of two rows differ, the row with the lower one comes first. nil when the
-        /// values are of several kinds.
-        func ranks(_ unit: TextUnit) -> ContiguousArray<Int128>? {
-            if isPlain { return ContiguousArray(integers.lazy.map { Int128($0) }) }
-            var ranks: ContiguousArray<Int128> = []
-            var (hasNumbers, hasTexts) = (false, false)
-            for value in values {
+        /// Writes a number for each row. Where those of two rows differ, the row with the lower one comes first.
+        ///
+        /// - Returns: whether rows with the same number have equal values.
+        func rank(_ unit: TextUnit, into ranks: UnsafeMutableBufferPointer<Int128>) -> Bool {
+            if isPlain {
+                for row in integers.indices { ranks[row] = Int128(integers[row]) }
+                return true
+            }
+            var (hasNumbers, hasTexts, hasOthers, isExact) = (false, false, false, true)
+            for row in values.indices {
                 var rank = Int128.max
-                switch value {
+                switch values[row] {
                 case .null: break
-                case .integer(let integer): (rank, hasNumbers) = (Int128(Double(integer).orderedBits), true)
+                case .integer(let integer):
+                    (rank, hasNumbers) = (Int128(Double(integer).orderedBits), true)
+                    if integer.magnitude >= 1 << 53 { isExact = false }
                 case .float(let float): (rank, hasNumbers) = (Int128((float == 0 ? 0 : float).orderedBits), true)
                 case .string(let string):
                     var (text, bytes) = (string.text, UInt128.zero)
@@ -51,15 +56,18 @@ struct SortKeys {
                         withUnsafeMutableBytes(of: &bytes) {
                             $0.copyMemory(from: .init(start: utf8.baseAddress, count: min(16, utf8.count)))
                         }
+                        if utf8.count > 15 || utf8.last == 0 { isExact = false }
+                        // Characters from U+E000 on have another place by UTF-16.
+                        if unit == .utf16, utf8.prefix(16).contains(where: { $0 >= 0xEE }) { hasOthers = true }
                     }
-                    // Characters from U+E000 on have another place by UTF-16.
-                    if unit == .utf16, text.utf8.prefix(16).contains(where: { $0 >= 0xEE }) { return nil }
                     (rank, hasTexts) = (Int128(bytes.bigEndian >> 1), true)
-                default: return nil
+                default: hasOthers = true
                 }
-                ranks.append(isDescending ? ~rank : rank)
+                ranks[row] = isDescending ? ~rank : rank
             }
-            return hasNumbers && hasTexts ? nil : ranks
+            guard hasOthers || hasNumbers && hasTexts else { return isExact }
+            ranks.update(repeating: 0)
+            return false
         }
 
         func isEqual(_ a: Int, _ b: Int) -> Bool { isPlain ? integers[a] == integers[b] : values[a] == values[b] }
@@ -94,9 +102,9 @@ struct SortKeys {
 
         mutating func keep(_ rows: ContiguousArray<Int>) {
             if isPlain {
-                integers = ContiguousArray(rows.map { integers[$0] })
+                integers.keep(rows)
             } else {
-                values = ContiguousArray(rows.map { values[$0] })
+                values.keep(rows)
             }
         }
 
@@ -130,7 +138,7 @@ struct SortKeys {
         return keys.count == 1 || !first.isEqual(wanted - 1, rowCount - 1)
     }
 
-    /// Keeps some rows, in the given order.
+    /// Keeps some rows. They must be in ascending order.
     mutating func keep(_ rows: ContiguousArray<Int>) {
         for index in keys.indices { keys[index].keep(rows) }
         rowCount = rows.count
@@ -143,38 +151,39 @@ struct SortKeys {
 
     /// The numbers of all rows in order, or only of the first ones. Equal rows keep their order.
     ///
-    /// - Parameter isOver: called now and then. Once it returns true, the method returns soon, and the order is
-    ///   meaningless.
-    func order(first wanted: Int?, isOver: () -> Bool) -> ContiguousArray<Int> {
-        var comparisonCount = 0
-        var gaveUp = false
-        func givesUp() -> Bool {
-            comparisonCount &+= 1
-            if comparisonCount & 0xFFFF == 0, isOver() { gaveUp = true }
-            return gaveUp
-        }
+    /// - Parameters:
+    ///   - sorts: with false only the last of the first rows is in its place, and the others come before it in any order.
+    ///   - isOver: called now and then. Once it returns true, the method returns soon, and the order is meaningless.
+    func order(first wanted: Int?, sorts: Bool = true, isOver: () -> Bool) -> ContiguousArray<Int> {
         let wanted = min(wanted ?? rowCount, rowCount)
-        guard var ranks = keys.first?.ranks(textUnit) else {
-            var rows = ContiguousArray(0..<rowCount)
-            rows.sort(first: wanted) { a, b in givesUp() ? false : isBefore(a, b, fromKey: 0) }
-            return rows
+        if wanted == 0 { return [] }
+        // Key after key. The rows have the first rank with them, and look the others up only where that is the same.
+        let ranks = UnsafeMutableBufferPointer<Int128>.allocate(capacity: rowCount * keys.count)
+        defer { ranks.deallocate() }
+        ranks.initialize(repeating: 0)
+        let inexact = keys.indices.first { index in
+            !keys[index].rank(textUnit, into: .init(rebasing: ranks[index * rowCount..<(index + 1) * rowCount]))
         }
+        let (count, rankedCount) = (rowCount, inexact.map { $0 + 1 } ?? keys.count)
         // Two integers fit one rank.
-        if keys.count > 1, keys[0].isPlain, keys[1].isPlain {
-            for (row, second) in keys[1].integers.enumerated() {
-                ranks[row] = ranks[row] &<< 64 | Int128(UInt64(bitPattern: second ^ .min))
+        let arePaired = keys.count > 1 && keys[0].isPlain && keys[1].isPlain
+        var rows: ContiguousArray<(rank: Int128, row: Int)> = []
+        rows.append(count: count) { (arePaired ? ranks[$0] &<< 64 | (ranks[count + $0] &+ 1 << 63) : ranks[$0], $0) }
+        rows.withUnsafeMutableBufferPointer { rows in
+            rows.sort(sorts ? 0..<wanted : wanted - 1..<wanted, isOver: isOver) { a, b in
+                if a.rank != b.rank { return a.rank < b.rank }
+                for index in 1..<rankedCount where ranks[index &* count &+ a.row] != ranks[index &* count &+ b.row] {
+                    return ranks[index &* count &+ a.row] < ranks[index &* count &+ b.row]
+                }
+                return inexact.map { isBefore(a.row, b.row, fromKey: $0) } ?? (a.row < b.row)
             }
         }
-        var rows: ContiguousArray<(rank: Int128, row: Int)> = []
-        rows.reserveCapacity(rowCount)
-        for row in 0..<rowCount { rows.append((ranks[row], row)) }
-        rows.sort(first: wanted) { a, b in
-            if givesUp() { return false }
-            return a.rank != b.rank ? a.rank < b.rank : isBefore(a.row, b.row, fromKey: 0)
-        }
-        return ContiguousArray(rows.map(\.row))
+        var order: ContiguousArray<Int> = []
+        order.append(count: wanted) { rows[$0].row }
+        return order
     }
 
+    @inline(never)
     private func isBefore(_ a: Int, _ b: Int, fromKey first: Int) -> Bool {
         for index in first..<keys.count {
             if keys[index].isPlain {
@@ -186,34 +195,5 @@ struct SortKeys {
             }
         }
         return a < b
-    }
-}
-
-extension ContiguousArray {
-    /// Sorts, and keeps only the first elements. To find a few among many it uses a heap of that size, with its last
-    /// element on top.
-    fileprivate mutating func sort(first wanted: Int, by isBefore: (Element, Element) -> Bool) {
-        if wanted > 0 && wanted < count / 4 {
-            for index in stride(from: wanted / 2 - 1, through: 0, by: -1) { sink(index, wanted, isBefore) }
-            for index in wanted..<count where isBefore(self[index], self[0]) {
-                self[0] = self[index]
-                sink(0, wanted, isBefore)
-            }
-            removeLast(count - wanted)
-        }
-        sort(by: isBefore)
-        if wanted < count { removeLast(count - wanted) }
-    }
-
-    private mutating func sink(_ start: Int, _ heapCount: Int, _ isBefore: (Element, Element) -> Bool) {
-        var parent = start
-        while true {
-            var child = 2 * parent + 1
-            guard child < heapCount else { return }
-            if child + 1 < heapCount, isBefore(self[child], self[child + 1]) { child += 1 }
-            guard isBefore(self[parent], self[child]) else { return }
-            swapAt(parent, child)
-            parent = child
-        }
     }
 }

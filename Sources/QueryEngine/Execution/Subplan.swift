@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Storage
 
 /// A part of a plan that runs for single rows: from within an expression, or for each row of an operator.
 struct Subplan: Sendable {
@@ -76,6 +77,44 @@ extension Frame {
     func run(
         _ subplan: Subplan, _ row: Int, of outside: Batch, take: (Batch) throws(GraphError) -> Bool
     ) throws(GraphError) {
+        try run(subplan, take: take) { argument in
+            argument.append(row, of: outside, subplan.imports)
+            for local in subplan.locals {
+                argument.columns[local.slot.index].values.removeAll(keepingCapacity: true)
+                argument.columns[local.slot.index].values.append(locals[local.index])
+            }
+            argument.rowCount = 1
+        }
+    }
+
+    /// Runs a subplan for all rows of the batch that expressions read, and counts what it finds for each.
+    ///
+    /// - Parameter row: the slot in which the subplan keeps the number of the outer row.
+    /// - Returns: false after an error.
+    func countRows(of subplan: Subplan, row: Slot, into result: Vector) -> Bool {
+        let (outside, heldBefore) = (batch, heldByteCount)
+        result.produce(.integer, outside.rowCount) { _ in 0 }
+        let counts = result.cells.words
+        do throws(GraphError) {
+            try run(subplan) { found in
+                for number in found.columns[row.index].ids { counts[Int(number)] &+= 1 }
+                return true
+            } fill: { argument in
+                argument.rowCount = 0
+                argument.append(all: outside, subplan.imports.filter { $0 != row })
+                argument.columns[row.index].ids.append(count: outside.rowCount) { UInt64($0) }
+            }
+            return true
+        } catch {
+            release(heldByteCount - heldBefore)
+            return false
+        }
+    }
+
+    /// - Parameter fill: gives the subplan its rows.
+    private func run(
+        _ subplan: Subplan, take: (Batch) throws(GraphError) -> Bool, fill: (Batch) -> Void
+    ) throws(GraphError) {
         let around = batch
         defer { batch = around }
         try checkControl()
@@ -86,12 +125,7 @@ extension Frame {
         subplans[subplan.number] = nil
         let argument = instance.argument
         argument.clear(subplan.imports)
-        argument.append(row, of: outside, subplan.imports)
-        for local in subplan.locals {
-            argument.columns[local.slot.index].values.removeAll(keepingCapacity: true)
-            argument.columns[local.slot.index].values.append(locals[local.index])
-        }
-        argument.rowCount = 1
+        fill(argument)
         var isComplete = true
         // Afterwards the memory that its operators have counted is released, but not the memory that `take` has
         // counted.

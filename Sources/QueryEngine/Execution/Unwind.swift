@@ -23,19 +23,25 @@ private final class UnwindOperator: BatchingOperator {
             switch try plan.list(frame, row) {
             case .null: continue
             case .list(let list):
-                for element in list.elements where try !emit(element, row, batch) { return false }
+                if try !emit(list.elements[...], row, batch) { return false }
             // A single value counts as a list with one element.
-            case let value: if try !emit(value, row, batch) { return false }
+            case let value: if try !emit([value], row, batch) { return false }
             }
         }
         return true
     }
 
-    private func emit(_ value: Value, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
-        output.columns[plan.slot.index].values.append(value)
-        output.append(row, of: batch, carried)
-        output.rowCount += 1
-        return try flushIfFull()
+    private func emit(_ values: ArraySlice<Value>, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+        var rest = values
+        while !rest.isEmpty {
+            let part = rest.prefix(max(1, frame.batchRowCount - output.rowCount))
+            output.columns[plan.slot.index].values.append(contentsOf: part)
+            output.append(row, of: batch, carried, count: part.count)
+            output.rowCount += part.count
+            if try !flushIfFull() { return false }
+            rest = rest.dropFirst(part.count)
+        }
+        return true
     }
 }
 
@@ -64,9 +70,7 @@ private final class UnwindRangeOperator: BatchingOperator {
             var left = (Int128(last) - Int128(first) + Int128(step)) / Int128(step)
             while left > 0 {
                 let count = Int(min(left, Int128(max(1, frame.batchRowCount - output.rowCount))))
-                output.columns[plan.slot.index].values += (0..<count).lazy.map { [number] in
-                    Value.integer(number &+ Int64($0) &* step)
-                }
+                output.columns[plan.slot.index].values.append(count: count) { .integer(number &+ Int64($0) &* step) }
                 output.append(row, of: batch, carried, count: count)
                 output.rowCount += count
                 if try !flushIfFull() { return false }

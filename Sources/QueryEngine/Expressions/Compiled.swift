@@ -54,4 +54,16 @@ struct CompiledPredicate: Sendable {
     @inline(never) var label: Int? { if case .label(_, let name)? = vector { name } else { nil } }
     /// Whether the same row can give another answer the next time.
     var isRandom = false
+    /// Set for an equality by which a hash join finds the nodes of this slot.
+    var joinedSlot: Slot?
+
+    /// One condition for two that compare the same property with constants, which then is read once; nil for others.
+    func and(_ other: CompiledPredicate) -> CompiledPredicate? {
+        guard let a = vector, let b = other.vector, let property = a.comparedProperty,
+            b.comparedProperty.map({ $0 == property }) ?? false
+        else { return nil }
+        return CompiledPredicate(
+            test: { frame, row throws(GraphError) in try test(frame, row) == .true ? other.test(frame, row) : .false },
+            slots: slots, text: "\(text) AND \(other.text)", vector: .and(a, b))
+    }
 }

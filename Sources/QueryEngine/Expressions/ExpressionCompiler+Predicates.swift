@@ -44,10 +44,12 @@ extension ExpressionCompiler {
                 return try withMissingRule(try quantified(quantifier, variable, list, predicate), list)
             case .pattern(let part): return try exists(part, expression.offset)
             case .subquery(.exists, let body):
-                if let part = expression.barePattern, part.selector == nil, let test = try connection(part) {
+                if let part = expression.barePattern, part.selector == nil,
+                    let test = try connection(part, expression.offset)
+                {
                     return test
                 }
-                return try exists(body)
+                return try exists(body, expression.offset)
             case .function(let name, _, let arguments) where name == "has" || name == "exists":
                 return try has(name, arguments, expression)
             default: break

@@ -40,6 +40,23 @@ extension ExpressionCompiler {
         return subplan
     }
 
+    /// Lets the steps of a pattern or subquery run for a whole batch, if they take each row on its own.
+    ///
+    /// - Parameter endsAtFirst: whether one match is enough. A batch looks for all, so it may follow only one relationship.
+    private mutating func prepareBatches(_ planner: Planner, endsAtFirst: Bool, _ offset: Int) {
+        var hopCount = 0
+        for step in planner.steps {
+            switch step {
+            case .filter: guard step.isRowByRow else { return }
+            case .expand(let expansion) where expansion.length == nil: hopCount += expansion.isInto ? 0 : 1
+            default: return
+            }
+        }
+        guard locals.isEmpty, context.dialect == .cypher9, hopCount <= 1 || !endsAtFirst else { return }
+        let row = context.slot(.node)
+        rowCounts[offset] = .rowCount(Subplan(planner.steps, needed: [row], context: context), row: row)
+    }
+
     /// Plans a pattern with its WHERE.
     ///
     /// - Parameter mayDeclare: whether the pattern may introduce variables.
@@ -63,14 +80,15 @@ extension ExpressionCompiler {
 
     /// A pattern such as `(a)-->(b)` as a condition.
     mutating func exists(_ part: PatternPart, _ offset: Int) throws(GraphError) -> Predicate {
-        if let test = try connection(part) { return test }
+        if let test = try connection(part, offset) { return test }
         let (planner, locals) = try match(part, nil, mayDeclare: false, offset)
+        prepareBatches(planner, endsAtFirst: true, offset)
         return exists(subplan(planner, needed: [], locals))
     }
 
     /// A faster test for a single relationship between two known nodes, or between a known node and any other. Of the
     /// relationship only types may be given. nil for other patterns.
-    mutating func connection(_ part: PatternPart) throws(GraphError) -> Predicate? {
+    mutating func connection(_ part: PatternPart, _ offset: Int) throws(GraphError) -> Predicate? {
         guard part.shortest == .none, part.pathVariable == nil, part.relationships.count == 1,
             part.conditions.isEmpty, unboundMessage == nil
         else { return nil }
@@ -94,6 +112,7 @@ extension ExpressionCompiler {
         if let from = ends[0], let to = ends[1] {
             slots.formUnion([from, to])
             let number = context.connection(relationship.direction, types)
+            rowCounts[offset] = .connected(from, to, connection: number)
             let (a, b) = (from.index, to.index)
             return { frame, row in
                 let (x, y) = (frame.batch.columns[a].ids[row], frame.batch.columns[b].ids[row])
@@ -121,8 +140,9 @@ extension ExpressionCompiler {
         }
     }
 
-    mutating func exists(_ body: QueryBody) throws(GraphError) -> Predicate {
+    mutating func exists(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Predicate {
         let (planner, locals) = try plan(body)
+        prepareBatches(planner, endsAtFirst: true, offset)
         return exists(subplan(planner, needed: [], locals))
     }
 
@@ -136,8 +156,9 @@ extension ExpressionCompiler {
         return (planner, locals)
     }
 
-    mutating func count(_ body: QueryBody) throws(GraphError) -> Evaluator {
+    mutating func count(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Evaluator {
         let (planner, locals) = try plan(body)
+        prepareBatches(planner, endsAtFirst: false, offset)
         let subplan = subplan(planner, needed: planner.columns.map(\.slot), locals)
         return { frame, row throws(GraphError) in
             var count = 0

@@ -14,6 +14,8 @@ final class PlanContext {
     let options: QueryEngine.Options
     var references = References()
     var notifications: [QueryNotification] = []
+    /// What must hold in a transaction for the plan to be right there.
+    var assumptions: [Plan.Assumption] = []
     var isWrite = false
     /// What a client needs to run the plans inside expressions.
     var privilege = Privilege.anybody
@@ -90,6 +92,9 @@ struct ExpressionCompiler {
     /// When this is set, a variable that no substitution covers is an error with this text.
     var unboundMessage: ((String) -> String)?
     var slots: Set<Slot> = []
+    /// For the patterns and subqueries that can run for a whole batch, by their offset: what counts their rows. For a
+    /// condition the count only has to tell none from some.
+    var rowCounts: [Int: VectorExpression] = [:]
     /// The variables that expressions around this one bind. The innermost one is last.
     var locals: [(name: String, index: Int, types: TypeSet)] = []
 
@@ -164,7 +169,7 @@ struct ExpressionCompiler {
         case .pattern(let part): return try paths(part, expression.offset)
         case .patternComprehension(let part, let predicate, let result):
             return try patternComprehension(part, predicate, result, expression.offset)
-        case .subquery(.count, let body): return try count(body)
+        case .subquery(.count, let body): return try count(body, expression.offset)
         case .subquery(.collect, let body): return try collect(body)
         case .not, .and, .or, .xor, .compare, .in, .stringMatch, .isNull, .hasLabels, .quantifier,
             .subquery(.exists, _):

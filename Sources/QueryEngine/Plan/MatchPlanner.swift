@@ -25,6 +25,8 @@ struct MatchPlanner {
     var namesOutside: Set<String>?
     /// Whether nodes are scanned for each match of another part of the pattern.
     private(set) var hasCartesianProduct = false
+    /// The most nodes with which a part of the pattern has begun so far. There may be so many rows.
+    private(set) var scannedCount = 0.0
 
     struct Condition {
         let expression: Expression
@@ -41,6 +43,8 @@ struct MatchPlanner {
         /// Whether no further test is needed: the start of the search guarantees the condition, or its final test is
         /// planned.
         var isSettled = false
+        /// Set when a hash join finds the nodes of this slot by the condition.
+        var joinedSlot: Slot?
     }
 
     /// - Parameter conditions: first those of the pattern, then those of WHERE.
@@ -144,7 +148,9 @@ struct MatchPlanner {
 
     func add(_ condition: Condition, isLenient: Bool) throws(GraphError) {
         var compiler = planner.compiler()
-        planner.steps.append(.filter(try compiler.compilePredicate(condition.expression), isLenient: isLenient))
+        var predicate = try compiler.compilePredicate(condition.expression)
+        predicate.joinedSlot = condition.joinedSlot
+        planner.steps.append(.filter(predicate, isLenient: isLenient))
     }
 
     // MARK: Order
@@ -248,7 +254,9 @@ struct MatchPlanner {
                 planner.steps.append(.nodesByID(slot, try planner.compile(ids), mode))
                 return try bind(vertex)
             }
-            if let seek = seek(vertex: vertex), bestSeek.map({ seek.rowCount < $0.seek.rowCount }) ?? true {
+            if let seek = seek(vertex: vertex), !isWorseThanTable(seek, vertex),
+                bestSeek.map({ seek.rowCount < $0.seek.rowCount }) ?? true
+            {
                 bestSeek = (vertex, seek)
             }
             var cost = Double(nodes)
@@ -284,11 +292,14 @@ struct MatchPlanner {
         }
         if let bestSeek, bestSeek.seek.rowCount <= best.cost {
             try add(bestSeek.seek, graph.vertices[bestSeek.vertex].slot, of: graph.vertices[bestSeek.vertex].name)
+            scannedCount = max(scannedCount, bestSeek.seek.rowCount)
             return try bind(bestSeek.vertex)
         }
         let slot = graph.vertices[best.vertex].slot
-        let join = best.labels.count > 1 ? nil : try join(best.vertex, label: best.labels.first)
-        if !bound.isEmpty, join == nil { hasCartesianProduct = true }
+        let table = best.labels.count > 1 ? nil : try join(best.vertex, label: best.labels.first)
+        let join = table.map(Step.join)
+        if !bound.isEmpty, table?.nodeKeys.isEmpty ?? true { hasCartesianProduct = true }
+        scannedCount = max(scannedCount, best.cost)
         if best.labels.count > 1 {
             try scan(best.vertex, labels: best.labels)
         } else if let label = best.labels.first {
@@ -303,6 +314,15 @@ struct MatchPlanner {
             planner.steps.append(join ?? .allNodes(slot))
         }
         try bind(best.vertex)
+    }
+
+    /// Whether a seek would walk a large part of its index again for each of many rows, where an equality of the vertex's own
+    /// leaves far fewer nodes once and for all.
+    private func isWorseThanTable(_ seek: SeekCandidate, _ vertex: Int) -> Bool {
+        guard scannedCount > max(4, seek.rowCount / 100), case .range = seek.probe else { return false }
+        return ownConditions(of: vertex).contains {
+            if case .compare(.equal, _, _) = conditions[$0].expression.kind { true } else { false }
+        }
     }
 
     func conditionKinds(of vertex: Int) -> [Expression.Kind] {

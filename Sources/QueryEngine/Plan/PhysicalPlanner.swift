@@ -23,9 +23,9 @@ struct PhysicalPlanner {
                 index += 2
                 continue
             }
-            if recorder == nil, let filters = filters(steps, live, index) {
+            if recorder == nil, let (filters, end) = filters(steps, live, index) {
                 result.append(filters)
-                index += filters.conditions.count
+                index = end
                 continue
             }
             if recorder == nil, let projections = projections(steps, index) {
@@ -53,16 +53,19 @@ struct PhysicalPlanner {
         return result
     }
 
-    /// Makes a single operator for conditions that follow one another.
-    private func filters(_ steps: [Step], _ live: [Set<Slot>], _ index: Int) -> FilterPlan? {
+    /// Makes a single operator for conditions that follow one another, and returns it with the step after them.
+    private func filters(_ steps: [Step], _ live: [Set<Slot>], _ start: Int) -> (FilterPlan, end: Int)? {
         var conditions: [FilterPlan.Condition] = []
-        while index + conditions.count < steps.count,
-            case .filter(let predicate, let isLenient) = steps[index + conditions.count]
-        {
-            let slots = Self.sorted(live[index + conditions.count + 1])
-            conditions.append(.init(predicate: predicate, isLenient: isLenient, slots: slots))
+        var end = start
+        while end < steps.count, case .filter(var predicate, let isLenient) = steps[end] {
+            end += 1
+            if !isLenient, let last = conditions.last, !last.isLenient, let both = last.predicate.and(predicate) {
+                conditions.removeLast()
+                predicate = both
+            }
+            conditions.append(.init(predicate: predicate, isLenient: isLenient, slots: Self.sorted(live[end])))
         }
-        return conditions.isEmpty ? nil : FilterPlan(conditions: conditions)
+        return conditions.isEmpty ? nil : (FilterPlan(conditions: conditions), end)
     }
 
     /// Makes a single operator for projections that follow one another.
@@ -86,10 +89,9 @@ struct PhysicalPlanner {
         guard let step, context.options.mergesRows, context.dialect == .cypher9 else { return nil }
         switch step {
         case .sort(let keys, _, .some):
-            guard let first = key(keys[0].slot)?.vector, var sort = make(step, after, carried: []) as? SortPlan else {
-                return nil
-            }
-            sort.deferred = .init(projection: projection, inputs: Self.sorted(inputs), firstKey: first)
+            let first = keys.map { key($0.slot)?.vector }.prefix { $0 != nil }.compactMap { $0 }
+            guard !first.isEmpty, var sort = make(step, after, carried: []) as? SortPlan else { return nil }
+            sort.deferred = .init(projection: projection, inputs: Self.sorted(inputs), firstKeys: first)
             return [sort]
         case .distinct(let slots):
             let keys = slots.compactMap(key)
@@ -100,7 +102,7 @@ struct PhysicalPlanner {
 
     /// Lets threads share the beginning of a query, from its scan to an aggregation or a sort with a limit.
     func sharingScan(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan] {
-        guard let scan = operators.first as? ScanPlan, scan.slot.holding == .node,
+        guard let scan = operators.first as? ScanPlan,
             let end = operators.prefix(64).firstIndex(where: { $0 is AggregatePlan || $0 is SortPlan })
         else { return operators }
         let shared = SharedScanPlan(
@@ -150,6 +152,8 @@ struct PhysicalPlanner {
             let label = join.label.map { context.references.name(.label, $0) }
             return JoinedScanPlan(scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join)
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
+        case .relationshipsByType(let slot, let type):
+            return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
         case .nodesByID(let slot, let ids, let mode):
             return IDSeekPlan(slot: slot, ids: ids.evaluate, mode: mode, carried: carried)
         case .relationshipsByID(let slot, let ids):

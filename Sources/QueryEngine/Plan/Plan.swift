@@ -5,7 +5,27 @@ internal import Storage
 
 /// A plan that can run: a list of operators with compiled expressions. It never changes, and all executions share it.
 struct Plan: Sendable {
+    /// A fact about the graph.
+    enum Assumption: Sendable {
+        /// The property tells all nodes with the label apart.
+        case identifies(key: String, label: String)
+        case allNodesHave(label: String)
+
+        func holds(in transaction: Transaction) -> Bool {
+            switch self {
+            case .identifies(let key, let label):
+                guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
+                else { return false }
+                return transaction.identifies(key, nodesWithLabels: [label])
+            case .allNodesHave(let label):
+                return transaction.token(.label, label).map(transaction.nodeCount(label:)) == transaction.nodeCount()
+            }
+        }
+    }
+
     let dialect: Dialect
+    /// In a transaction where one of them does not hold, another plan must run.
+    let assumptions: [Assumption]
     let operators: [any OperatorPlan]
     let references: References
     let slotCount: Int
@@ -41,6 +61,7 @@ struct Plan: Sendable {
         batchRowCount = max(1, options.batchRowCount)
         vectorRowCountMinimum = max(1, options.vectorRowCountMinimum)
         dialect = logical.context.dialect
+        assumptions = logical.context.assumptions
         columns = logical.columns
         isWrite = logical.isWrite
         // A statement that writes may introduce the names itself.

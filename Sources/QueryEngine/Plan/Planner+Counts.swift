@@ -32,6 +32,7 @@ extension Planner {
             case .allNodes(let slot): return (0...1, .nodes(label: nil), [slot])
             case .nodesByLabel(let slot, let label): return (0...1, .nodes(label: label), [slot])
             case .allRelationships(let slot): return (0...1, .relationships(type: nil), [slot])
+            case .relationshipsByType(let slot, let type): return (0...1, .relationships(type: type), [slot])
             default: return nil
             }
         case 2:
@@ -41,42 +42,6 @@ extension Planner {
             return (0...2, .relationships(type: expansion.types.first), [expansion.relationship])
         default: return nil
         }
-    }
-
-    /// The same for relationships between nodes with labels that all nodes have. Each execution checks that they still
-    /// do, and counts one by one if not.
-    func answerLabelledCountFromStore() {
-        guard options.mergesRows, steps.count > 2, case .nodesByLabel(_, let first) = steps[0],
-            case .expand(let expansion) = steps[1], expansion.length == nil, !expansion.isInto,
-            expansion.direction != .both, expansion.types.count <= 1
-        else { return }
-        var (end, names) = (2, [context.references.name(.label, first)])
-        while end < steps.count - 1, case .filter(let predicate, _) = steps[end], let label = predicate.label {
-            names.append(label)
-            end += 1
-        }
-        let labels = names
-        let tokens = labels.map { transaction.token(.label, context.references.names[$0].text) }
-        guard case .aggregate(let keys, let aggregates) = steps[end], keys.isEmpty, aggregates.count == 1,
-            let count = aggregates.first, count.function == .count, !count.isDistinct,
-            count.argument == nil || count.argumentSlot != nil,
-            tokens.allSatisfy({ $0.map(transaction.nodeCount(label:)) == transaction.nodeCount() })
-        else { return }
-        func branch(_ areOfAll: Bool, _ counting: [Step]) -> Step.Branch {
-            let test = CompiledPredicate(
-                test: { frame, _ in Truth(labels.allSatisfy(frame.isLabelOfAll) == areOfAll) }, slots: [],
-                text: areOfAll ? "all nodes have the labels" : "some node lacks a label")
-            return .init(steps: [.filter(test, isLenient: false)] + counting, columns: [count.slot])
-        }
-        let part = context.slot(.value)
-        let stored = Step.count(.relationships(type: expansion.types.first), [count.slot])
-        let sum = Step.Aggregate(
-            function: .sum, argument: .reading(part), argumentSlot: part, isDistinct: false, slot: count.slot,
-            text: count.text)
-        steps[...end] = [
-            .union([branch(true, [stored]), branch(false, Array(steps[...end]))], outputs: [part]),
-            .aggregate(keys: [], aggregates: [sum]),
-        ]
     }
 
     /// Counts relationships by the degrees of nodes, where an expansion makes rows only to be counted. There is then a
@@ -91,7 +56,7 @@ extension Planner {
                 start -= 1
             }
             guard case .expand(let expansion) = steps[start], labels.allSatisfy({ $0.slots == [expansion.to] }),
-                let counted = replacement(expansion, to: labels.compactMap(\.label), keys, aggregates)
+                let counted = replacement(expansion, at: start, to: labels.compactMap(\.label), keys, aggregates)
             else { continue }
             steps.replaceSubrange(start...index, with: counted)
             return countDegrees()
@@ -100,7 +65,7 @@ extension Planner {
 
     /// The steps that count by degrees; nil unless the expansion's rows are needed for nothing but their number.
     private func replacement(
-        _ expansion: Step.Expansion, to labels: [Int], _ keys: [(expression: Compiled, slot: Slot)],
+        _ expansion: Step.Expansion, at start: Int, to labels: [Int], _ keys: [(expression: Compiled, slot: Slot)],
         _ aggregates: [Step.Aggregate]
     ) -> [Step]? {
         let found = [expansion.to, expansion.relationship]
@@ -127,6 +92,13 @@ extension Planner {
         let isConnected = CompiledPredicate(
             test: { Truth(degree($0, $1) > 0) }, slots: [node], text: "\(text) > 0",
             vector: .compare(.greater, vector, .literal(.integer(0))))
+        if isGroupOfItsOwn(node, keys, before: start) {
+            var (items, copies) = (aggregates.map { (expression: count, slot: $0.slot) }, [Step]())
+            for key in keys {
+                if key.slot.isID { copies.append(.entity(from: node, to: key.slot)) } else { items.append(key) }
+            }
+            return [.filter(isConnected, isLenient: false)] + copies + [.project(items)]
+        }
         let sums = aggregates.map { aggregate in
             Step.Aggregate(
                 function: .sum, argument: count, argumentSlot: nil, isDistinct: false, slot: aggregate.slot,
@@ -135,6 +107,34 @@ extension Planner {
         return (keys.isEmpty ? [] : [.filter(isConnected, isLenient: false)]) + [
             .aggregate(keys: keys, aggregates: sums)
         ]
+    }
+
+    /// Whether each row before a step has another node, and the keys tell all nodes apart. Then there is nothing to group.
+    ///
+    /// If it is a property that tells them apart, the plan holds only while that is so: see ``PlanContext/assumptions``.
+    private func isGroupOfItsOwn(_ node: Slot, _ keys: [(expression: Compiled, slot: Slot)], before end: Int) -> Bool {
+        // An aggregation also keeps reading apart from writing.
+        guard context.dialect == .cypher9, !context.isWrite, !context.commitsParts,
+            steps[1..<max(end, 1)].allSatisfy({ if case .filter = $0 { true } else { false } }),
+            keys.allSatisfy({ !$0.slot.isID || $0.expression.slots == [node] })
+        else { return false }
+        let label: String?
+        switch steps[0] {
+        case .allNodes(node): label = nil
+        case .nodesByLabel(node, let name): label = name
+        case .indexSeek(let seek) where seek.slot == node: label = seek.name
+        default: return false
+        }
+        if keys.contains(where: \.slot.isID) { return true }
+        guard options.makesAssumptions, let label, let token = transaction.token(.label, label) else { return false }
+        for case .nodeProperty(node, let key) in keys.map(\.expression.shape) {
+            guard let number = transaction.token(.propertyKey, context.references.names[key].text),
+                transaction.index(label: token, keys: [number]) != nil
+            else { continue }
+            context.assumptions.append(.identifies(key: context.references.names[key].text, label: label))
+            return true
+        }
+        return false
     }
 }
 

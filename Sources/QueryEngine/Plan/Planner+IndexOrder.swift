@@ -26,6 +26,7 @@ extension Planner {
             case .sort(var keys, let skip, let limit):
                 guard limit != nil, let first = keys.first, columns.contains(first.slot) else { return }
                 seek.order = first.isDescending ? .descending : .ascending
+                seek.wantedCounts = [skip, limit].compactMap { $0 }
                 keys[0].isIndexOrder = true
                 steps[0] = .indexSeek(seek)
                 steps[index] = .sort(keys, skip: skip, limit: limit)

@@ -53,8 +53,8 @@ final class Planner {
             planner.steps = [.accounts(command.action, texts: texts)]
         case .query(let body):
             try planner.plan(body)
+            planner.rewriteForWholeGraph()
             planner.answerCountsFromStore()
-            planner.answerLabelledCountFromStore()
             planner.countDegrees()
             planner.takeOrderFromIndex()
         }

@@ -6,7 +6,11 @@ extension [Step] {
     /// AS age RETURN age, count(age)` then groups vectors, and makes no values.
     func inliningProjections() -> [Step] {
         var result: [Step] = []
-        for step in self {
+        for var step in self {
+            if let merged = result.last.flatMap(step.takingOver) {
+                result.removeLast()
+                step = merged
+            }
             guard case .aggregate(let keys, let aggregates) = step, case .project(let items)? = result.last,
                 let inlined = Self.inline(items, keys, aggregates)
             else {
@@ -60,5 +64,19 @@ extension [Step] {
                     text: aggregate.text))
         }
         return .aggregate(keys: newKeys, aggregates: newAggregates)
+    }
+}
+
+extension Step {
+    /// One step for `WITH DISTINCT x` and this one, if this only has aggregates of x: they can be distinct themselves.
+    fileprivate func takingOver(_ before: Step) -> Step? {
+        guard case .distinct(let slots) = before, let slot = slots.first, slots.count == 1, !slot.isID,
+            case .aggregate(let keys, let aggregates) = self, keys.isEmpty, aggregates.count == 1,
+            let only = aggregates.first, only.argumentSlot == slot, only.parameter == nil
+        else { return nil }
+        let distinct = Aggregate(
+            function: only.function, argument: only.argument, argumentSlot: slot, isDistinct: true, slot: only.slot,
+            text: "\(only.text) of distinct values")
+        return .aggregate(keys: [], aggregates: [distinct])
     }
 }

@@ -248,7 +248,8 @@ extension Step {
     /// Whether the step handles each row on its own, turns equal rows into equal rows, and has no side effects.
     var isRowByRow: Bool {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .join,
+        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
+            .indexSeek, .join,
             .endpoints,
             .entity, .path, .unwind, .unwindRange:
             true

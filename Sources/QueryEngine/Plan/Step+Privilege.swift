@@ -5,7 +5,8 @@ extension Step {
     /// What a client needs to run the step. A new step has to say it here.
     var privilege: Privilege {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .join, .expand,
+        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
+            .indexSeek, .join, .expand,
             .distinctWalk, .endpoints, .entity, .path, .count, .shortestPath, .repetition, .pathSelection, .startIndex:
             return .read
         // These only work with the values of their rows.

@@ -6,7 +6,8 @@ extension Step {
     /// The slots that the step needs from the rows before it.
     var reads: Set<Slot> {
         switch self {
-        case .allNodes, .nodesByLabel, .allRelationships, .eager, .count, .schema, .accounts: return []
+        case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .eager, .count, .schema, .accounts:
+            return []
         // These depend on the slots that are needed afterwards: see `liveSlots`.
         case .optional, .apply, .inTransactions, .union, .merge, .forEach: return []
         case .createUnique(let pattern):
@@ -69,6 +70,7 @@ extension Step {
     var writes: Set<Slot> {
         switch self {
         case .allNodes(let slot), .nodesByLabel(let slot, _), .nodesByID(let slot, _, _), .allRelationships(let slot),
+            .relationshipsByType(let slot, _),
             .relationshipsByID(let slot, _), .entity(_, let slot), .path(let slot, _), .unwind(_, let slot),
             .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
             return [slot]

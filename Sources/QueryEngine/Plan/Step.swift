@@ -10,6 +10,7 @@ indirect enum Step: Sendable {
     case nodesByLabel(Slot, label: String)
     case nodesByID(Slot, Compiled, IDSeekMode)
     case allRelationships(Slot)
+    case relationshipsByType(Slot, type: String)
     case relationshipsByID(Slot, Compiled)
     case indexSeek(IndexSeek)
     case join(Join)
@@ -76,12 +77,14 @@ indirect enum Step: Sendable {
         var takesElementIDs: Bool { self == .equalElementID || self == .elementIDList }
     }
 
-    /// A scan of nodes that may leave out those whose keys differ from the row's.
+    /// A scan of nodes that may leave out those whose keys differ from the row's, and those that fail a test.
     struct Join: Sendable {
         let slot: Slot
         let label: String?
         var nodeKeys: [Compiled] = []
         var rowKeys: [Compiled] = []
+        /// Conditions that read nothing but the node.
+        var tests: [CompiledPredicate] = []
     }
 
     struct Branch: Sendable {
@@ -208,6 +211,8 @@ indirect enum Step: Sendable {
         /// The conditions that the seek guarantees. They are tested when the index has been dropped. They are also
         /// tested for values that the index treats as equal but a query does not.
         let test: CompiledPredicate?
+        /// With an order, the numbers after SKIP and LIMIT.
+        var wantedCounts: [Compiled] = []
         /// Set when the first rows in this order of the index may be enough.
         var order: IndexOrder?
     }

@@ -81,7 +81,8 @@ extension Step {
     /// Whether each row that it passes on was read from the store.
     var readsRows: Bool {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByID, .indexSeek, .expand, .join,
+        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
+            .indexSeek, .expand, .join,
             .distinctWalk,
             .endpoints, .shortestPath, .startIndex, .count:
             true
@@ -95,6 +96,10 @@ extension Step {
         case .nodesByLabel(let slot, let label): return "NodeByLabelScan #\(slot.index) :\(label)"
         case .nodesByID(let slot, let ids, _): return "NodeByIdSeek #\(slot.index) \(ids.text)"
         case .allRelationships(let slot): return "AllRelationshipsScan #\(slot.index)"
+        case .relationshipsByType(let slot, let type): return "RelationshipTypeScan #\(slot.index) :\(type)"
+        case .join(let join) where join.nodeKeys.isEmpty:
+            let tests = join.tests.map(\.text).joined(separator: ", ")
+            return "CartesianProduct #\(join.slot.index)\(join.label.map { " :\($0)" } ?? "") \(tests)"
         case .relationshipsByID(let slot, let ids): return "RelationshipByIdSeek #\(slot.index) \(ids.text)"
         case .indexSeek(let seek):
             let kind = seek.slot.holding == .node ? "NodeIndexSeek" : "RelationshipIndexSeek"

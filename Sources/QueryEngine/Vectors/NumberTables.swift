@@ -8,12 +8,29 @@ struct IntegerTable {
     private var shift: UInt64 = 0
     private var hashedCount = 0
     private var count = 0
+    /// How many integers were looked up in bulk. The more, the longer an array is worth its making.
+    private var lookUpCount = 0
+    private static let wideCountMaximum = 1 << 18
 
     /// The number of an integer; -1 when it has none.
     @inline(__always)
     func find(_ key: Int64) -> Int {
         if UInt64(bitPattern: key) < UInt64(truncatingIfNeeded: direct.count) { return Int(direct[Int(key)]) }
         return hashedCount == 0 ? -1 : Int(entries[place(of: key)].number)
+    }
+
+    /// Looks up keys from a row on, as long as they index the array and have a number. Returns the row at which it stopped.
+    @inline(__always)
+    func find(_ keys: UnsafePointer<Int64>, from first: Int, into numbers: UnsafeMutableBufferPointer<Int>) -> Int {
+        direct.lookUp(keys, from: first, into: numbers)
+    }
+
+    /// Call it before so many look-ups.
+    mutating func expect(_ moreCount: Int) {
+        let before = lookUpCount
+        lookUpCount = min(before + moreCount, Self.wideCountMaximum)
+        // Whenever the number has doubled.
+        if hashedCount > 0, lookUpCount.leadingZeroBitCount < before.leadingZeroBitCount { grow(including: -1) }
     }
 
     @inline(__always)
@@ -38,7 +55,7 @@ struct IntegerTable {
 
     private mutating func grow(including key: Int64) {
         let hashed = entries.filter { $0.number >= 0 }
-        let limit = Int64(max(256, 16 * count))
+        let limit = Int64(max(256, 16 * count, lookUpCount))
         let highest = hashed.reduce(key < limit ? key : -1) { $1.key < limit ? max($0, $1.key) : $0 }
         if highest >= direct.count {
             direct.append(contentsOf: repeatElement(-1, count: max(256, Int(highest + highest / 2)) - direct.count))
@@ -52,11 +69,28 @@ struct IntegerTable {
 
     /// Keeps the memory of a small table.
     mutating func removeAll() {
+        lookUpCount = 0
         if count == 0 { return }
         guard direct.count + 4 * entries.count <= 1 << 13 else { return self = IntegerTable() }
         direct.withUnsafeMutableBufferPointer { $0.update(repeating: -1) }
         if hashedCount > 0 { entries.withUnsafeMutableBufferPointer { $0.update(repeating: (0, -1)) } }
         (count, hashedCount) = (0, 0)
+    }
+}
+
+extension ContiguousArray<Int32> {
+    /// Writes the elements that keys index to `numbers`, from a row on. Stops at a key outside of the array, and at a
+    /// negative element. Returns the row at which it stopped.
+    @inline(__always)
+    func lookUp(_ keys: UnsafePointer<Int64>, from first: Int, into numbers: UnsafeMutableBufferPointer<Int>) -> Int {
+        withUnsafeBufferPointer { elements in
+            for row in Range(uncheckedBounds: (first, numbers.count)) {
+                let key = Int(truncatingIfNeeded: keys[row])
+                guard UInt(bitPattern: key) < UInt(bitPattern: elements.count), elements[key] >= 0 else { return row }
+                numbers[row] = Int(elements[key])
+            }
+            return numbers.count
+        }
     }
 }
 

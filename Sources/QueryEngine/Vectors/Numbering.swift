@@ -17,6 +17,10 @@ struct ValueNumbering {
     /// The numbers of false, true and null.
     private var constants = SIMD3<Int>(repeating: -1)
 
+    var hasNull: Bool { constants[2] >= 0 }
+    /// Whether it has neither NaN nor a list or the like. `=` is not true for NaN, nor for a list that holds null.
+    var isPlain: Bool { others.isEmpty && floats.find(Self.bits(.nan)) < 0 }
+
     /// Its memory, roughly.
     var byteCount: Int { addSaturating(count * 32 + texts.byteCount, otherByteCount) }
 
@@ -43,6 +47,7 @@ struct ValueNumbering {
         let cells = vector.cells
         numbers.overwrite(count: cells.count) { numbers in
             switch vector.kind {
+            case .integer where !vector.hasNulls: number(integers: cells.words, into: numbers)
             case .integer:
                 for row in cells.rows {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.words[row])
@@ -58,7 +63,17 @@ struct ValueNumbering {
         }
     }
 
-    /// A segment keeps a string that occurs often only once. Its address then tells its number.
+    /// - Parameter keys: may be the memory of `numbers`.
+    mutating func number(integers keys: UnsafePointer<Int64>, into numbers: UnsafeMutableBufferPointer<Int>) {
+        integers.expect(numbers.count)
+        var row = 0
+        while row < numbers.count {
+            row = integers.find(keys, from: row, into: numbers)
+            if row < numbers.count { (numbers[row], row) = (number(keys[row]), row + 1) }
+        }
+    }
+
+    /// Rows that have the same text often have it at the same address, too.
     private mutating func number(texts cells: Vector.Cells, into numbers: UnsafeMutableBufferPointer<Int>) {
         withUnsafeTemporaryAllocation(of: Int32.self, capacity: cells.count < 256 ? 256 : 4096) { earlierRows in
             earlierRows.initialize(repeating: 0)
@@ -87,11 +102,15 @@ struct ValueNumbering {
 
     private mutating func number(_ float: Double) -> Int {
         if let integer = Int64(exactly: float) { return number(integer) }
-        let bits = Int64(bitPattern: (float.isNaN ? .nan : float).bitPattern.byteSwapped)
+        let bits = Self.bits(float)
         let known = floats.find(bits)
         if known >= 0 || isClosed { return known }
         floats.insert(bits, count)
         return takeNumber()
+    }
+
+    private static func bits(_ float: Double) -> Int64 {
+        Int64(bitPattern: (float.isNaN ? .nan : float).bitPattern.byteSwapped)
     }
 
     private mutating func number(_ text: UnsafeRawBufferPointer) -> Int {
@@ -114,10 +133,13 @@ struct ValueNumbering {
         numbers.withUnsafeMutableBufferPointer { numbers in
             for row in numbers.indices {
                 let (a, b) = (numbers[row], others[row])
-                // Pairs of small numbers become small integers (Szudzik 2006), which need no hashing.
+                // Pairs of small numbers become small integers (Szudzik 2006), which need no hashing. A closed table has
+                // no number for -1.
                 let larger = max(a, b)
-                numbers[row] = a | b < 0 ? -1 : number(Int64(larger &* larger &+ larger &+ a &- b))
+                numbers[row] = a | b < 0 ? -1 : larger &* larger &+ larger &+ a &- b
             }
+            guard let start = UnsafeRawPointer(numbers.baseAddress) else { return }
+            number(integers: start.assumingMemoryBound(to: Int64.self), into: numbers)
         }
     }
 
@@ -129,129 +151,5 @@ struct ValueNumbering {
         if !texts.isEmpty { texts = TextTable() }
         if !others.isEmpty { others = [:] }
         (count, otherByteCount, constants) = (0, 0, SIMD3(repeating: -1))
-    }
-}
-
-/// Numbers the combinations of values that rows have for one or more keys, in the order in which they first appear.
-struct RowNumbering {
-    /// Where the values of a key are, for the rows that were numbered last.
-    private enum Source {
-        case slot(Slot)
-        case vector(Vector)
-        case values(ContiguousArray<Value>)
-    }
-
-    /// The number of each row.
-    private(set) var numbers: ContiguousArray<Int> = []
-    /// The first row of each combination that is new.
-    private(set) var newRows: ContiguousArray<Int> = []
-    /// One for the first key. For each other key one for its values, and one for their pairs with all before.
-    private var tables: ContiguousArray<ValueNumbering>
-    private var sources: ContiguousArray<Source> = []
-    private var others: ContiguousArray<Int> = []
-    private var heldByteCount = 0
-
-    init(keyCount: Int) { tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1)) }
-
-    var count: Int { tables[tables.count - 1].count }
-
-    /// From now on new combinations get -1.
-    mutating func close() { for index in tables.indices { tables[index].isClosed = true } }
-
-    /// Numbers the rows of the frame's batch. Throws what the keys throw, and `.queryMemory`.
-    ///
-    /// - Parameter groups: numbers that count as one more key, before the others.
-    mutating func number(
-        _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
-    ) throws(GraphError) {
-        var next = count
-        sources.removeAll(keepingCapacity: true)
-        if let groups { numbers = groups }
-        for (place, key) in keys.enumerated() {
-            let index = groups == nil ? place : place + 1
-            if index == 0 {
-                sources.append(try Self.number(key, &tables[0], frame, &vectors, into: &numbers))
-            } else {
-                sources.append(try Self.number(key, &tables[2 * index - 1], frame, &vectors, into: &others))
-                tables[2 * index].pair(&numbers, others)
-            }
-        }
-        newRows.removeAll(keepingCapacity: true)
-        guard count > next else { return }
-        for row in numbers.indices where numbers[row] == next {
-            newRows.append(row)
-            next += 1
-        }
-        let byteCount = tables.indices.reduce(0) { addSaturating($0, tables[$1].byteCount) }
-        defer { heldByteCount = byteCount }
-        try frame.hold(byteCount - heldByteCount)
-    }
-
-    private static func number(
-        _ key: Compiled, _ table: inout ValueNumbering, _ frame: Frame, _ vectors: inout VectorEvaluator,
-        into numbers: inout ContiguousArray<Int>
-    ) throws(GraphError) -> Source {
-        if case .slot(let slot) = key.shape {
-            let column = frame.batch.columns[slot.index]
-            numbers.overwrite(count: frame.batch.rowCount) { numbers in
-                for row in numbers.indices {
-                    // UNWIND and expansions repeat a row's values.
-                    if !slot.isID, row > 0, case .string(let text) = column.values[row],
-                        case .string(let earlier) = column.values[row - 1], text === earlier
-                    {
-                        numbers[row] = numbers[row - 1]
-                        continue
-                    }
-                    numbers[row] =
-                        slot.isID ? table.number(Int64(bitPattern: column.ids[row])) : table.number(column.values[row])
-                }
-            }
-            return .slot(slot)
-        }
-        if let vector = vectors.evaluate(key.vector, frame) {
-            table.number(vector, into: &numbers)
-            return .vector(vector)
-        }
-        var values: ContiguousArray<Value> = []
-        var byteCount = 0
-        numbers.removeAll(keepingCapacity: true)
-        for row in 0..<frame.batch.rowCount {
-            values.append(try key.evaluate(frame, row))
-            numbers.append(table.number(values[row]))
-            byteCount = addSaturating(byteCount, values[row].byteCount)
-            try frame.requireRoom(forValueOf: byteCount)
-        }
-        return .values(values)
-    }
-
-    /// The value of a key in one of the rows that were numbered last.
-    func value(ofKey key: Int, _ row: Int, _ frame: Frame) -> Value {
-        switch sources[key] {
-        case .slot(let slot): frame.batch.value(slot, row)
-        case .vector(let vector): vector.value(row)
-        case .values(let values): values[row]
-        }
-    }
-
-    /// The same for all of ``newRows``.
-    func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
-        if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
-        return newRows.map { value(ofKey: key, $0, frame) }
-    }
-
-    /// Whether the value of a key is null in a row.
-    func isNull(key: Int, _ row: Int, _ frame: Frame) -> Bool {
-        if case .vector(let vector) = sources[key] {
-            vector.cells.isNull[row]
-        } else {
-            value(ofKey: key, row, frame).isNull
-        }
-    }
-
-    mutating func removeAll() {
-        for index in tables.indices { tables[index].removeAll() }
-        if !sources.isEmpty { sources.removeAll(keepingCapacity: true) }
-        if numbers.capacity > 1 << 12 { (numbers, newRows, others) = ([], [], []) }
-        heldByteCount = 0
     }
 }

@@ -83,6 +83,19 @@ extension Vector {
         return true
     }
 
+    /// The same with one number for all rows. Returns false unless both are integers, or both floats.
+    @inline(never)
+    func compare(_ comparison: Expression.Comparison, _ a: Vector, with value: Value) -> Bool {
+        let x = a.cells
+        switch (a.kind, value) {
+        case (.integer, .integer(let b)): compare(comparison, x.count, { x.words[$0] }, { _ in b })
+        case (.float, .float(let b)): compare(comparison, x.count, { x.float($0) }, { _ in b })
+        default: return false
+        }
+        takeNulls(of: a)
+        return true
+    }
+
     @inline(__always)
     private func compare<T: Comparable>(
         _ comparison: Expression.Comparison, _ count: Int, _ a: (Int) -> T, _ b: (Int) -> T
@@ -138,6 +151,7 @@ extension Vector {
     // MARK: Numbers
 
     func calculate(_ operation: Expression.Arithmetic, _ a: Vector, _ b: Vector) -> Bool {
+        if operation == .add, a.kind == .text, b.kind == .text { return join(a, b) }
         guard a.isNumeric, b.isNumeric else { return false }
         let (x, y) = (a.cells, b.cells)
         var fails = false
@@ -183,7 +197,43 @@ extension Vector {
         return true
     }
 
+    /// Calls a function with the values of each row.
+    func call(_ body: FunctionBody, _ arguments: [Vector], _ frame: Frame) -> Bool {
+        let first = arguments[0]
+        begin(.null, count: first.cells.count)
+        var values: [Value] = []
+        for row in cells.rows {
+            let result: Value?
+            switch body {
+            case .one(let one): result = try? one(frame, first.value(row))
+            case .either(let one, _) where arguments.count == 1: result = try? one(frame, first.value(row))
+            case .two(let two): result = try? two(frame, first.value(row), arguments[1].value(row))
+            case .either(_, let more), .values(let more):
+                if row == 0 { values = arguments.map { _ in .null } }
+                for index in arguments.indices { values[index] = arguments[index].value(row) }
+                result = try? more(frame, values)
+            case .many: result = nil
+            }
+            guard let result, set(row, result) else { return false }
+        }
+        return true
+    }
+
     // MARK: Results
+
+    func append(to values: inout ContiguousArray<Value>) {
+        let cells = cells
+        switch kind {
+        case .integer where !hasNulls: values.append(count: cells.count) { .integer(cells.words[$0]) }
+        case .float where !hasNulls: values.append(count: cells.count) { .float(cells.float($0)) }
+        default: values.append(count: cells.count, value)
+        }
+    }
+
+    var trueCount: Int {
+        let cells = cells
+        return cells.rows.reduce(0) { $0 &+ Int(cells.words[$1]) }
+    }
 
     /// Replaces `rows` by those that are true, or with false by all others.
     func select(_ wanted: Bool = true, into rows: inout ContiguousArray<Int>) {

@@ -46,9 +46,46 @@ extension Vector {
         return true
     }
 
+    /// - Parameter length: in characters.
+    func cut(_ a: Vector, last length: Int) -> Bool {
+        guard a.kind == .text, length >= 0 else { return false }
+        let x = a.cells
+        begin(.text, count: x.count)
+        for row in x.rows {
+            let text = x.text(row)
+            var (start, left) = (text.count, length)
+            while start > 0, left > 0 {
+                start -= 1
+                if !UTF8.isContinuation(text[start]) { left -= 1 }
+            }
+            cells.set(row, UnsafeRawBufferPointer(rebasing: text[start...]))
+        }
+        takeNulls(of: a)
+        return true
+    }
+
+    func join(_ a: Vector, _ b: Vector) -> Bool {
+        let (x, y) = (a.cells, b.cells)
+        guard x.rows.reduce(0, { $0 + x.lengths[$1] + y.lengths[$1] }) < Self.madeByteCountMaximum else { return false }
+        begin(.text, count: x.count)
+        for row in x.rows {
+            let target = makeText(row, byteCount: x.lengths[row] + y.lengths[row])
+            target.copyMemory(from: x.text(row))
+            UnsafeMutableRawBufferPointer(rebasing: target[x.lengths[row]...]).copyMemory(from: y.text(row))
+        }
+        takeNulls(of: a)
+        takeNulls(of: b)
+        return true
+    }
+
+    /// Longer texts are made row by row, where the query's limit of memory counts them.
+    private static let madeByteCountMaximum = 256 << 10
+
     func changeCase(_ a: Vector, toUpper: Bool) -> Bool {
         let x = a.cells
-        guard a.kind == .text, x.rows.reduce(0, { $0 + x.lengths[$1] }) < 4 << 20 else { return false }
+        guard a.kind == .text, x.rows.reduce(0, { $0 + x.lengths[$1] }) < Self.madeByteCountMaximum else {
+            return false
+        }
         begin(.text, count: x.count)
         let firstLetter = UInt8(ascii: toUpper ? "a" : "A")
         for row in x.rows {
@@ -106,7 +143,14 @@ extension UnsafeRawBufferPointer {
 
     /// Negative, 0 or positive. The order of UTF-8 bytes is that of code points.
     func order(_ other: Self) -> Int {
-        for index in 0..<Swift.min(count, other.count) where self[index] != other[index] {
+        let common = Swift.min(count, other.count)
+        var start = 0
+        while start &+ 8 <= common {
+            let (a, b) = (word(start).bigEndian, other.word(start).bigEndian)
+            if a != b { return a < b ? -1 : 1 }
+            start &+= 8
+        }
+        for index in start..<common where self[index] != other[index] {
             return Int(self[index]) - Int(other[index])
         }
         return count - other.count

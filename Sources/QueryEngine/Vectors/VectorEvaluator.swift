@@ -78,8 +78,18 @@ struct VectorEvaluator {
         case .degree(let slot, let number, let labels):
             frame.connections[number].degrees(frame, of: frame.batch.columns[slot.index].ids, labels, into: result)
             return true
+        case .connected(let from, let to, let number):
+            let columns = (from: frame.batch.columns[from.index].ids, to: frame.batch.columns[to.index].ids)
+            frame.connections[number].test(frame, from: columns.from, to: columns.to, into: result)
+            return true
         case .compare(let comparison, let a, let b):
-            return two(a, b) { result.compare(comparison, $0, $1, frame.textUnit) }
+            guard let x = compute(a, frame) else { return false }
+            if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0),
+                result.compare(comparison, x, with: value)
+            {
+                return true
+            }
+            return one(b) { result.compare(comparison, x, $0, frame.textUnit) }
         case .arithmetic(let operation, let a, let b): return two(a, b) { result.calculate(operation, $0, $1) }
         case .not(let a): return one(a, result.negate)
         case .and(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 0) }
@@ -100,6 +110,13 @@ struct VectorEvaluator {
             guard case .integer(let start)? = try? start(frame, 0), case .integer(let length)? = try? length(frame, 0)
             else { return false }
             return one(a) { result.cut($0, from: Int(start), length: Int(length)) }
+        case .right(let a, let length):
+            guard case .integer(let length)? = try? length(frame, 0) else { return false }
+            return one(a) { result.cut($0, last: Int(length)) }
+        case .call(let body, let arguments):
+            let vectors = arguments.compactMap { compute($0, frame) }
+            return vectors.count == arguments.count && result.call(body, vectors, frame)
+        case .rowCount(let subplan, let row): return frame.countRows(of: subplan, row: row, into: result)
         }
     }
 

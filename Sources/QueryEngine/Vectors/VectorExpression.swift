@@ -1,6 +1,8 @@
 internal import Cypher
 internal import GraphModel
 
+typealias FunctionBody = Function.Body
+
 /// An expression that ``VectorEvaluator`` can compute for all rows of a batch at once. Names are numbers in the plan's
 /// ``References``.
 indirect enum VectorExpression: Sendable {
@@ -12,6 +14,8 @@ indirect enum VectorExpression: Sendable {
     case label(Slot, name: Int)
     /// The number of a node's relationships to nodes with these labels.
     case degree(Slot, connection: Int, labels: [Int])
+    /// 1 where a relationship leads from the one node to the other, else 0.
+    case connected(Slot, Slot, connection: Int)
     case compare(Expression.Comparison, VectorExpression, VectorExpression)
     case arithmetic(Expression.Arithmetic, VectorExpression, VectorExpression)
     case not(VectorExpression)
@@ -28,149 +32,80 @@ indirect enum VectorExpression: Sendable {
     case function(Function, VectorExpression)
     /// With a constant start and length.
     case substring(VectorExpression, start: Evaluator, length: Evaluator)
+    /// With a constant length.
+    case right(VectorExpression, length: Evaluator)
+    /// Any other function of plain values. It is called for each row.
+    case call(FunctionBody, [VectorExpression])
+    /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
+    case rowCount(Subplan, row: Slot)
 
     enum Function: String, Sendable { case size, tolower, toupper, abs, tofloat, tointeger, floor, ceil, sqrt }
 
     static func literal(_ value: Value) -> VectorExpression { .constant { _, _ in value } }
 
+    /// The property that it compares with constants, if it does nothing else.
+    var comparedProperty: (slot: Slot, key: Int)? {
+        guard case .compare(_, .property(let slot, let key), .constant) = self else { return nil }
+        return (slot, key)
+    }
+
+    /// The property that it reads, if that is all in which rows differ for it.
+    var onlyProperty: (slot: Slot, key: Int)? {
+        var found: (slot: Slot, key: Int)?
+        func readsNothingElse(_ expression: VectorExpression) -> Bool {
+            switch expression {
+            case .constant: return true
+            case .column, .label, .degree, .connected, .rowCount: return false
+            case .call(_, let arguments): return arguments.allSatisfy(readsNothingElse)
+            case .property(let slot, let key):
+                found = found ?? (slot, key)
+                return found.map { $0 == (slot, key) } ?? false
+            case .not(let a), .isNull(let a), .match(_, let a, _), .function(_, let a), .substring(let a, _, _),
+                .right(let a, _):
+                return readsNothingElse(a)
+            case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
+                .coalesce(let a, let b), .contained(let a, let b):
+                return readsNothingElse(a) && readsNothingElse(b)
+            case .choice(let a, let b, let c): return readsNothingElse(a) && readsNothingElse(b) && readsNothingElse(c)
+            }
+        }
+        return readsNothingElse(self) ? found : nil
+    }
+
+    /// The same with other expressions in place of some columns; nil when it has a subquery, which may read them.
+    func replacingColumns(_ replacement: (Slot) -> VectorExpression?) -> VectorExpression? {
+        var hasSubquery = false
+        func new(_ expression: VectorExpression) -> VectorExpression {
+            switch expression {
+            case .constant, .property, .label, .degree, .connected: return expression
+            case .column(let slot): return replacement(slot) ?? expression
+            case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
+            case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))
+            case .not(let a): return .not(new(a))
+            case .and(let a, let b): return .and(new(a), new(b))
+            case .or(let a, let b): return .or(new(a), new(b))
+            case .isNull(let a): return .isNull(new(a))
+            case .choice(let a, let b, let c): return .choice(new(a), new(b), new(c))
+            case .coalesce(let a, let b): return .coalesce(new(a), new(b))
+            case .match(let match, let a, let pattern): return .match(match, new(a), pattern)
+            case .contained(let a, let list): return .contained(new(a), list: new(list))
+            case .function(let function, let a): return .function(function, new(a))
+            case .substring(let a, let start, let length): return .substring(new(a), start: start, length: length)
+            case .right(let a, let length): return .right(new(a), length: length)
+            case .call(let body, let arguments): return .call(body, arguments.map(new))
+            case .rowCount:
+                hasSubquery = true
+                return expression
+            }
+        }
+        let result = new(self)
+        return hasSubquery ? nil : result
+    }
+
     /// Whether its rows have their values already.
     var isGiven: Bool {
         switch self {
         case .constant, .column: true
-        default: false
-        }
-    }
-}
-
-extension ExpressionCompiler {
-    /// The form for vectors of the expression that was compiled last; nil when it has none.
-    func vector(_ expression: Expression) -> VectorExpression? {
-        // Each part takes a vector of its own.
-        guard locals.isEmpty, expression.depth <= 16, !slots.isEmpty else { return nil }
-        if context.dialect == .cypher18, !expression.meansTheSameIn18 { return nil }
-        return form(expression)
-    }
-
-    private func form(_ expression: Expression) -> VectorExpression? {
-        if let slot = substitution(expression) { return column(slot) }
-        if let constant = constant(expression) { return .constant(constant) }
-        switch expression.kind {
-        case .variable(let name): return scope.find(name).flatMap { column($0.slot) }
-        case .property(let subject, let key, _):
-            return entity(subject).map { .property($0, key: context.references.name(.propertyKey, key)) }
-        case .hasLabels(let subject, let labels):
-            guard let slot = entity(subject), slot.holding == .node, 1...8 ~= labels.count else { return nil }
-            let tests = labels.map { VectorExpression.label(slot, name: context.references.name(.label, $0)) }
-            return tests.dropFirst().reduce(tests[0], VectorExpression.and)
-        case .compare(let comparison, let a, let b):
-            if comparison == .equal || comparison == .notEqual, let x = entity(a), let y = entity(b),
-                x.holding == y.holding
-            {
-                return .compare(comparison, .column(x), .column(y))
-            }
-            return both(a, b).map { .compare(comparison, $0, $1) }
-        case .arithmetic(let operation, let a, let b): return both(a, b).map { .arithmetic(operation, $0, $1) }
-        case .negate(let a): return form(a).map { .arithmetic(.multiply, $0, .literal(.integer(-1))) }
-        case .not(let a): return form(a).map(VectorExpression.not)
-        case .and(let a, let b): return both(a, b).map(VectorExpression.and)
-        case .or(let a, let b): return both(a, b).map(VectorExpression.or)
-        case .isNull(let a): return (entity(a).map(VectorExpression.column) ?? form(a)).map(VectorExpression.isNull)
-        case .stringMatch(let match, let a, let b):
-            guard case (let text, .constant(let pattern))? = both(a, b) else { return nil }
-            return .match(match, text, pattern)
-        case .in(let a, let b): return both(a, b).flatMap { $1.isGiven ? .contained($0, list: $1) : nil }
-        case .conditional(let subject, let branches, let otherwise): return form(subject, branches, otherwise)
-        case .function(let name, _, let arguments): return form(name, arguments)
-        case .subquery, .pattern: return degree(expression)
-        default: return nil
-        }
-    }
-
-    private func form(_ subject: Expression?, _ branches: [Expression.Branch], _ otherwise: Expression?)
-        -> VectorExpression?
-    {
-        // The subject is computed for each branch.
-        guard branches.count <= 16, subject?.depth ?? 0 <= 3, var result = otherwise.map(form) ?? .literal(.null) else {
-            return nil
-        }
-        for branch in branches.reversed() {
-            let test = subject.map { Expression(.compare(.equal, $0, branch.condition), at: $0.offset) }
-            guard let (condition, value) = both(test ?? branch.condition, branch.result) else { return nil }
-            result = .choice(condition, value, result)
-        }
-        return result
-    }
-
-    private func form(_ name: String, _ arguments: [Expression]) -> VectorExpression? {
-        if name == "id" { return entity(arguments[0]).map(VectorExpression.column) }
-        guard let first = arguments.first.flatMap(form) else { return nil }
-        let constants = arguments.dropFirst().compactMap(constant)
-        switch (name, arguments.count, constants.count) {
-        case ("coalesce", 2, _): return form(arguments[1]).map { .coalesce(first, $0) }
-        case ("substring", 2, 1): return .substring(first, start: constants[0]) { _, _ in .integer(.max) }
-        case ("substring", 3, 2): return .substring(first, start: constants[0], length: constants[1])
-        case ("left", 2, 1): return .substring(first, start: { _, _ in .integer(0) }, length: constants[0])
-        case (_, 1, _): return VectorExpression.Function(rawValue: name).map { .function($0, first) }
-        default: return nil
-        }
-    }
-
-    /// `(a)-[:T]->()` as a condition, and the same within `EXISTS { }` or `COUNT { }`.
-    private func degree(_ expression: Expression) -> VectorExpression? {
-        guard let part = expression.barePattern, part.relationships.count == 1, part.shortest == .none,
-            part.selector == nil, part.expressions.isEmpty, part.nodes.allSatisfy({ $0.labelExpression == nil })
-        else { return nil }
-        func isKnown(_ name: String?) -> Bool { name.flatMap(scope.find) != nil }
-        let (link, isForward) = (part.relationships[0], isKnown(part.nodes[0].variable))
-        let (near, far) = isForward ? (part.nodes[0], part.nodes[1]) : (part.nodes[1], part.nodes[0])
-        guard link.length == nil, link.typeExpression == nil, !isKnown(link.variable), !isKnown(far.variable),
-            near.labels.isEmpty, let name = near.variable, let slot = entity(Expression(.variable(name), at: 0))
-        else { return nil }
-        let types = Set(link.types.map { context.references.name(.relationshipType, $0) }).sorted()
-        let degree = VectorExpression.degree(
-            slot, connection: context.connection(isForward ? link.direction : link.direction.reversed, types),
-            labels: far.labels.map { context.references.name(.label, $0) })
-        if case .subquery(.count, _) = expression.kind { return degree }
-        return .compare(.greater, degree, .literal(.integer(0)))
-    }
-
-    private func both(_ a: Expression, _ b: Expression) -> (VectorExpression, VectorExpression)? {
-        form(a).flatMap { first in form(b).map { (first, $0) } }
-    }
-
-    // Only the slots that the compiled expression reads are sure to have rows.
-    private func column(_ slot: Slot) -> VectorExpression? { !slot.isID && slots.contains(slot) ? .column(slot) : nil }
-
-    private func entity(_ expression: Expression) -> Slot? {
-        (try? entitySlot(expression)).flatMap { slots.contains($0) ? $0 : nil }
-    }
-
-    private func constant(_ expression: Expression) -> Evaluator? {
-        if case .parameter(let name) = expression.kind {
-            let index = context.references.parameter(name)
-            return { frame, _ in frame.parameters[index] }
-        }
-        guard let value = Self.constants([expression])?.first else { return nil }
-        return { _, _ in value }
-    }
-}
-
-extension Expression {
-    /// The pattern of a condition, or of a subquery that has nothing else.
-    var barePattern: PatternPart? {
-        if case .pattern(let part) = kind { return part }
-        guard case .subquery(_, let body) = kind, body.branches.count == 1, body.branches[0].count == 1,
-            case .match(let parts, optional: false) = body.branches[0][0].kind, parts.count == 1
-        else { return nil }
-        return parts[0]
-    }
-
-    /// Whether Cypher 1.8 computes it as openCypher does, as long as nothing is null and no texts are ordered.
-    fileprivate var meansTheSameIn18: Bool {
-        switch kind {
-        case .literal, .parameter, .variable, .property, .hasLabels, .compare, .and, .or, .not, .arithmetic,
-            .stringMatch:
-            children.allSatisfy(\.meansTheSameIn18)
         default: false
         }
     }

@@ -36,6 +36,8 @@ final class Base: @unchecked Sendable {
     /// `columnStarts[n]` and end before `columnStarts[n + 1]`.
     private let columns: UnsafeMutablePointer<ColumnSet.Column>
     private let columnStarts: UnsafeMutablePointer<Int>
+    /// How many codes the repeated strings of each key have: see ``codeCount(_:ofNodes:)``.
+    private let codeCounts: IDMap<Int>
     /// For each range of nodes whether its segment was verified.
     private let verified: UnsafeMutablePointer<Atomic<Bool>>
     private let rangeCount: UInt64
@@ -74,15 +76,27 @@ final class Base: @unchecked Sendable {
             (labelSets + range).initialize(to: segment?.labelSetOfNode)
             (verified + range).initialize(to: Atomic(segment?.file.isVerified ?? true))
         }
+        var codeCounts = IDMap<Int>()
         for range in allColumns.indices {
             var end = columnStarts[range]
-            for column in allColumns[range] {
+            for var column in allColumns[range] {
+                if column.kind == .repeatedString {
+                    let key = Self.codeKey(column.key, ofNodes: range < nodeSegments.count)
+                    column.firstCode = codeCounts[key, default: 0] + 1
+                    codeCounts[key, default: 0] += column.repeated.count - 1
+                }
                 (columns + end).initialize(to: column)
                 end += 1
             }
             (columnStarts + range + 1).initialize(to: end)
         }
+        self.codeCounts = codeCounts
     }
+
+    private static func codeKey(_ key: TokenID, ofNodes: Bool) -> UInt64 { UInt64(key) << 1 | (ofNodes ? 1 : 0) }
+
+    /// The number of repeated strings of a key, summed over all segments.
+    func codeCount(_ key: TokenID, ofNodes: Bool) -> Int { codeCounts[Self.codeKey(key, ofNodes: ofNodes)] ?? 0 }
 
     deinit {
         adjacencies.deallocate()

@@ -70,6 +70,7 @@ struct Application {
     private(set) var requests: [RequestLedger.Entry] = []
     private(set) var asksForComparison = false
     var gathered = GatheredAdditions()
+    private var keyBytes: [UInt8] = []
 
     init(_ state: AppliedState, _ overlay: Overlay) {
         view = state.view
@@ -118,11 +119,12 @@ struct Application {
         guard let (entity, id) = command.indexedEntity, view.schema.concerns(entity, command.changedProperty) else {
             return try apply(command, transaction)
         }
-        let before = view.indexedContent(entity, id, at: transaction)
+        let created = command.createdContent
+        let before = created == nil ? view.indexedContent(entity, id, at: transaction) : nil
         try apply(command, transaction)
-        let after = view.indexedContent(entity, id, at: transaction)
-        SchemaView.forEachChange(view.schema.indexes, entity, from: before, to: after) { index, isPresent, key in
-            index.layers.first?.set(isPresent, key, id: id, transaction: transaction)
+        let after = created ?? view.indexedContent(entity, id, at: transaction)
+        for index in view.schema.indexes where index.entity == entity {
+            index.change(id, from: before, to: after, in: index.layers[0], transaction: transaction, &keyBytes)
         }
     }
 
@@ -158,18 +160,19 @@ struct Application {
             }
         case .createNode(let id, let labels, let properties):
             guard !view.nodeExists(id, at: transaction) else { throw GraphError(.corrupt, "node \(id) exists already") }
-            overlay.setNode(
-                id, transactionID: transaction, exists: true, labels: labels.sorted(),
-                properties: properties.sorted { $0.key < $1.key })
+            overlay.createNode(
+                id, transactionID: transaction, labels: labels.count > 1 ? labels.sorted() : labels,
+                properties: properties.settled())
             counts.nodes += 1
             for label in labels { counts.add(1, label: label) }
             nextNodeID = max(nextNodeID, id + 1)
         case .deleteNode(let id):
             try requireNode(id, transaction)
             dropManualEntries(.node, id, transaction)
-            for label in view.labels(ofNode: id, at: transaction) { counts.add(-1, label: label) }
+            let labels = view.labels(ofNode: id, at: transaction)
+            for label in labels { counts.add(-1, label: label) }
             counts.nodes -= 1
-            overlay.setNode(id, transactionID: transaction, exists: false, labels: [], properties: [])
+            overlay.deleteNode(id, transactionID: transaction, labels: labels)
         case .createRelationship(let id, let type, let start, let end, let properties):
             try requireNode(start, transaction)
             try requireNode(end, transaction)
@@ -180,7 +183,7 @@ struct Application {
             }
             overlay.addRelationship(
                 RelationshipRecord(id: RelationshipID(id), type: type, start: NodeID(start), end: NodeID(end)),
-                transactionID: transaction, properties: properties.sorted { $0.key < $1.key })
+                transactionID: transaction, properties: properties.settled())
             counts.relationships += 1
             counts.add(1, type: type)
             nextRelationshipID = max(nextRelationshipID, id + 1)
@@ -192,18 +195,10 @@ struct Application {
             counts.add(-1, type: record.type)
         case .setNodeProperty(let id, let key, let value):
             try requireNode(id, transaction)
-            if overlay.setProperty(key, value, ofNode: id, transactionID: transaction) { return }
-            var properties = view.properties(ofNode: id, at: transaction)
-            properties.set(key, value)
-            overlay.setNode(
-                id, transactionID: transaction, exists: true, labels: view.labels(ofNode: id, at: transaction),
-                properties: properties)
+            overlay.setProperty(
+                key, value, ofNode: id, transactionID: transaction, labels: view.labels(ofNode: id, at: transaction))
         case .setRelationshipProperty(let id, let key, let value):
-            let record = try requireRelationship(id, transaction)
-            if overlay.setProperty(key, value, ofRelationship: id, transactionID: transaction) { return }
-            var properties = view.properties(ofRelationship: id, at: transaction)
-            properties.set(key, value)
-            overlay.setRelationshipProperties(record, transactionID: transaction, properties: properties)
+            overlay.setProperty(key, value, of: try requireRelationship(id, transaction), transactionID: transaction)
         case .addLabel(let id, let label): try changeLabel(label, ofNode: id, isAddition: true, transaction)
         case .removeLabel(let id, let label): try changeLabel(label, ofNode: id, isAddition: false, transaction)
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
@@ -231,9 +226,7 @@ struct Application {
         } else {
             labels.removeAll { $0 == label }
         }
-        overlay.setNode(
-            id, transactionID: transaction, exists: true, labels: labels,
-            properties: view.properties(ofNode: id, at: transaction))
+        overlay.changeLabel(label, ofNode: id, to: labels, transactionID: transaction)
         counts.add(isAddition ? 1 : -1, label: label)
     }
 

@@ -76,3 +76,33 @@ extension StoreView {
         }
     }
 }
+
+extension Base {
+    /// Writes the number of each node's relationships of a type, or of all types, to `target`.
+    func degrees(
+        of nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, type: TokenID?,
+        into target: UnsafeMutablePointer<Int64>
+    ) {
+        var row = 0
+        while row < nodes.count {
+            guard let (pointer, slot) = adjacency(nodes[row], isIncoming: isIncoming) else {
+                (target[row], row) = (0, row + 1)
+                continue
+            }
+            let (first, slotCount) = (nodes[row] - UInt64(slot), UInt64(pointer.pointee.slotCount))
+            // The next nodes are often in the same segment.
+            @inline(__always) func count(_ run: (Int) -> Range<Int>) {
+                while row < nodes.count, nodes[row] &- first < slotCount {
+                    let run = run(Int(truncatingIfNeeded: nodes[row] &- first))
+                    (target[row], row) = (Int64(run.upperBound &- run.lowerBound), row &+ 1)
+                }
+            }
+            if let type, type != pointer.pointee.onlyType {
+                count { pointer.pointee.run($0, type: type) }
+            } else {
+                let adjacency = pointer.pointee
+                count { adjacency.run($0) }
+            }
+        }
+    }
+}

@@ -5,6 +5,7 @@ internal import GraphModel
 struct RelationshipStage {
     var partitions: AdjacencyPartitions
     let writer: RelationshipSegmentWriter
+    /// A power of two.
     let rangeLength: Int
     var builder: RelationshipSegmentBuilder?
     /// The next id.
@@ -20,7 +21,7 @@ struct RelationshipStage {
     mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
         throws(FileError)
     {
-        if count % rangeLength == 0 { try beginRange() }
+        if count & (rangeLength - 1) == 0 { try beginRange() }
         builder?.add(type: type, start: UInt64(start), end: UInt64(end), properties: properties)
         try partitions.add(type, start, end, UInt64(count))
         count += 1
@@ -31,7 +32,7 @@ struct RelationshipStage {
 
     /// Leaves out the next id.
     mutating func addAbsent() throws(FileError) {
-        if count % rangeLength == 0 { try beginRange() }
+        if count & (rangeLength - 1) == 0 { try beginRange() }
         builder?.addAbsent()
         count += 1
     }

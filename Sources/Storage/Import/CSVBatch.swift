@@ -95,6 +95,7 @@ extension CSVBatch {
         return nil
     }
 
+    @inline(__always)
     func fieldCount(_ row: Int) -> Int { Int(rowFields[row + 1] - rowFields[row]) }
 
     /// A field of a row. When the row is too short, the field is missing.

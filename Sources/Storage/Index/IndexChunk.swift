@@ -1,3 +1,4 @@
+internal import CPrefetch
 internal import FileSystem
 internal import GraphModel
 
@@ -137,8 +138,9 @@ struct IndexChunk {
             : UInt64(littleEndian: end.loadUnaligned(as: UInt64.self))
     }
 
+    @inline(__always)
     func append(_ entries: Range<Int>, to target: inout ContiguousArray<UInt64>) {
-        if inlineIDByteCount == 0 {
+        if inlineIDByteCount == 0, entries.count > 4 {
             ids.append(entries, to: &target)
         } else {
             for entry in entries { target.append(id(entry)) }
@@ -161,6 +163,20 @@ struct IndexChunk {
             slot = (slot + 1) & directoryMask
         }
         return nil
+    }
+
+    /// Starts loading what ``find(_:hash:)`` will read: the slot of the hash table in stage 0, where its key and its entries
+    /// begin in stage 1, the key in stage 2. Each stage needs what the one before has loaded.
+    @inline(__always)
+    func prefetch(hash: UInt64, stage: Int) {
+        if keyCount == 0 { return }
+        let slot = directory + Int(truncatingIfNeeded: hash) & directoryMask
+        if stage == 0 { return martlet_prefetch(slot) }
+        let number = Int(UInt32(littleEndian: slot.pointee) & Self.numberMask) - 1
+        guard number >= 0, number < keyCount else { return }
+        if stage == 1, keyCount != entryCount { martlet_prefetch(entryStarts + number) }
+        if stage == 1, fixedKeyByteCount == 0 { return martlet_prefetch(keyStarts + number) }
+        if let start = key(number).baseAddress { martlet_prefetch(start) }
     }
 
     @inline(__always)

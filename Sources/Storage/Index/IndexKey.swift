@@ -72,10 +72,20 @@ package enum IndexKey {
     /// The order must be that of UTF-16 code units. UTF-8 has the same order except for the lead bytes EE and EF, which
     /// must come after F0…F4, so these change places. All bytes are moved up by one, so that 0 can mark the end of the
     /// string.
-    static func append(textPrefix text: String, to key: inout [UInt8]) {
+    static func append(textPrefix text: String, to key: inout [UInt8]) { append(textPrefix: text.utf8, to: &key) }
+
+    /// Appends the key of a row of a vector. Returns false for null.
+    static func append(_ row: Int, of vector: Vector, to key: inout [UInt8]) -> Bool {
+        guard vector.kind == .text, !vector.cells.isNull[row] else { return append(vector.value(row), to: &key) }
+        append(textPrefix: vector.cells.text(row), to: &key)
+        key.append(0)
+        return true
+    }
+
+    private static func append(textPrefix utf8: some Collection<UInt8>, to key: inout [UInt8]) {
         key.append(Tag.string)
         let start = key.count
-        key.append(contentsOf: text.utf8)
+        key.append(contentsOf: utf8)
         key.withUnsafeMutableBufferPointer { key in
             for index in start..<key.count {
                 let byte = key[index]

@@ -21,6 +21,7 @@ final class IndexLayer: @unchecked Sendable {
     private let byHash: Table?
     private let nodeCount = Atomic<Int>(0)
     private let balance = Atomic<Int>(0)
+    private let lastTransaction = Atomic<UInt64>(0)
     private static let heightMaximum = 12
     private static let fingerCount = 4
 
@@ -45,6 +46,11 @@ final class IndexLayer: @unchecked Sendable {
     var count: Int { nodeCount.load(ordering: .relaxed) }
     /// The entries added less the entries removed: roughly by how many the index has grown.
     var netCount: Int { balance.load(ordering: .relaxed) }
+    /// The same, exactly, as of a transaction; nil when a later one has changed the layer.
+    func netCount(at transaction: UInt64) -> Int? {
+        let count = balance.load(ordering: .acquiring)
+        return lastTransaction.load(ordering: .relaxed) <= transaction ? count : nil
+    }
     /// Memory of the layer, in bytes.
     var byteCount: Int { memory.byteCount + (byHash?.table.byteCount ?? 0) }
 
@@ -214,7 +220,8 @@ final class IndexLayer: @unchecked Sendable {
         let before = change(isPresent, key, hash, id, transaction)
         if before != isPresent {
             // When the first change of an entry removes it, the entry is in a layer below or in the base.
-            balance.add(isPresent ? 1 : -1, ordering: .relaxed)
+            lastTransaction.store(transaction, ordering: .relaxed)
+            balance.store(netCount + (isPresent ? 1 : -1), ordering: .releasing)
         }
     }
 
@@ -243,7 +250,7 @@ final class IndexLayer: @unchecked Sendable {
                 let made = memory.make(Atomic<UInt>(node.bits))
                 byHash.table.insert(Self.slotKey(hash), UInt(bitPattern: made))
             }
-            nodeCount.add(1, ordering: .relaxed)
+            nodeCount.store(count + 1, ordering: .relaxed)
         }
         // Entities are mostly added in the order of their ids. Then the place is right behind the last entry with this
         // key, and no search is needed.

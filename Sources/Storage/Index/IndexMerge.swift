@@ -123,11 +123,7 @@ struct IndexMerge {
             let end = min(here.entries.upperBound, here.entry + left)
             guard here.entry < end else { break }
             let chunk = run[here.chunk]
-            if end == here.entry + 1 {
-                ids.append(chunk.id(here.entry))
-            } else {
-                chunk.append(here.entry..<end, to: &ids)
-            }
+            chunk.append(here.entry..<end, to: &ids)
             left -= end - here.entry
             here.entry = end - 1
             last = (key, chunk.id(end - 1))

@@ -122,10 +122,14 @@ final class IndexRun: @unchecked Sendable {
     }
 
     /// Calls `body` with each chunk that has the key, and the key's entries there.
+    ///
+    /// - Parameter first: the key's ``chunk(for:id:)``, if the caller knows it.
     @inline(__always)
-    func forEachRun(_ key: UnsafeRawBufferPointer, hash: UInt64, _ body: (IndexChunk, Range<Int>) -> Void) {
+    func forEachRun(
+        _ key: UnsafeRawBufferPointer, hash: UInt64, from first: Int? = nil, _ body: (IndexChunk, Range<Int>) -> Void
+    ) {
         guard chunkCount > 0 else { return }
-        var number = chunk(for: key, id: 0)
+        var number = first ?? chunk(for: key, id: 0)
         while number < chunkCount {
             let chunk = self[number]
             if let found = chunk.find(key, hash: hash) {

@@ -101,8 +101,57 @@ extension Transaction {
         try requireIntact()
     }
 
+    /// The same for some rows of a vector, in an index of one property. The look-ups wait for memory at the same time.
+    ///
+    /// - Parameters:
+    ///   - rows: a few dozen at most.
+    ///   - limit: it may leave out the last rows once `ids` has so many.
+    ///   - counts: gets the number of entities for each row that was looked up.
+    package func seek(
+        _ id: SchemaRuleID, equalsEach values: Vector, _ rows: Range<Int>, limit: Int,
+        into ids: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
+    ) throws(GraphError) {
+        let index = try readable(id)
+        let run = index.run.flatMap { $0.chunkCount > 0 ? $0 : nil }
+        let hasLayers = !index.isMerged || ownLayer(of: index) != nil
+        var bytes = takeScratch()
+        defer { giveBack(bytes) }
+        withUnsafeTemporaryAllocation(of: (bytes: Range<Int>, hash: UInt64, chunk: Int).self, capacity: rows.count) {
+            keys in
+            for place in keys.indices {
+                let start = bytes.count
+                _ = IndexKey.append(rows.lowerBound + place, of: values, to: &bytes)
+                bytes.withUnsafeBytes { bytes in
+                    let key = UnsafeRawBufferPointer(rebasing: bytes[start...])
+                    keys.initializeElement(
+                        at: place, to: (start..<bytes.count, IndexKey.hash(key), run?.chunk(for: key, id: 0) ?? 0))
+                }
+            }
+            if let run {
+                for stage in 0..<3 { for key in keys { run[key.chunk].prefetch(hash: key.hash, stage: stage) } }
+            }
+            bytes.withUnsafeBytes { bytes in
+                for (range, hash, chunk) in keys {
+                    let (key, before) = (UnsafeRawBufferPointer(rebasing: bytes[range]), ids.count)
+                    // Null has no key, and an empty one finds nothing.
+                    if hasLayers {
+                        seek(index, key, into: &ids)
+                    } else {
+                        run?.forEachRun(key, hash: hash, from: chunk) { $0.append($1, to: &ids) }
+                    }
+                    counts.append(ids.count - before)
+                    if ids.count >= limit { return }
+                }
+            }
+        }
+        try requireIntact()
+    }
+
     /// Appends the ids of all entities with this key, in ascending order: those of the run, corrected by the layers.
-    func seek(_ index: IndexView, _ key: UnsafeRawBufferPointer, into ids: inout ContiguousArray<UInt64>) {
+    func seek(
+        _ index: IndexView, _ key: UnsafeRawBufferPointer, seesOwnChanges: Bool = true,
+        into ids: inout ContiguousArray<UInt64>
+    ) {
         let hash = IndexKey.hash(key)
         var words: [(id: UInt64, isPresent: Bool)] = []
         func ask(_ layer: IndexLayer, _ transaction: UInt64) {
@@ -110,13 +159,10 @@ extension Transaction {
                 if let isPresent = node.isPresent(at: transaction) { words.append((node.id, isPresent)) }
             }
         }
-        let own = isReadOnly ? nil : writes?.indexLayers[index.id]
-        if let own { ask(own, .max) }
+        if seesOwnChanges, let own = ownLayer(of: index) { ask(own, .max) }
         for layer in index.layers where layer.count > 0 { ask(layer, at) }
         let start = ids.count
-        index.run?.forEachRun(key, hash: hash) { chunk, entries in
-            if entries.count == 1 { ids.append(chunk.id(entries.lowerBound)) } else { chunk.append(entries, to: &ids) }
-        }
+        index.run?.forEachRun(key, hash: hash) { $0.append($1, to: &ids) }
         if words.isEmpty { return }
         if words.count == 1 {
             let (id, isPresent) = words[0]
@@ -138,7 +184,7 @@ extension Transaction {
     /// Whether the index has this entity under this key. O(log n), even when many entities have the same key.
     func contains(_ index: IndexView, _ key: UnsafeRawBufferPointer, _ id: UInt64) -> Bool {
         var layers = index.layers.map { (layer: $0, transaction: at) }
-        if let own = writes?.indexLayers[index.id] { layers.insert((own, .max), at: 0) }
+        if let own = ownLayer(of: index) { layers.insert((own, .max), at: 0) }
         for (layer, transaction) in layers {
             guard let node = layer.first(from: key, id: id), IndexKey.order(node.key, node.id, key, id) == 0 else {
                 continue
@@ -180,14 +226,14 @@ extension Transaction {
         _ index: IndexView, _ range: IndexRange, _ order: IndexOrder, after cursor: (key: [UInt8], id: UInt64)? = nil
     ) -> IndexMerge {
         var layers = index.layers.map { (layer: $0, transaction: at) }
-        if let own = writes?.indexLayers[index.id] { layers.insert((own, .max), at: 0) }
+        if let own = ownLayer(of: index) { layers.insert((own, .max), at: 0) }
         return IndexMerge(index.run, layers, range, isDescending: order == .descending, after: cursor)
     }
 
     /// The number of entries and an estimate of distinct keys. O(1).
     public func statistics(_ id: SchemaRuleID) -> IndexStatistics {
         guard let index = view.schema.index(id) else { return IndexStatistics(entryCount: 0, distinctKeyCount: 0) }
-        let entries = max(0, index.entryCount + (writes?.indexLayers[id]?.netCount ?? 0))
+        let entries = max(0, index.entryCount + (ownLayer(of: index)?.netCount ?? 0))
         guard entries > 0 else { return IndexStatistics(entryCount: 0, distinctKeyCount: 0) }
         // Assumes that new entries have as many distinct keys as old ones. Without old ones every entry counts as a key
         // of its own.

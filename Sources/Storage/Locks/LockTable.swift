@@ -98,6 +98,7 @@ package struct LockTable: Sendable {
     package struct Key: Hashable, Sendable {
         let bits: UInt64
 
+        init(bits: UInt64) { self.bits = bits }
         package init(_ node: NodeID) { bits = node.rawValue << 1 }
         package init(_ relationship: RelationshipID) { bits = relationship.rawValue << 1 | 1 }
 

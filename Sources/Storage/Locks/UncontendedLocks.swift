@@ -22,8 +22,8 @@ final class UncontendedLocks: Sendable {
         var mode: LockMode
     }
 
-    /// The locked entities of a stripe. A key with the value nil is a mark: the lock is in the table.
-    private typealias Places = [LockTable.Key: Holder?]
+    /// The locked entities of a stripe. By the bits of their keys. The element nil is a mark: the lock is in the table.
+    private typealias Places = IDMap<Holder?>
 
     private final class Stripe: Sendable {
         let places = Mutex(Places())
@@ -40,13 +40,13 @@ final class UncontendedLocks: Sendable {
     /// Takes a lock that is free or belongs to the session already.
     func claim(_ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID) -> Claim {
         withPlaces(of: key) { places in
-            guard let place = places[key] else {
-                places[key] = .some(Holder(session: session, mode: mode))
+            guard let place = places[key.bits] else {
+                places.set(key.bits, Holder(session: session, mode: mode))
                 return .isNew
             }
             guard let holder = place, holder.session == session else { return .isContended }
             let joined = holder.mode.joined(with: mode)
-            if joined != holder.mode { places[key] = .some(Holder(session: session, mode: joined)) }
+            if joined != holder.mode { places.set(key.bits, Holder(session: session, mode: joined)) }
             return .isHeld
         }
     }
@@ -54,7 +54,7 @@ final class UncontendedLocks: Sendable {
     /// Whether a lock is free or belongs to the session. Returns false when it is in the table.
     func isFree(_ key: LockTable.Key, for session: LockSessionID) -> Bool {
         withPlaces(of: key) { places in
-            guard let place = places[key] else { return true }
+            guard let place = places[key.bits] else { return true }
             return place.map { $0.session == session } ?? false
         }
     }
@@ -62,9 +62,9 @@ final class UncontendedLocks: Sendable {
     /// Releases a lock that belongs to the session. Returns false when the lock is in the table.
     func release(_ key: LockTable.Key, of session: LockSessionID) -> Bool {
         withPlaces(of: key) { places in
-            guard let place = places[key] else { return true }
-            guard let holder = place else { return false }
-            if holder.session == session { places[key] = nil }
+            guard let index = places.index(of: key.bits) else { return true }
+            guard let holder = places[at: index] else { return false }
+            if holder.session == session { places.remove(at: index) }
             return true
         }
     }
@@ -74,8 +74,8 @@ final class UncontendedLocks: Sendable {
     /// Moves a lock to the table by leaving a mark. Returns its holder, which the caller must enter in the table.
     func mark(_ key: LockTable.Key) -> Holder? {
         withPlaces(of: key) { places in
-            let holder = places[key] ?? nil
-            places.updateValue(nil, forKey: key)
+            let holder = places[key.bits] ?? nil
+            places.set(key.bits, nil)
             return holder
         }
     }
@@ -83,7 +83,7 @@ final class UncontendedLocks: Sendable {
     /// Removes the mark, once the table no longer has the lock.
     func unmark(_ key: LockTable.Key) {
         withPlaces(of: key) { places in
-            if case .some(.none) = places[key] { places.removeValue(forKey: key) }
+            if let index = places.index(of: key.bits), places[at: index] == nil { places.remove(at: index) }
         }
     }
 
@@ -91,8 +91,9 @@ final class UncontendedLocks: Sendable {
     func list(into locks: inout [LockManager.Lock], countMaximum: Int) {
         for stripe in stripes {
             stripe.places.withLock { places in
-                for case (let key, let holder?) in places.prefix(max(0, countMaximum - locks.count)) {
-                    locks.append(.init(entity: key.entity, mode: holder.mode, holders: [holder.session], waiters: []))
+                for case (let bits, let holder?) in places.entries.prefix(max(0, countMaximum - locks.count)) {
+                    let entity = LockTable.Key(bits: bits).entity
+                    locks.append(.init(entity: entity, mode: holder.mode, holders: [holder.session], waiters: []))
                 }
             }
         }

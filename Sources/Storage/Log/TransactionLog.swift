@@ -36,6 +36,8 @@ package final class TransactionLog: Sendable {
         var tail = ReleasingQueue<LogRecord>()
         var tailByteCount = 0
         var isWriting = false
+        /// The threads that are going to cut the log as soon as nobody writes.
+        var truncationCount = 0
         var isStopping = false
         var failure: GraphError?
         var syncCount: UInt64 = 0
@@ -208,7 +210,7 @@ package final class TransactionLog: Sendable {
                 }
                 throw error
             }
-            state.withLock { state in
+            let isAwaited = state.withLock { state in
                 let index = state.files.count - 1
                 state.files[index].offsets?.append(contentsOf: offsets)
                 state.files[index].endOffset = newEnd
@@ -217,8 +219,10 @@ package final class TransactionLog: Sendable {
                 state.isWriting = false
                 state.syncCount += 1
                 shortenTail(&state)
+                return !state.pending.isEmpty || state.isStopping || state.truncationCount > 0
             }
-            state.signal()
+            // To wake the log's thread in vain would cost a lone commit a tenth of its time.
+            if isAwaited { state.signal() }
             onDurable(end)
         } catch {
             let failure = GraphError(
@@ -241,6 +245,8 @@ package final class TransactionLog: Sendable {
     /// Removes every entry after a transaction, including those that are not written yet. Only entries that were never
     /// applied may be removed.
     package func truncate(after transactionID: TransactionID) throws(GraphError) {
+        state.withLock { $0.truncationCount += 1 }
+        defer { state.withLock { $0.truncationCount -= 1 } }
         let problem: GraphError? =
             state.wait { state -> GraphError?? in
                 if state.isWriting && state.failure == nil { return nil }

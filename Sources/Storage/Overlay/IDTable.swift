@@ -51,16 +51,21 @@ struct IDTable: ~Copyable, @unchecked Sendable {
         Int(truncatingIfNeeded: 4 &+ 2 &* mask &+ (id >> 6) & (mask >> 1))
     }
 
-    /// Calls `body` with the positions of the ids that the table has, and of about one in 50 of the others.
+    /// True for the ids that the table has, and for about one in 50 of the others.
+    @inline(__always)
+    func mayHave(_ id: UInt64) -> Bool { mayHave(id, table) }
+
+    @inline(__always)
+    private func mayHave(_ id: UInt64, _ table: UnsafeMutablePointer<Word>) -> Bool {
+        let marks = table[Self.markIndex(id, mask: table[0].load(ordering: .relaxed))].load(ordering: .relaxed)
+        return marks &>> id & 1 != 0 && id != .max && mayHaveGroup(of: id)
+    }
+
+    /// Calls `body` with the position of each id that the table ``mayHave(_:)``.
     @inline(__always)
     func forEachPossible(among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
         let table = self.table
-        let mask = table[0].load(ordering: .relaxed)
-        for row in ids.indices {
-            let id = ids[row]
-            let isMarked = table[Self.markIndex(id, mask: mask)].load(ordering: .relaxed) &>> id & 1 != 0
-            if isMarked, id != .max, mayHaveGroup(of: id) { body(row) }
-        }
+        for row in ids.indices where mayHave(ids[row], table) { body(row) }
     }
 
     /// The number of ids. A reader sees at least those of all transactions in its snapshot.
@@ -121,7 +126,7 @@ struct IDTable: ~Copyable, @unchecked Sendable {
         if UInt64(count) * 4 > mask * 3 { grow() }
         Self.put(table, id, address)
         let (word, bit) = IDGroups.place(of: id)
-        groups[word].bitwiseOr(bit, ordering: .releasing)
+        groups[word].store(groups[word].load(ordering: .relaxed) | bit, ordering: .releasing)
         entryCount.store(count + 1, ordering: .relaxed)
     }
 

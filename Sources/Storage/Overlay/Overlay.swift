@@ -7,13 +7,20 @@ final class EntityVersion: Sendable {
     let transactionID: UInt64
     let exists: Bool
     let labels: [TokenID]
+    /// Whether ``properties`` are only the changes to what is below the overlay, with null for a removed one. So a change
+    /// of one property does not copy the others.
+    let isPartial: Bool
     /// The properties, sorted by key. Only the transaction that made this version changes them, before any reader can
     /// see it. A reader that looks for an earlier version reads only ``transactionID`` and ``older`` of this one.
     @exclusivity(unchecked) nonisolated(unsafe) fileprivate(set) var properties: [Property]
     /// The address of the next older version in the same overlay; 0 when there is none. The overlay keeps it.
     let older: UInt
 
-    init(transactionID: UInt64, exists: Bool, labels: [TokenID], properties: [Property], older: UInt) {
+    init(
+        transactionID: UInt64, exists: Bool = true, labels: [TokenID] = [], properties: [Property],
+        isPartial: Bool = false, older: UInt
+    ) {
+        self.isPartial = isPartial
         self.transactionID = transactionID
         self.exists = exists
         self.labels = labels
@@ -114,14 +121,15 @@ final class Overlay: @unchecked Sendable {
     private let deletedNodes = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
     let relationships = IDTable(minimumCapacity: 64)
-    /// Near which ids there are nodes with a label, in any version.
-    let labels = LabelGroups()
+    let nodeMarks = ChangeMarks()
+    let relationshipMarks = ChangeMarks()
 
     init() {}
 
     /// Memory of the overlay in bytes, roughly.
     var byteCount: Int {
-        arena.byteCount + nodes.byteCount + relationships.byteCount + versions.count * 96 + valueByteCount
+        arena.byteCount + nodes.byteCount + relationships.byteCount + nodeMarks.byteCount + relationshipMarks.byteCount
+            + versions.count * 96 + valueByteCount
     }
     var isEmpty: Bool { nodes.count == 0 && relationships.count == 0 }
 
@@ -151,8 +159,32 @@ final class Overlay: @unchecked Sendable {
         return nil
     }
 
+    /// Calls `body` with the position of each entity of which the overlay may have changed a label or a property.
+    @inline(__always)
+    func forEachChanged(
+        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int) -> Void
+    ) {
+        var (group, bits) = (UInt64.max, 0 as UInt64)
+        @inline(__always) func visit(_ table: borrowing IDTable, _ marks: borrowing ChangeMarks) {
+            if table.count == 0 { return }
+            table.forEachPossible(among: ids) { row in
+                let id = ids[row]
+                if id >> 6 != group {
+                    (group, bits) = (id >> 6, marks.changed(aspect, around: id) | marks.changed(.existence, around: id))
+                }
+                if bits &>> id & 1 != 0 { body(row) }
+            }
+        }
+        if areNodes { visit(nodes, nodeMarks) } else { visit(relationships, relationshipMarks) }
+    }
+
     func nodeVersion(_ id: UInt64, at transactionID: UInt64) -> EntityVersion? {
         guard let entry = node(id) else { return nil }
+        return Self.visible(entry.pointee.newestVersion.load(ordering: .acquiring), at: transactionID)
+    }
+
+    func relationshipVersion(_ id: UInt64, at transactionID: UInt64) -> EntityVersion? {
+        guard let entry = relationship(id) else { return nil }
         return Self.visible(entry.pointee.newestVersion.load(ordering: .acquiring), at: transactionID)
     }
 
@@ -185,6 +217,17 @@ final class Overlay: @unchecked Sendable {
         entry.pointee.incoming.prefetch()
     }
 
+    /// Starts loading the newest versions of some nodes, stage by stage for all of them, so that they wait together.
+    @inline(__always)
+    func prefetchVersions(_ ids: some Collection<UInt64>) {
+        for id in ids { nodes.prefetch(id) }
+        for id in ids { if let entry = node(id) { martlet_prefetch(entry) } }
+        for id in ids {
+            let address = node(id)?.pointee.newestVersion.load(ordering: .relaxed) ?? 0
+            if let version = UnsafeRawPointer(bitPattern: address) { martlet_prefetch(version) }
+        }
+    }
+
     // MARK: Applying, one thread
 
     private func nodeEntry(_ id: UInt64) -> UnsafeMutablePointer<NodeEntry> {
@@ -200,38 +243,81 @@ final class Overlay: @unchecked Sendable {
         return UInt(bitPattern: Unmanaged.passUnretained(version).toOpaque())
     }
 
-    func setNode(_ id: UInt64, transactionID: UInt64, exists: Bool, labels: [TokenID], properties: [Property]) {
-        if !exists { deletedNodes.store(true, ordering: .releasing) }
-        for label in labels { self.labels.insert(label, id) }
+    func createNode(_ id: UInt64, transactionID: UInt64, labels: [TokenID], properties: [Property]) {
         let entry = nodeEntry(id)
-        let version = EntityVersion(
-            transactionID: transactionID, exists: exists, labels: labels, properties: properties,
-            older: entry.pointee.newestVersion.load(ordering: .relaxed))
+        let older = entry.pointee.newestVersion.load(ordering: .relaxed)
+        let version = EntityVersion(transactionID: transactionID, labels: labels, properties: properties, older: older)
         entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
+        markExistence(id, true, labels, transactionID)
     }
 
-    /// Sets a property of a node, or removes it with nil, if this transaction has changed the node before. The version
-    /// is changed in place, so the cost does not depend on the number of properties. Returns false when the transaction
-    /// has not changed the node.
-    func setProperty(_ key: TokenID, _ value: Value?, ofNode id: UInt64, transactionID: UInt64) -> Bool {
-        guard let entry = node(id) else { return false }
-        return set(key, value, inNewest: entry.pointee.newestVersion.load(ordering: .relaxed), of: transactionID)
+    /// - Parameter labels: those that the node had.
+    func deleteNode(_ id: UInt64, transactionID: UInt64, labels: [TokenID]) {
+        deletedNodes.store(true, ordering: .releasing)
+        let entry = nodeEntry(id)
+        let older = entry.pointee.newestVersion.load(ordering: .relaxed)
+        let version = EntityVersion(transactionID: transactionID, exists: false, properties: [], older: older)
+        entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
+        markExistence(id, false, labels, transactionID)
+    }
+
+    private func markExistence(_ id: UInt64, _ exists: Bool, _ labels: [TokenID], _ transactionID: UInt64) {
+        nodeMarks.record(.existence, id, isPresent: exists, transactionID, in: &arena)
+        for label in labels { nodeMarks.record(.label(label), id, isPresent: exists, transactionID, in: &arena) }
+    }
+
+    /// - Parameter labels: all labels of the node after `label` was added or removed.
+    func changeLabel(_ label: TokenID, ofNode id: UInt64, to labels: [TokenID], transactionID: UInt64) {
+        _ = addVersion(after: nodeEntry(id).pointee.newestVersion, labels: labels, transactionID)
+        nodeMarks.record(.label(label), id, isPresent: labels.contains(label), transactionID, in: &arena)
+    }
+
+    /// Sets a property of a node that exists, or removes it with nil. Only the first change within a transaction makes a
+    /// version. Later ones change that in place, so their cost does not depend on the number of properties.
+    ///
+    /// - Parameter labels: those of the node.
+    func setProperty(
+        _ key: TokenID, _ value: Value?, ofNode id: UInt64, transactionID: UInt64, labels: @autoclosure () -> [TokenID]
+    ) {
+        let entry = nodeEntry(id)
+        let version =
+            ownVersion(entry.pointee.newestVersion, transactionID)
+            ?? addVersion(after: entry.pointee.newestVersion, labels: labels(), transactionID)
+        set(key, value, in: version)
+        nodeMarks.record(.property(key), id, transactionID, in: &arena)
     }
 
     /// The same for a relationship.
-    func setProperty(_ key: TokenID, _ value: Value?, ofRelationship id: UInt64, transactionID: UInt64) -> Bool {
-        guard let entry = relationship(id) else { return false }
-        return set(key, value, inNewest: entry.pointee.newestVersion.load(ordering: .relaxed), of: transactionID)
+    func setProperty(_ key: TokenID, _ value: Value?, of record: RelationshipRecord, transactionID: UInt64) {
+        let entry = relationshipEntry(record)
+        let version =
+            ownVersion(entry.pointee.newestVersion, transactionID)
+            ?? addVersion(after: entry.pointee.newestVersion, labels: [], transactionID)
+        set(key, value, in: version)
+        relationshipMarks.record(.property(key), record.id.rawValue, transactionID, in: &arena)
     }
 
-    private func set(_ key: TokenID, _ value: Value?, inNewest address: UInt, of transactionID: UInt64) -> Bool {
-        // Safety: the overlay keeps every version until it goes.
-        guard let pointer = UnsafeRawPointer(bitPattern: address) else { return false }
-        let version = Unmanaged<EntityVersion>.fromOpaque(pointer).takeUnretainedValue()
-        guard version.transactionID == transactionID, version.exists else { return false }
-        version.properties.set(key, value)
-        if let value { valueByteCount += 16 + value.heapByteCount }
-        return true
+    /// The newest version, if this transaction has made it.
+    private func ownVersion(_ newest: borrowing Atomic<UInt>, _ transactionID: UInt64) -> EntityVersion? {
+        Self.visible(newest.load(ordering: .relaxed), at: .max).flatMap { $0.transactionID == transactionID ? $0 : nil }
+    }
+
+    /// Adds a version with the same properties as before.
+    private func addVersion(
+        after newest: borrowing Atomic<UInt>, labels: [TokenID], _ transactionID: UInt64
+    ) -> EntityVersion {
+        let older = newest.load(ordering: .relaxed)
+        let before = Self.visible(older, at: .max)
+        let version = EntityVersion(
+            transactionID: transactionID, labels: labels, properties: before?.properties ?? [],
+            isPartial: before?.isPartial ?? true, older: older)
+        newest.store(keep(version), ordering: .releasing)
+        return version
+    }
+
+    private func set(_ key: TokenID, _ value: Value?, in version: EntityVersion) {
+        version.properties.set(key, version.isPartial ? value ?? .null : value)
+        valueByteCount += 16 + (value?.heapByteCount ?? 0)
     }
 
     func addRelationship(_ record: RelationshipRecord, transactionID: UInt64, properties: [Property]) {
@@ -247,11 +333,11 @@ final class Overlay: @unchecked Sendable {
                 id: record.id.rawValue, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
                 createdBy: transactionID, outgoingIndex: outgoingIndex, incomingIndex: incomingIndex))
         if !properties.isEmpty {
-            let version = EntityVersion(
-                transactionID: transactionID, exists: true, labels: [], properties: properties, older: 0)
+            let version = EntityVersion(transactionID: transactionID, properties: properties, older: 0)
             entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
         }
         relationships.insert(record.id.rawValue, UInt(bitPattern: entry))
+        relationshipMarks.record(.existence, record.id.rawValue, transactionID, in: &arena)
     }
 
     /// The entry of a relationship. When the relationship was created before this overlay, an entry is made.
@@ -286,14 +372,6 @@ final class Overlay: @unchecked Sendable {
         }
         _ = start.pointee.outgoing.removed.append(removed(isIncoming: false), in: &arena)
         _ = end.pointee.incoming.removed.append(removed(isIncoming: true), in: &arena)
-    }
-
-    func setRelationshipProperties(_ record: RelationshipRecord, transactionID: UInt64, properties: [Property]) {
-        let entry = relationshipEntry(record)
-        let version = EntityVersion(
-            transactionID: transactionID, exists: true, labels: [], properties: properties,
-            older: entry.pointee.newestVersion.load(ordering: .relaxed))
-        entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
     }
 }
 

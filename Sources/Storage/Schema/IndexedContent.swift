@@ -32,6 +32,17 @@ extension Command {
 }
 
 extension Command {
+    /// What indexes see of the entity that this command creates; nil for other commands.
+    var createdContent: IndexedContent? {
+        switch self {
+        case .createNode(_, let labels, let properties):
+            IndexedContent(tokens: labels, properties: properties.settled())
+        case .createRelationship(_, let type, _, _, let properties):
+            IndexedContent(tokens: [type], properties: properties.settled())
+        default: nil
+        }
+    }
+
     /// The property that this command changes; nil when it may change more than one.
     var changedProperty: TokenID? {
         switch self {

@@ -3,8 +3,9 @@ internal import GraphModel
 /// One index as a snapshot sees it: the run of the base, and layers with the changes since, the newest first.
 final class IndexView: Sendable {
     let rule: SchemaRule
-    /// The rule's id and number of keys. They are copied here because every look-up needs them.
+    /// The rule's id, kind of entity and number of keys. They are copied here because every look-up needs them.
     let id: SchemaRuleID
+    let entity: SchemaRule.EntityKind
     let keyCount: Int
     /// nil while the index is being populated; the layers then have all changes since it was created. Also nil for a
     /// named index before its first checkpoint.
@@ -14,6 +15,7 @@ final class IndexView: Sendable {
     init(rule: SchemaRule, run: IndexRun?, layers: [IndexLayer]) {
         self.rule = rule
         id = rule.id
+        entity = rule.entity
         keyCount = rule.keys.count
         self.run = run
         self.layers = layers
@@ -24,6 +26,33 @@ final class IndexView: Sendable {
 
     /// The number of entries, roughly.
     var entryCount: Int { max(0, layers.reduce(run?.entryCount ?? 0) { $0 + $1.netCount }) }
+
+    /// The number of entries in a snapshot; nil when later transactions have changed the index, or it is not populated.
+    func exactEntryCount(at transaction: UInt64) -> Int? {
+        layers.reduce(run?.entryCount) { count, layer in
+            count.flatMap { count in layer.netCount(at: transaction).map { count + $0 } }
+        }
+    }
+
+    /// Puts into a layer what the change of an entity means for this index.
+    ///
+    /// - Parameter bytes: memory for the keys, which the caller keeps from one change to the next.
+    func change(
+        _ id: UInt64, from before: IndexedContent?, to after: IndexedContent?, in layer: @autoclosure () -> IndexLayer,
+        transaction: UInt64, _ bytes: inout [UInt8]
+    ) {
+        bytes.removeAll(keepingCapacity: true)
+        let hasOld = before?.appendKey(of: rule, to: &bytes) ?? false
+        let middle = bytes.count
+        let hasNew = after?.appendKey(of: rule, to: &bytes) ?? false
+        bytes.withUnsafeBytes { bytes in
+            let old = UnsafeRawBufferPointer(rebasing: bytes[..<middle])
+            let new = UnsafeRawBufferPointer(rebasing: bytes[middle...])
+            if hasOld && hasNew && IndexKey.areEqual(old, new) { return }
+            if hasOld { layer().set(false, old, id: id, transaction: transaction) }
+            if hasNew { layer().set(true, new, id: id, transaction: transaction) }
+        }
+    }
 
     /// Whether all entries are in the run.
     var isMerged: Bool { layers.allSatisfy { $0.count == 0 } }
@@ -43,11 +72,16 @@ final class SchemaView: Sendable {
     let hasAutoIndexing: Bool
     /// Changes whenever an index becomes readable or is dropped.
     let readableIndexesVersion: UInt64
+    /// The properties that are in some index.
+    private let nodeKeys: [TokenID]
+    private let relationshipKeys: [TokenID]
 
     init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView]) {
         self.schema = schema
         self.indexes = indexes
         manualIndexes = manual
+        nodeKeys = indexes.filter { $0.entity == .node }.flatMap(\.rule.keys)
+        relationshipKeys = indexes.filter { $0.entity == .relationship }.flatMap(\.rule.keys)
         hasAutoIndexing = schema.hasAutoIndexing
         readableIndexesVersion = indexes.reduce(indexes.count == 0 ? 0 : 1) { version, index in
             index.isComplete ? (version &+ UInt64(index.id.rawValue)) &* 0x9E37_79B9_7F4A_7C15 : version
@@ -122,22 +156,7 @@ final class SchemaView: Sendable {
     ///
     /// - Parameter key: the property that changes, if it is the only change; nil otherwise.
     func concerns(_ entity: SchemaRule.EntityKind, _ key: TokenID? = nil) -> Bool {
-        indexes.contains { index in index.rule.entity == entity && key.map { index.rule.keys.contains($0) } ?? true }
-    }
-
-    /// Calls `body` for each entry that must be added to an index or removed from it when an entity changes.
-    static func forEachChange(
-        _ indexes: [IndexView], _ entity: SchemaRule.EntityKind, from before: IndexedContent?,
-        to after: IndexedContent?, _ body: (IndexView, _ isPresent: Bool, UnsafeRawBufferPointer) -> Void
-    ) {
-        for index in indexes where index.rule.entity == entity {
-            var old: [UInt8] = []
-            var new: [UInt8] = []
-            let hasOld = before?.appendKey(of: index.rule, to: &old) ?? false
-            let hasNew = after?.appendKey(of: index.rule, to: &new) ?? false
-            if hasOld && hasNew && old == new { continue }
-            if hasOld { old.withUnsafeBytes { body(index, false, $0) } }
-            if hasNew { new.withUnsafeBytes { body(index, true, $0) } }
-        }
+        let keys = entity == .node ? nodeKeys : relationshipKeys
+        return key.map(keys.contains) ?? !keys.isEmpty
     }
 }

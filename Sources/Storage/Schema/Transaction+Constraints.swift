@@ -7,13 +7,14 @@ extension Transaction {
         let rules = view.schema.schema.rules.filter { $0.kind == .existence && $0.isEnforced }
         guard !rules.isEmpty, let writes else { return }
         // In the order of ids, so that the same transaction always gives the same message.
-        for id in writes.nodes.byID.keys.sorted() {
-            guard let draft = writes.nodes[id], draft.exists else { continue }
-            if let problem = missing(rules, .node, id, draft.indexedContent) { throw problem }
-        }
-        for id in writes.relationships.byID.keys.sorted() {
-            guard let draft = writes.relationships[id], draft.exists else { continue }
-            if let problem = missing(rules, .relationship, id, draft.indexedContent) { throw problem }
+        for (entity, ids) in [
+            (SchemaRule.EntityKind.node, writes.nodes.ids), (.relationship, writes.relationships.ids),
+        ] {
+            for id in ids {
+                if let content = content(entity, id), let problem = missing(rules, entity, id, content) {
+                    throw problem
+                }
+            }
         }
     }
 
@@ -36,15 +37,18 @@ extension Transaction {
     /// another entity has one of them, in the snapshot or through this transaction.
     func uniquenessClaims() throws(GraphError) -> [WriteSet.Claim] {
         var claims: [WriteSet.Claim] = []
-        guard let layers = writes?.indexLayers, !layers.isEmpty else { return claims }
         var holders: ContiguousArray<UInt64> = []
         for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
-            guard let layer = layers[index.rule.id] else { continue }
+            guard let layer = ownLayer(of: index) else { continue }
             let before = claims.count
             var violation: GraphError?
             layer.forEach { node in
                 guard violation == nil, node.isPresent(at: .max) == true else { return }
                 claims.append(.init(rule: index.rule.id, keyHash: IndexKey.hash(node.key)))
+                holders.removeAll(keepingCapacity: true)
+                // Nearly always the key is new: neither the snapshot has it, nor the next entry.
+                seek(index, node.key, seesOwnChanges: false, into: &holders)
+                if holders.isEmpty, node.next.map({ !IndexKey.areEqual($0.key, node.key) }) ?? true { return }
                 holders.removeAll(keepingCapacity: true)
                 seek(index, node.key, into: &holders)
                 if let other = holders.first(where: { $0 != node.id }) {
@@ -87,9 +91,9 @@ extension Transaction {
     func content(_ entity: SchemaRule.EntityKind, _ id: UInt64) -> IndexedContent? {
         switch entity {
         case .node:
-            if let draft = writes?.nodes[id] { return draft.exists ? draft.indexedContent : nil }
+            if let draft = writes?.nodes[id] { return draft.exists ? whole(draft, id).indexedContent : nil }
         case .relationship:
-            if let draft = writes?.relationships[id] { return draft.exists ? draft.indexedContent : nil }
+            if let draft = writes?.relationships[id] { return draft.exists ? whole(draft).indexedContent : nil }
         }
         return view.indexedContent(entity, id, at: at)
     }

@@ -6,18 +6,18 @@ extension Transaction {
     ///
     /// This is certain when there is a uniqueness constraint in force for one of the labels, or for a label that every
     /// node has, and its index has as many entries as there are nodes with that label. Returns false where this cannot
-    /// be seen at once: while changes to the index wait for a checkpoint, and in transactions that write. O(number of
+    /// be seen at once: when the index has changed since the snapshot, and in transactions that write. O(number of
     /// rules).
     public func identifies(_ key: TokenID, nodesWithLabels labels: [TokenID]) -> Bool {
         guard isReadOnly else { return false }
         for index in view.schema.indexes {
             let rule = index.rule
-            guard rule.kind == .uniqueness, rule.entity == .node, rule.keys == [key], rule.state == .online,
-                // Layers may have entries that are newer than the snapshot. Only the count of the run is exact.
-                let run = index.run, index.isMerged
-            else { continue }
+            guard rule.kind == .uniqueness, rule.entity == .node, rule.keys == [key], rule.state == .online else {
+                continue
+            }
             let count = nodeCount(label: rule.token)
-            if run.entryCount == count && (labels.contains(rule.token) || count == nodeCount()) { return true }
+            guard labels.contains(rule.token) || count == nodeCount() else { continue }
+            if index.exactEntryCount(at: at) == count { return true }
         }
         return false
     }

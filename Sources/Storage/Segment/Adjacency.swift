@@ -190,7 +190,16 @@ struct NeighbourRun {
 
     static var empty: NeighbourRun { NeighbourRun(Adjacency().pointer(0..<0), isWide: false, count: 0) }
 
+    /// This run and another as one; nil unless the other follows directly, or one is empty.
+    @inline(__always)
+    func joined(with next: NeighbourRun) -> NeighbourRun? {
+        if count == 0 || next.count == 0 { return count == 0 ? next : self }
+        guard isWide == next.isWide, base + count &* (isWide ? 8 : 4) == next.base else { return nil }
+        return NeighbourRun(base, isWide: isWide, count: count &+ next.count)
+    }
+
     func append(to target: inout ContiguousArray<UInt64>) {
+        if count == 0 { return }
         let start = target.count
         target.append(contentsOf: repeatElement(0, count: count))
         target.withUnsafeMutableBufferPointer { buffer in

@@ -80,7 +80,8 @@ struct BlockIntegers {
     private static func load(_ bits: UnsafeRawPointer, _ place: Int, _ width: Int) -> UInt64 {
         let bit = place &* width
         let word = UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: bit >> 3, as: UInt64.self))
-        return width == 64 ? word : word &>> (bit & 7) & ((1 &<< width) &- 1)
+        // A shift by 64 is one by 0, so the last term turns that mask from no bits to all.
+        return word &>> (bit & 7) & ((1 &<< width) &- 1 &- UInt64(truncatingIfNeeded: width >> 6))
     }
 
     @inline(__always)
@@ -92,22 +93,39 @@ struct BlockIntegers {
         return start &+ Self.load(bits + offset(block), place, width(block))
     }
 
-    /// Writes a range of values to `target`, with the bits of `mask` inverted.
-    func read(_ range: Range<Int>, turning mask: UInt64, into target: UnsafeMutablePointer<Int64>) {
+    /// The value that all in the block of an index have; nil when they differ.
+    func onlyValue(ofBlockAt index: Int) -> UInt64? {
+        let block = index >> Self.blockShift
+        return width(block) == 0 && slope(block) == 0 ? base(block) : nil
+    }
+
+    /// A value and the one after it.
+    @inline(__always)
+    func pair(at index: Int) -> (UInt64, UInt64) {
+        let block = index >> Self.blockShift
+        let place = index & (Self.blockLength - 1)
+        if place == Self.blockLength - 1 { return (self[index], self[index + 1]) }
+        let (bits, width, slope) = (bits + offset(block), width(block), slope(block))
+        let start = base(block) &+ slope &* UInt64(truncatingIfNeeded: place)
+        return (start &+ Self.load(bits, place, width), start &+ slope &+ Self.load(bits, place &+ 1, width))
+    }
+
+    /// Writes a range of values to `target`, each plus `addend`.
+    func read(_ range: Range<Int>, adding addend: UInt64, into target: UnsafeMutablePointer<Int64>) {
         precondition(range.lowerBound >= 0 && range.upperBound <= count)
         var index = range.lowerBound
         var output = target
         while index < range.upperBound {
             let block = index >> Self.blockShift
             let end = min(range.upperBound, (block + 1) << Self.blockShift)
-            let (base, slope, width) = (base(block), slope(block), width(block))
+            let (base, slope, width) = (base(block) &+ addend, slope(block), width(block))
             let bits = bits + offset(block)
             let place = index & (Self.blockLength - 1)
             let length = end - index
             @inline(__always) func decode(_ distance: (Int) -> UInt64) {
                 var start = base &+ slope &* UInt64(truncatingIfNeeded: place)
                 for step in 0..<length {
-                    output[step] = Int64(bitPattern: (start &+ distance(place &+ step)) ^ mask)
+                    output[step] = Int64(bitPattern: start &+ distance(place &+ step))
                     start &+= slope
                 }
             }
@@ -116,10 +134,30 @@ struct BlockIntegers {
             case 0: decode { _ in 0 }
             case 8: decode { UInt64(bits.load(fromByteOffset: $0, as: UInt8.self)) }
             case 64: decode { UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: $0 &* 8, as: UInt64.self)) }
+            case ...14 where slope == 0: Self.decodeNarrow(bits, place..<place + length, width, base, output)
             default: decode { Self.load(bits, $0, width & 63) }
             }
             output += length
             index = end
+        }
+    }
+
+    /// Takes four values from each word that it loads.
+    @inline(__always)
+    private static func decodeNarrow(
+        _ bits: UnsafeRawPointer, _ places: Range<Int>, _ width: Int, _ base: UInt64,
+        _ output: UnsafeMutablePointer<Int64>
+    ) {
+        let ones = (1 as UInt64) &<< width &- 1
+        var (place, output) = (places.lowerBound, output)
+        while place &+ 4 <= places.upperBound {
+            let bit = place &* width
+            var word = UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: bit >> 3, as: UInt64.self)) &>> (bit & 7)
+            for step in 0..<4 { (output[step], word) = (Int64(bitPattern: base &+ word & ones), word &>> width) }
+            (place, output) = (place &+ 4, output + 4)
+        }
+        for rest in place..<places.upperBound {
+            output[rest &- place] = Int64(bitPattern: base &+ load(bits, rest, width))
         }
     }
 
@@ -131,7 +169,7 @@ struct BlockIntegers {
         target.append(contentsOf: repeatElement(0, count: range.count))
         target.withUnsafeMutableBufferPointer { buffer in
             buffer.baseAddress?.advanced(by: before).withMemoryRebound(to: Int64.self, capacity: range.count) {
-                read(range, turning: 0, into: $0)
+                read(range, adding: 0, into: $0)
             }
         }
     }

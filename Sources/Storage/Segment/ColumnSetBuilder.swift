@@ -6,12 +6,22 @@ struct ColumnSetBuilder {
     private struct Builder {
         let key: TokenID
         let kind: ColumnKind
-        var slots: [UInt64] = []
+        /// Empty while every slot so far has a value.
+        private var listedSlots: [UInt64] = []
         var numbers: [UInt64] = []
         var blob: [UInt8] = []
 
+        init(key: TokenID, kind: ColumnKind) { (self.key, self.kind) = (key, kind) }
+
+        /// The slots with a value.
+        var slots: [UInt64] { listedSlots.isEmpty ? Array(0..<UInt64(numbers.count)) : listedSlots }
+
+        @inline(__always)
         mutating func add(slot: Int, _ value: Value) {
-            slots.append(UInt64(slot))
+            if slot != numbers.count {
+                if listedSlots.isEmpty { listedSlots = slots }
+                listedSlots.append(UInt64(slot))
+            }
             switch value {
             case .boolean(let flag): numbers.append(flag ? 1 : 0)
             case .integer(let number): numbers.append(UInt64(bitPattern: number) ^ (1 << 63))
@@ -40,9 +50,10 @@ struct ColumnSetBuilder {
 
     mutating func add(slot: Int, _ properties: [Property]) {
         expected = 0
-        for property in properties { add(slot: slot, property.key, property.value) }
+        for index in properties.indices { add(slot: slot, properties[index].key, properties[index].value) }
     }
 
+    @inline(__always)
     mutating func add(slot: Int, _ key: TokenID, _ value: Value) {
         let index = self.index(key, ColumnKind(value))
         builders[index].add(slot: slot, value)
@@ -80,13 +91,17 @@ struct ColumnSetBuilder {
         // bytes, which are read anyway.
         var sections: [(UInt32, [UInt8])] = []
         for (index, builder) in ordered.enumerated() {
-            let isDense = builder.slots.count * 2 >= slotCount
+            let isDense = builder.numbers.count * 2 >= slotCount
             let tag = ColumnSet.firstColumnTag + UInt32(index) * ColumnSet.sectionsPerColumn
             let hasEnds = builder.kind == .string || builder.kind == .encoded
             let repeated = builder.kind == .string ? Repeated(builder.numbers, builder.blob) : nil
             let numbers = repeated?.numbers ?? builder.numbers
             let end = repeated == nil && hasEnds ? UInt64(builder.blob.count) : nil
-            if isDense {
+            if numbers.count == slotCount {
+                let last = slotCount % 8 == 0 ? [] : [UInt8.max >> (8 - slotCount % 8)]
+                sections.append((tag, [UInt8](repeating: .max, count: slotCount / 8) + last))
+                sections.append((tag + 1, BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers)))
+            } else if isDense {
                 sections.append((tag, Self.presence(builder.slots, slotCount)))
                 let spread = Self.spread(numbers, builder.slots, slotCount, end: end)
                 sections.append((tag + 1, BlockIntegers.encode(spread)))
@@ -99,7 +114,7 @@ struct ColumnSetBuilder {
             directory.write(builder.key)
             directory.write((repeated == nil ? builder.kind : .repeatedString).rawValue)
             directory.write(isDense)
-            directory.write(UInt32(isDense ? slotCount : builder.slots.count))
+            directory.write(UInt32(isDense ? slotCount : builder.numbers.count))
             directory.write(UInt32(repeated.map { $0.starts.count - 1 } ?? 0))
         }
         assembler.add(ColumnSet.directoryTag, directory.bytes)
@@ -144,8 +159,8 @@ private struct Repeated {
                 numbers.append(number)
                 continue
             }
-            // Gives up early. In most columns of names the strings turn out to be different after a few rows.
-            if known.count > 16 + index / 4 { return nil }
+            // Gives up early. In most columns of names the strings turn out to be different after a few hundred rows.
+            if known.count > min(512 + index / 4, begins.count / 4) { return nil }
             let number = UInt64(known.count)
             known[text] = number
             numbers.append(number)

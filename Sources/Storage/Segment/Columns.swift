@@ -45,6 +45,8 @@ struct ColumnSet {
         /// For repeated strings the offset of each string in `blob`, with the end of the last one.
         let repeated: BlockIntegers
         let blob: UnsafeRawBufferPointer
+        /// For repeated strings the code of the first one. A ``Base`` numbers those of all its columns of a key from 1 on.
+        var firstCode = 0
 
         /// The index in `values` for a slot; nil when the slot has no value in this column.
         @inline(__always)
@@ -64,7 +66,10 @@ struct ColumnSet {
             guard isDense else { return range.allSatisfy { index(of: $0) != nil } }
             var slot = range.lowerBound
             while slot < range.upperBound {
-                if slot & 7 == 0, slot + 8 <= range.upperBound {
+                if slot & 7 == 0, slot + 64 <= range.upperBound {
+                    if UnsafeRawPointer(presence + slot >> 3).loadUnaligned(as: UInt64.self) != .max { return false }
+                    slot += 64
+                } else if slot & 7 == 0, slot + 8 <= range.upperBound {
                     if presence[slot >> 3] != 0xFF { return false }
                     slot += 8
                 } else {
@@ -91,8 +96,10 @@ struct ColumnSet {
 
         @inline(__always)
         func slice(_ starts: BlockIntegers, _ index: Int) -> UnsafeRawBufferPointer {
-            UnsafeRawBufferPointer(
-                rebasing: blob[Int(truncatingIfNeeded: starts[index])..<Int(truncatingIfNeeded: starts[index + 1])])
+            let (start, end) = starts.pair(at: index)
+            return UnsafeRawBufferPointer(
+                start: blob.baseAddress?.advanced(by: Int(truncatingIfNeeded: start)),
+                count: Int(truncatingIfNeeded: end &- start))
         }
 
         /// Whether all offsets stay within their sections.
@@ -179,6 +186,7 @@ struct ColumnSet {
     /// All properties of a slot, sorted by key.
     func properties(slot: Int) -> [Property] {
         var result: [Property] = []
+        result.reserveCapacity(min(columns.count, 8))
         for column in columns {
             if let index = column.index(of: slot) {
                 result.append(Property(key: column.key, value: column.value(at: index)))

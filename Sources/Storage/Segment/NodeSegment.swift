@@ -71,15 +71,37 @@ final class NodeSegment: @unchecked Sendable {
         number > 0 && labelSets[Int(number) - 1].contains(label)
     }
 
-    /// Whether the segment has a label set with this label. Its nodes may have been deleted since.
-    func hasNodes(_ label: TokenID) -> Bool { labelSets.contains { $0.contains(label) } }
+    /// The nodes of a segment that have a label, or all of them.
+    struct Selection {
+        private let segment: NodeSegment
+        /// For each label set number whether its nodes are wanted.
+        private let isWanted: [Bool]
 
-    /// For each label set number whether the set contains a label. Scans use this instead of searching the sets for
-    /// each node.
-    func labelSetsContaining(_ label: TokenID) -> [Bool] { [false] + labelSets.map { $0.contains(label) } }
-    /// For each label set number whether it stands for a node, with any labels.
-    var labelSetsOfNodes: [Bool] { [false] + labelSets.map { _ in true } }
-    func labelSetNumber(_ slot: Int) -> Int { Int(labelSetOfNode[slot]) }
+        /// nil when the segment has no such node.
+        init?(_ segment: NodeSegment, _ label: TokenID?) {
+            if let label, !segment.labelSets.contains(where: { $0.contains(label) }) { return nil }
+            self.segment = segment
+            isWanted = (0...segment.labelSets.count).map { number in
+                number > 0 && label.map(segment.labelSets[number - 1].contains) ?? true
+            }
+        }
+
+        /// A bit for each wanted node, at its id modulo 64.
+        ///
+        /// - Parameter ids: within the segment's range, and within 64 ids that share their higher bits.
+        func bits(_ ids: Range<UInt64>) -> UInt64 {
+            let first = Int(ids.lowerBound - segment.file.firstID)
+            guard first < segment.slotCount else { return 0 }
+            let numbers = UnsafeBufferPointer(
+                start: segment.labelSetOfNode + first, count: min(ids.count, segment.slotCount - first))
+            if numbers.count == 64, numbers.reduce(0, { $0 | ($1 ^ numbers[0]) }) == 0 {
+                return isWanted[Int(numbers[0])] ? .max : 0
+            }
+            var bits: UInt64 = 0
+            for number in numbers.reversed() { bits = bits << 1 | (isWanted[Int(number)] ? 1 : 0) }
+            return bits &<< ids.lowerBound
+        }
+    }
 }
 
 /// Builds a segment of nodes, slot by slot in ascending order. Slots behind the last node are not stored.

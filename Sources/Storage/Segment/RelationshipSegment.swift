@@ -42,6 +42,17 @@ final class RelationshipSegment: @unchecked Sendable {
         return value == 0 ? nil : TokenID(truncatingIfNeeded: value - 1)
     }
 
+    /// A bit for each relationship of a type, or of any type, at its id modulo 64.
+    ///
+    /// - Parameter ids: of slots, and within 64 ids that share their higher bits.
+    func bits(_ ids: Range<UInt64>, type: TokenID?) -> UInt64 {
+        let slots = Int(ids.lowerBound - file.firstID)..<Int(ids.upperBound - file.firstID)
+        let wanted = type.map { UInt64($0) + 1 }
+        func bit(_ number: UInt64) -> UInt64 { wanted.map { number == $0 } ?? (number != 0) ? 1 : 0 }
+        if let only = types.onlyValue(ofBlockAt: slots.lowerBound) { return 0 &- bit(only) }
+        return slots.reversed().reduce(0) { $0 << 1 | bit(types[$1]) } &<< ids.lowerBound
+    }
+
     func record(_ slot: Int) -> RelationshipRecord? {
         guard let type = type(slot) else { return nil }
         return RelationshipRecord(

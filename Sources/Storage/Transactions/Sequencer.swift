@@ -173,7 +173,7 @@ public struct Sequencer: Sendable {
             for command in writeSet.commands { final(command).encode(into: &writer) }
         }
         // Nodes that this transaction creates cannot be in another write set yet, so they are not remembered.
-        var created: Set<UInt64> = []
+        var created = IDMap<Void>()
         var touchedCount = 0
         for command in writeSet.commands {
             if command.changesSchema {
@@ -211,7 +211,7 @@ public struct Sequencer: Sendable {
     }
 
     private mutating func remember(
-        _ command: Command, _ transaction: TransactionID, _ created: inout Set<UInt64>, _ touchedCount: inout Int
+        _ command: Command, _ transaction: TransactionID, _ created: inout IDMap<Void>, _ touchedCount: inout Int
     ) {
         func touch(_ key: EntityKey, _ kind: RecentChanges.Kind) {
             recent.record(key.id, isNode: key.isNode, kind, transaction)

@@ -31,8 +31,12 @@ extension Transaction {
             guard ColumnGathering(base: base, key: key, isOfNodes: areNodes).read(ids, into: vector) else {
                 return false
             }
-            var fits = true
-            forEachChanged(among: ids, areNodes: areNodes) { row in
+            var (fits, changed) = (true, [Int]())
+            forEachChanged(.property(key), among: ids, areNodes: areNodes) { changed.append($0) }
+            if areNodes, changed.count > 1 {
+                for layer in view.layers { layer.prefetchVersions(changed.lazy.map { ids[$0] }) }
+            }
+            for row in changed {
                 let (node, link) = (NodeID(ids[row]), RelationshipID(ids[row]))
                 let value = areNodes ? property(key, ofNode: node) : property(key, ofRelationship: link)
                 let isDeleted =
@@ -43,18 +47,33 @@ extension Transaction {
         }
     }
 
-    /// Calls `body` with the position of each entity that may differ from what the base has, maybe more than once.
-    func forEachChanged(among ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int) -> Void) {
-        if areNodes ? hasChangedNodes : hasChangedAdjacency {
-            for layer in view.layers {
-                if areNodes {
-                    layer.nodes.forEachPossible(among: ids, body)
-                } else {
-                    layer.relationships.forEachPossible(among: ids, body)
-                }
-            }
+    /// The highest code that ``readCodes(_:of:areNodes:into:)`` gives for a property, and a number that stays the same as
+    /// long as the codes mean the same.
+    package func codes(_ key: TokenID, ofNodes: Bool) -> (count: Int, generation: UInt32) {
+        (base.codeCount(key, ofNodes: ofNodes), base.generation)
+    }
+
+    /// Reads a code for a property of many nodes or relationships. Entities with the same code have the same string; with
+    /// 0 they lack the property. The code -1 says nothing. A string has another code in each segment.
+    package func readCodes(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) {
+        vector.begin(.integer, count: ids.count)
+        ids.withUnsafeBufferPointer { ids in
+            _ = ColumnGathering(base: base, key: key, isOfNodes: areNodes, readsCodes: true).read(ids, into: vector)
+            forEachChanged(.property(key), among: ids, areNodes: areNodes) { vector.cells.words[$0] = -1 }
         }
-        if !isReadOnly, let drafts = areNodes ? writes?.nodes.groups : writes?.relationships.groups {
+    }
+
+    /// Calls `body` with the position of each entity in which an aspect may differ from what the base has, maybe more than
+    /// once.
+    func forEachChanged(
+        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int) -> Void
+    ) {
+        if areNodes ? hasChangedNodes : hasChangedAdjacency {
+            for layer in view.layers { layer.forEachChanged(aspect, among: ids, areNodes: areNodes, body) }
+        }
+        if !isReadOnly, let drafts = areNodes ? writes?.nodes.groups : writes?.relationships.groups,
+            !drafts.isEmpty
+        {
             for row in ids.indices where drafts.mayHave(ids[row]) && ids[row] != .max { body(row) }
         }
         if !virtual.nodes.isEmpty || !virtual.relationships.isEmpty {
@@ -67,4 +86,6 @@ extension Transaction {
 
     /// All nodes of the snapshot have lower ids.
     package var nodeIDEnd: UInt64 { state.nextNodeID }
+    /// The same for relationships.
+    package var relationshipIDEnd: UInt64 { state.nextRelationshipID }
 }

@@ -31,7 +31,7 @@ extension Transaction {
             }
         }
         nodes.withUnsafeBufferPointer { nodes in
-            forEachChanged(among: nodes, areNodes: true) {
+            forEachChanged(.label(label), among: nodes, areNodes: true) {
                 cells.words[$0] = hasLabel(label, NodeID(nodes[$0])) ? 1 : 0
             }
         }

@@ -6,7 +6,7 @@ extension Transaction {
     public func expand(
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>
     ) {
-        if isReadOnly {
+        if !hasOwnAdjacency {
             if direction != .both,
                 let run = view.run(
                     node.rawValue, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency)
@@ -28,7 +28,7 @@ extension Transaction {
         _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID],
         neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
     ) {
-        guard isReadOnly, direction != .both else {
+        guard !hasOwnAdjacency, direction != .both else {
             for node in nodes {
                 let before = neighbours.count
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours)
@@ -37,17 +37,22 @@ extension Transaction {
             return
         }
         nodes.withUnsafeBufferPointer { nodes in
+            // Runs that follow one another in a segment are copied as one.
+            var pending = NeighbourRun.empty
             view.forEachRun(
                 nodes, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency
             ) { node, run in
-                let before = neighbours.count
-                if let run {
-                    run.append(to: &neighbours)
-                } else {
-                    view.expand(node, direction, types: types, at: at, neighbours: &neighbours)
+                if let run, let both = pending.joined(with: run) {
+                    pending = both
+                    return counts.append(run.count)
                 }
-                counts.append(neighbours.count - before)
+                pending.append(to: &neighbours)
+                pending = run ?? .empty
+                let before = neighbours.count
+                if run == nil { view.expand(node, direction, types: types, at: at, neighbours: &neighbours) }
+                counts.append(run?.count ?? neighbours.count - before)
             }
+            pending.append(to: &neighbours)
         }
     }
 
@@ -60,7 +65,7 @@ extension Transaction {
     ) {
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard isReadOnly, direction != .both else {
+        guard !hasOwnAdjacency, direction != .both else {
             from.forEach { node in
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours)
@@ -93,7 +98,7 @@ extension Transaction {
     ) {
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard isReadOnly, direction != .both, !hasChangedAdjacency else {
+        guard !hasOwnAdjacency, direction != .both, !hasChangedAdjacency else {
             for place in places {
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(from[place]), direction, types: types, neighbours: &neighbours)
@@ -127,7 +132,7 @@ extension Transaction {
     ) {
         nodes.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard isReadOnly, direction != .both else {
+        guard !hasOwnAdjacency, direction != .both else {
             for place in places {
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(nodes[place]), direction, types: types, neighbours: &neighbours)

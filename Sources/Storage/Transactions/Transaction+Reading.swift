@@ -8,7 +8,7 @@ extension Transaction {
 
     /// The number of nodes with a label. O(1).
     public func nodeCount(label: TokenID) -> Int {
-        state.counts.nodes(label: label) + (writes?.labelCountChanges[label] ?? 0)
+        state.counts.nodes(label: label) + (writes?.labelCountChanges[UInt64(label)] ?? 0)
     }
 
     /// The number of relationships. O(1).
@@ -16,7 +16,7 @@ extension Transaction {
 
     /// The number of relationships of a type. O(1).
     public func relationshipCount(type: TokenID) -> Int {
-        state.counts.relationships(type: type) + (writes?.typeCountChanges[type] ?? 0)
+        state.counts.relationships(type: type) + (writes?.typeCountChanges[UInt64(type)] ?? 0)
     }
 
     // MARK: Nodes
@@ -45,14 +45,17 @@ extension Transaction {
             return virtualNode(id)?.properties.first { $0.key == key }?.value
         }
         if isReadOnly && !hasChangedNodes { return base.property(key, ofNode: id.rawValue) }
-        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.properties.value(key) }
+        if !isReadOnly, let draft = writes?.nodes[id.rawValue] {
+            if let value = draft.properties.value(key) { return value.stored }
+            if !draft.isPartial { return nil }
+        }
         return view.property(key, ofNode: id.rawValue, at: at)
     }
 
     /// All properties of a node, sorted by key.
     public func properties(ofNode id: NodeID) -> [(key: TokenID, value: Value)] {
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.properties ?? [] }
-        let draft = isReadOnly ? nil : writes?.nodes[id.rawValue]?.properties
+        let draft = isReadOnly ? nil : writes?.nodes[id.rawValue].map { whole($0, id.rawValue).properties }
         let properties = draft ?? view.properties(ofNode: id.rawValue, at: at)
         return properties.map { ($0.key, $0.value) }
     }
@@ -70,14 +73,17 @@ extension Transaction {
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualRelationship(id)?.properties.first { $0.key == key }?.value
         }
-        if !isReadOnly, let draft = writes?.relationships[id.rawValue] { return draft.properties.value(key) }
+        if !isReadOnly, let draft = writes?.relationships[id.rawValue] {
+            if let value = draft.properties.value(key) { return value.stored }
+            if !draft.isPartial { return nil }
+        }
         return view.property(key, ofRelationship: id.rawValue, at: at)
     }
 
     /// All properties of a relationship, sorted by key.
     public func properties(ofRelationship id: RelationshipID) -> [(key: TokenID, value: Value)] {
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.properties ?? [] }
-        let draft = isReadOnly ? nil : writes?.relationships[id.rawValue]?.properties
+        let draft = isReadOnly ? nil : writes?.relationships[id.rawValue].map { whole($0).properties }
         let properties = draft ?? view.properties(ofRelationship: id.rawValue, at: at)
         return properties.map { ($0.key, $0.value) }
     }
@@ -89,7 +95,7 @@ extension Transaction {
     private func storedRun(
         _ node: UInt64, _ direction: Direction, _ types: [TokenID]
     ) -> (UnsafePointer<Adjacency>, Range<Int>)? {
-        guard isReadOnly, direction != .both, !hasChangedAdjacency || !view.mayHaveChanged(node),
+        guard !hasOwnAdjacency, direction != .both, !hasChangedAdjacency || !view.mayHaveChanged(node),
             let (adjacency, slot) = base.adjacency(node, isIncoming: direction == .incoming)
         else { return nil }
         return adjacency.pointee.run(slot, types: types).map { (adjacency, $0) }
@@ -142,10 +148,11 @@ extension Transaction {
         let (start, neighbourStart) = (relationships.count, neighbours.count)
         view.expand(
             node.rawValue, direction, types: types, at: at, neighbours: &neighbours, relationships: &relationships)
-        guard !isReadOnly, let writes else { return }
-        if writes.nodesWithRemovals.contains(node.rawValue) {
+        guard hasOwnAdjacency else { return }
+        if writes?.nodesWithRemovals.contains(node.rawValue) ?? false {
             var kept = 0
-            for index in 0..<relationships.count - start where !writes.removed.contains(relationships[start + index]) {
+            for index in 0..<relationships.count - start where !hasDeleted(RelationshipID(relationships[start + index]))
+            {
                 relationships[start + kept] = relationships[start + index]
                 neighbours[neighbourStart + kept] = neighbours[neighbourStart + index]
                 kept += 1
@@ -153,14 +160,14 @@ extension Transaction {
             relationships.removeLast(relationships.count - start - kept)
             neighbours.removeLast(neighbours.count - neighbourStart - kept)
         }
-        for edge in writes.edges[node.rawValue] ?? [] {
+        for edge in writes?.edges[node.rawValue] ?? [] {
             switch direction {
             case .outgoing: if !edge.isOutgoing { continue }
             case .incoming: if edge.isOutgoing { continue }
             case .both: if !edge.isOutgoing && edge.neighbour == node.rawValue { continue }
             }
             if !types.isEmpty && !types.contains(edge.type) { continue }
-            if writes.relationships[edge.relationship]?.exists != true { continue }
+            if hasDeleted(RelationshipID(edge.relationship)) { continue }
             neighbours.append(edge.neighbour)
             relationships.append(edge.relationship)
         }
@@ -172,12 +179,28 @@ extension Transaction {
     public func degree(_ node: NodeID, _ direction: Direction, types: [TokenID]) -> Int {
         if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
         let isChanged =
-            !isReadOnly
+            hasOwnAdjacency
             && (writes?.nodesWithRemovals.contains(node.rawValue) ?? false || writes?.edges[node.rawValue] != nil)
         guard isChanged else { return view.degree(node.rawValue, direction, types: types, at: at) }
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []
         expand(node, direction, types: types, neighbours: &neighbours, relationships: &relationships)
         return relationships.count
+    }
+
+    /// The same for many nodes. The id `UInt64.max` gives 0.
+    package func degrees(
+        of nodes: ContiguousArray<UInt64>, _ direction: Direction, types: [TokenID], into vector: Vector
+    ) {
+        vector.begin(.integer, count: nodes.count)
+        let cells = vector.cells
+        func ask(_ row: Int) {
+            cells.words[row] = nodes[row] == .max ? 0 : Int64(degree(NodeID(nodes[row]), direction, types: types))
+        }
+        guard !hasOwnAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
+        nodes.withUnsafeBufferPointer { nodes in
+            base.degrees(of: nodes, isIncoming: direction == .incoming, type: types.first, into: cells.words)
+            for layer in view.layers where hasChangedAdjacency { layer.nodes.forEachPossible(among: nodes, ask) }
+        }
     }
 }

@@ -36,42 +36,67 @@ extension Transaction {
             try requireStorable(value, key)
             result.append(Property(key: try number(.propertyKey, key), value: value))
         }
-        result.settle()
-        return result
+        return result.settled()
+    }
+
+    // MARK: Drafts
+
+    /// The same draft with all properties of its node.
+    func whole(_ draft: Writes.NodeDraft, _ id: UInt64) -> Writes.NodeDraft {
+        guard draft.isPartial else { return draft }
+        let properties = view.properties(ofNode: id, at: at).changed(by: draft.properties)
+        return Writes.NodeDraft(exists: draft.exists, labels: draft.labels, properties: properties)
+    }
+
+    func whole(_ draft: Writes.RelationshipDraft) -> Writes.RelationshipDraft {
+        guard draft.isPartial else { return draft }
+        let properties = view.properties(ofRelationship: draft.record.id.rawValue, at: at).changed(by: draft.properties)
+        return Writes.RelationshipDraft(record: draft.record, exists: draft.exists, properties: properties)
     }
 
     /// The state of a node before a change, locked for it. Throws when the node does not exist.
-    private func nodeDraft(_ id: NodeID) throws(GraphError) -> Writes.NodeDraft {
+    ///
+    /// - Parameter key: the property that is going to change; nil for another change. The draft has all properties only
+    ///   where an index may need them.
+    private func nodeDraft(_ id: NodeID, changing key: TokenID? = nil) throws(GraphError) -> Writes.NodeDraft {
         try requireWritable()
-        if let draft = writes?.nodes[id.rawValue] {
-            guard draft.exists else {
+        var draft: Writes.NodeDraft
+        if let known = writes?.nodes[id.rawValue] {
+            guard known.exists else {
                 throw GraphError(.entityDeleted, "Node \(id.rawValue) has been deleted in this transaction")
             }
-            return draft
+            draft = known
+        } else {
+            guard view.nodeExists(id.rawValue, at: at) else {
+                throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
+            }
+            try lock(id, .exclusive)
+            draft = .init(
+                exists: true, labels: view.labels(ofNode: id.rawValue, at: at), properties: [], isPartial: true)
         }
-        guard view.nodeExists(id.rawValue, at: at) else {
-            throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
-        }
-        try lock(id, .exclusive)
-        return Writes.NodeDraft(
-            exists: true, labels: view.labels(ofNode: id.rawValue, at: at),
-            properties: view.properties(ofNode: id.rawValue, at: at))
+        if view.schema.concerns(.node, key) { draft = whole(draft, id.rawValue) }
+        return draft
     }
 
-    private func relationshipDraft(_ id: RelationshipID) throws(GraphError) -> Writes.RelationshipDraft {
+    private func relationshipDraft(
+        _ id: RelationshipID, changing key: TokenID? = nil
+    ) throws(GraphError) -> Writes.RelationshipDraft {
         try requireWritable()
-        if let draft = writes?.relationships[id.rawValue] {
-            guard draft.exists else {
+        var draft: Writes.RelationshipDraft
+        if let known = writes?.relationships[id.rawValue] {
+            guard known.exists else {
                 throw GraphError(.entityDeleted, "Relationship \(id.rawValue) has been deleted in this transaction")
             }
-            return draft
+            draft = known
+        } else {
+            guard let record = view.relationship(id.rawValue, at: at) else {
+                throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
+            }
+            try lock(id, .exclusive)
+            draft = .init(record: record, exists: true, properties: [], isPartial: true)
         }
-        guard let record = view.relationship(id.rawValue, at: at) else {
-            throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
-        }
-        try lock(id, .exclusive)
-        return Writes.RelationshipDraft(
-            record: record, exists: true, properties: view.properties(ofRelationship: id.rawValue, at: at))
+        if view.schema.concerns(.relationship, key) { draft = whole(draft) }
+        return draft
     }
 
     // MARK: Nodes
@@ -90,11 +115,11 @@ extension Transaction {
         let id = try takeNodeID()
         try record(.createNode(id, labels: labelNumbers, properties: stored))
         let draft = Writes.NodeDraft(exists: true, labels: labelNumbers, properties: stored)
-        recordIndexChanges(id, from: nil, to: draft)
-        writes?.nodes[id] = draft
+        recordIndexChanges(id, creating: draft)
+        writes?.nodes.set(id, draft)
         writes?.recordCreation(ofNode: id)
         writes?.nodeCountChange += 1
-        for label in labelNumbers { writes?.labelCountChanges[label, default: 0] += 1 }
+        for label in labelNumbers { writes?.labelCountChanges[UInt64(label), default: 0] += 1 }
         if followsProperties { try follow(.node, id, stored) }
         return NodeID(id)
     }
@@ -105,32 +130,29 @@ extension Transaction {
         recordIndexChanges(id.rawValue, from: draft, to: nil)
         recordDeletion(.node, id.rawValue)
         try record(.deleteNode(id.rawValue))
-        writes?.nodes[id.rawValue] = Writes.NodeDraft(exists: false, labels: [], properties: [])
+        writes?.nodes.set(id.rawValue, Writes.NodeDraft(exists: false, labels: [], properties: []))
         writes?.deletedNodes.append(id.rawValue)
         writes?.nodeCountChange -= 1
-        for label in draft.labels { writes?.labelCountChanges[label, default: 0] -= 1 }
+        for label in draft.labels { writes?.labelCountChanges[UInt64(label), default: 0] -= 1 }
     }
 
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofNode id: NodeID) throws(GraphError) {
-        // A node that was changed before is changed in place. Copying it for each of many properties would take
-        // quadratic time.
-        let fresh = writes?.nodes[id.rawValue]?.exists == true ? nil : try nodeDraft(id)
-        try requireWritable()
-        let stored = value.isNull ? nil : value
+        let known = token(.propertyKey, key)
+        var draft = try nodeDraft(id, changing: known ?? .max)
+        let stored = value.stored
         if let stored { try requireStorable(stored, key) }
-        if stored == nil && token(.propertyKey, key) == nil { return }
-        let token = try number(.propertyKey, key)
-        let old = fresh == nil ? writes?.nodes[id.rawValue]?.properties.value(token) : fresh?.properties.value(token)
+        let old = stored == nil || followsProperties ? known.flatMap { property($0, ofNode: id) } : nil
         if stored == nil && old == nil { return }
-        if view.schema.concerns(.node, token), let before = fresh ?? writes?.nodes[id.rawValue] {
-            var after = before
-            after.properties.set(token, stored)
-            recordIndexChanges(id.rawValue, from: before, to: after)
-        }
+        let token = try number(.propertyKey, key)
         try record(.setNodeProperty(id.rawValue, key: token, value: stored))
-        if let fresh { writes?.nodes[id.rawValue] = fresh }
-        writes?.nodes[id.rawValue]?.properties.set(token, stored)
+        let before = view.schema.concerns(.node, token) ? draft : nil
+        // Without the table's reference the properties are changed in place. To copy them for each of many would take
+        // quadratic time.
+        if let index = writes?.nodes.index(of: id.rawValue) { writes?.nodes[at: index].properties = [] }
+        draft.properties.set(token, draft.isPartial ? value : stored)
+        if let before { recordIndexChanges(id.rawValue, from: before, to: draft) }
+        writes?.nodes.set(id.rawValue, draft)
         if followsProperties { try follow(.node, id.rawValue, token, from: old, to: stored) }
     }
 
@@ -138,7 +160,8 @@ extension Transaction {
     public func replaceProperties(ofNode id: NodeID, with properties: [(key: String, value: Value)]) throws(GraphError)
     {
         let wanted = try numbered(properties)
-        for property in try nodeDraft(id).properties.reversed() where wanted.value(property.key) == nil {
+        for property in whole(try nodeDraft(id), id.rawValue).properties.reversed()
+        where wanted.value(property.key) == nil {
             try setProperty(name(.propertyKey, property.key), to: .null, ofNode: id)
         }
         for property in wanted { try setProperty(name(.propertyKey, property.key), to: property.value, ofNode: id) }
@@ -152,8 +175,8 @@ extension Transaction {
         draft.labels.append(token)
         recordIndexChanges(id.rawValue, from: before, to: draft)
         try record(.addLabel(id.rawValue, token))
-        writes?.nodes[id.rawValue] = draft
-        writes?.labelCountChanges[token, default: 0] += 1
+        writes?.nodes.set(id.rawValue, draft)
+        writes?.labelCountChanges[UInt64(token), default: 0] += 1
     }
 
     public func removeLabel(_ label: String, from id: NodeID) throws(GraphError) {
@@ -163,16 +186,16 @@ extension Transaction {
         draft.labels.removeAll { $0 == token }
         recordIndexChanges(id.rawValue, from: before, to: draft)
         try record(.removeLabel(id.rawValue, token))
-        writes?.nodes[id.rawValue] = draft
-        writes?.labelCountChanges[token, default: 0] -= 1
+        writes?.nodes.set(id.rawValue, draft)
+        writes?.labelCountChanges[UInt64(token), default: 0] -= 1
     }
 
     // MARK: Relationships
 
     /// Makes sure that a node exists, and locks it so that it stays until the commit.
     private func requireAttachable(_ node: NodeID) throws(GraphError) {
-        if let exists = writes?.nodes[node.rawValue]?.exists {
-            if exists { return }
+        if let index = writes?.nodes.index(of: node.rawValue) {
+            if writes?.nodes[at: index].exists ?? false { return }
             throw GraphError(.entityDeleted, "Node \(node.rawValue) has been deleted in this transaction")
         }
         guard view.nodeExists(node.rawValue, at: at) else {
@@ -197,15 +220,16 @@ extension Transaction {
         let draft = Writes.RelationshipDraft(
             record: RelationshipRecord(id: RelationshipID(id), type: typeNumber, start: start, end: end), exists: true,
             properties: stored)
-        recordIndexChanges(id, from: nil, to: draft)
-        writes?.relationships[id] = draft
+        recordIndexChanges(id, creating: draft)
+        writes?.relationships.set(id, draft)
+        hasOwnAdjacency = true
         writes?.edges[start.rawValue, default: []].append(
             .init(relationship: id, neighbour: end.rawValue, type: typeNumber, isOutgoing: true))
         writes?.edges[end.rawValue, default: []].append(
             .init(relationship: id, neighbour: start.rawValue, type: typeNumber, isOutgoing: false))
         writes?.recordCreation(ofRelationship: id)
         writes?.relationshipCountChange += 1
-        writes?.typeCountChanges[typeNumber, default: 0] += 1
+        writes?.typeCountChanges[UInt64(typeNumber), default: 0] += 1
         if followsProperties { try follow(.relationship, id, stored) }
         return RelationshipID(id)
     }
@@ -216,38 +240,33 @@ extension Transaction {
         try lockForAttaching(draft.record.end)
         recordIndexChanges(id.rawValue, from: draft, to: nil)
         recordDeletion(.relationship, id.rawValue)
-        draft.exists = false
-        draft.properties = []
+        (draft.exists, draft.properties, draft.isPartial) = (false, [], false)
         try record(.deleteRelationship(id.rawValue))
-        writes?.relationships[id.rawValue] = draft
-        writes?.removed.insert(id.rawValue)
+        writes?.relationships.set(id.rawValue, draft)
+        hasOwnAdjacency = true
         writes?.nodesWithRemovals.insert(draft.record.start.rawValue)
         writes?.nodesWithRemovals.insert(draft.record.end.rawValue)
         writes?.relationshipCountChange -= 1
-        writes?.typeCountChanges[draft.record.type, default: 0] -= 1
+        writes?.typeCountChanges[UInt64(draft.record.type), default: 0] -= 1
     }
 
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofRelationship id: RelationshipID) throws(GraphError) {
-        // A relationship that was changed before is changed in place. Copying it for each of many properties would take
-        // quadratic time.
-        let fresh = writes?.relationships[id.rawValue]?.exists == true ? nil : try relationshipDraft(id)
-        try requireWritable()
-        let stored = value.isNull ? nil : value
+        let known = token(.propertyKey, key)
+        var draft = try relationshipDraft(id, changing: known ?? .max)
+        let stored = value.stored
         if let stored { try requireStorable(stored, key) }
-        if stored == nil && token(.propertyKey, key) == nil { return }
-        let token = try number(.propertyKey, key)
-        let old =
-            fresh == nil ? writes?.relationships[id.rawValue]?.properties.value(token) : fresh?.properties.value(token)
+        let old = stored == nil || followsProperties ? known.flatMap { property($0, ofRelationship: id) } : nil
         if stored == nil && old == nil { return }
-        if view.schema.concerns(.relationship, token), let before = fresh ?? writes?.relationships[id.rawValue] {
-            var after = before
-            after.properties.set(token, stored)
-            recordIndexChanges(id.rawValue, from: before, to: after)
-        }
+        let token = try number(.propertyKey, key)
         try record(.setRelationshipProperty(id.rawValue, key: token, value: stored))
-        if let fresh { writes?.relationships[id.rawValue] = fresh }
-        writes?.relationships[id.rawValue]?.properties.set(token, stored)
+        let before = view.schema.concerns(.relationship, token) ? draft : nil
+        // Without the table's reference the properties are changed in place. To copy them for each of many would take
+        // quadratic time.
+        if let index = writes?.relationships.index(of: id.rawValue) { writes?.relationships[at: index].properties = [] }
+        draft.properties.set(token, draft.isPartial ? value : stored)
+        if let before { recordIndexChanges(id.rawValue, from: before, to: draft) }
+        writes?.relationships.set(id.rawValue, draft)
         if followsProperties { try follow(.relationship, id.rawValue, token, from: old, to: stored) }
     }
 
@@ -256,7 +275,7 @@ extension Transaction {
         ofRelationship id: RelationshipID, with properties: [(key: String, value: Value)]
     ) throws(GraphError) {
         let wanted = try numbered(properties)
-        for property in try relationshipDraft(id).properties.reversed() where wanted.value(property.key) == nil {
+        for property in whole(try relationshipDraft(id)).properties.reversed() where wanted.value(property.key) == nil {
             try setProperty(name(.propertyKey, property.key), to: .null, ofRelationship: id)
         }
         for property in wanted {

@@ -27,6 +27,8 @@ public final class Transaction {
     let hasChangedAdjacency: Bool
     /// The same for nodes.
     let hasChangedNodes: Bool
+    /// Whether this transaction has created or deleted a relationship. Until then it expands as fast as one that reads.
+    var hasOwnAdjacency = false
     private let reserve: IDReserve?
     /// The session for the locks of writes. nil when the transaction must not wait, as in simulations.
     package let locks: LockSession?
@@ -245,7 +247,8 @@ public final class Transaction {
 
     /// The number of a name. nil when neither the store nor this transaction has used the name.
     public func token(_ kind: TokenKind, _ name: String) -> TokenID? {
-        state.tokens.token(kind, name) ?? writes?.newNumbers[Int(kind.rawValue)][Array(name.utf8)]
+        writes?.recentNumber(kind, name) ?? state.tokens.token(kind, name)
+            ?? writes?.newNumbers[Int(kind.rawValue)][Array(name.utf8)]
     }
 
     /// The name for a number that this transaction returned.

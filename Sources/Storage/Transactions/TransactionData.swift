@@ -79,11 +79,11 @@ extension Transaction {
         var data = TransactionData()
         guard let writes else { return data }
         data.createdNodes = writes.createdNodes.filter { writes.nodes[$0]?.exists ?? false }.map { NodeID($0) }
-        for (id, draft) in writes.nodes.byID.sorted(by: { $0.key < $1.key }) {
-            addChanges(ofNode: id, draft, to: &data)
+        for id in writes.nodes.ids {
+            if let draft = writes.nodes[id] { addChanges(ofNode: id, whole(draft, id), to: &data) }
         }
-        for (_, draft) in writes.relationships.byID.sorted(by: { $0.key < $1.key }) {
-            addChanges(of: draft, to: &data)
+        for id in writes.relationships.ids {
+            if let draft = writes.relationships[id] { addChanges(of: whole(draft), to: &data) }
         }
         return data
     }

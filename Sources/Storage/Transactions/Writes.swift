@@ -8,12 +8,16 @@ struct Writes {
         var exists: Bool
         var labels: [TokenID]
         var properties: [Property]
+        /// Whether ``properties`` are only the changes to those of the snapshot, with null for a removed one.
+        var isPartial = false
     }
     /// A relationship as the transaction has changed it.
     struct RelationshipDraft {
         var record: RelationshipRecord
         var exists: Bool
         var properties: [Property]
+        /// As for a node.
+        var isPartial = false
     }
     /// A new relationship as one of its two nodes sees it.
     struct DraftEdge {
@@ -36,11 +40,9 @@ struct Writes {
     var nodes = DraftTable<NodeDraft>()
     var relationships = DraftTable<RelationshipDraft>()
     /// New relationships, by each of their two nodes.
-    var edges: [UInt64: [DraftEdge]] = [:]
-    /// Relationships of the snapshot that this transaction has deleted.
-    var removed: Set<UInt64> = []
-    /// The nodes at which it has deleted one.
-    var nodesWithRemovals: Set<UInt64> = []
+    var edges = IDMap<[DraftEdge]>()
+    /// The nodes at which the transaction has deleted a relationship.
+    var nodesWithRemovals = IDMap<Void>()
     var deletedNodes: [UInt64] = []
     private(set) var createdNodes: ContiguousArray<UInt64> = []
     /// One more than the highest id of a new node; 0 when there is none.
@@ -49,10 +51,11 @@ struct Writes {
     private(set) var createdRelationshipsEnd: UInt64 = 0
     var nodeCountChange = 0
     var relationshipCountChange = 0
-    var labelCountChanges: [TokenID: Int] = [:]
-    var typeCountChanges: [TokenID: Int] = [:]
+    var labelCountChanges = IDMap<Int>()
+    var typeCountChanges = IDMap<Int>()
     /// The changes to each index, by the id of its rule. Reads treat them as a layer above those of the snapshot.
     var indexLayers: [SchemaRuleID: IndexLayer] = [:]
+    var unindexed = UnindexedCreations()
     /// The additions to each named index, and those to the index that was used last.
     var fillings: [SchemaRuleID: IndexFilling] = [:]
     var lastFilling: IndexFilling?
@@ -73,7 +76,7 @@ struct Writes {
     /// Whether a node is already locked for new relationships, because this transaction has changed it or its
     /// relationships before.
     func coversAttaching(_ node: UInt64) -> Bool {
-        edges[node] != nil || nodes[node] != nil || (!removed.isEmpty && nodesWithRemovals.contains(node))
+        edges.contains(node) || nodes.index(of: node) != nil || nodesWithRemovals.contains(node)
     }
 
     /// The number of a name. A name that is new to the store gets a provisional number.
@@ -84,6 +87,9 @@ struct Writes {
         return token
     }
 
+    /// The number of a name that the transaction has written lately.
+    mutating func recentNumber(_ kind: TokenKind, _ name: String) -> TokenID? { lately.find(kind, name) }
+
     private mutating func newNumber(_ kind: TokenKind, _ name: String) -> TokenID {
         let key = Array(name.utf8)
         if let token = newNumbers[Int(kind.rawValue)][key] { return token }
@@ -91,6 +97,30 @@ struct Writes {
         newNames.append(.init(kind: kind, name: name))
         newNumbers[Int(kind.rawValue)][key] = token
         return token
+    }
+}
+
+/// The changes that a transaction has made to entities, by their ids.
+struct DraftTable<Draft> {
+    private var drafts = IDMap<Draft>()
+    private(set) var groups = IDGroups()
+
+    /// In ascending order.
+    var ids: [UInt64] { drafts.entries.map(\.id).sorted() }
+
+    @inline(__always)
+    func index(of id: UInt64) -> Int? { groups.mayHave(id) ? drafts.index(of: id) : nil }
+
+    subscript(_ id: UInt64) -> Draft? { index(of: id).map { drafts[at: $0] } }
+
+    subscript(at index: Int) -> Draft {
+        get { drafts[at: index] }
+        _modify { yield &drafts[at: index] }
+    }
+
+    mutating func set(_ id: UInt64, _ draft: consuming Draft) {
+        groups.insert(id)
+        drafts.set(id, draft)
     }
 }
 
@@ -106,9 +136,8 @@ private struct RecentNames {
     mutating func find(_ kind: TokenKind, _ name: String) -> TokenID? {
         for _ in entries.indices {
             if next == entries.count { next = 0 }
-            let entry = entries[next]
-            next += 1
-            if entry.kind == kind, codeUnitsEqual(entry.name, name) { return entry.token }
+            defer { next += 1 }
+            if entries[next].kind == kind, codeUnitsEqual(entries[next].name, name) { return entries[next].token }
         }
         return nil
     }

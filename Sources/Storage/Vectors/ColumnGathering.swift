@@ -5,13 +5,23 @@ struct ColumnGathering {
     /// What a range of ids has of the property.
     private struct Source {
         var range = UInt64.max
-        // Safety: it leads into the base.
+        // Safety: the pointers lead into the base.
         var column: UnsafePointer<ColumnSet.Column>?
+        /// Whether the range has values, but no codes for them.
+        var lacksCodes = false
+        /// Copies of the column's fields, for the loop over rows. The count is 0 unless the column is dense.
+        var denseCount = 0
+        var presence: UnsafePointer<UInt8>?
+        var values = BlockIntegers()
+        /// Added to a stored number, it gives the word in the vector.
+        var addend: UInt64 = 0
     }
 
     let base: Base
     let key: TokenID
     let isOfNodes: Bool
+    /// Whether the vector gets the codes of repeated strings instead of values, and -1 for every other value.
+    var readsCodes = false
 
     /// The columns of so many ranges are remembered during a call.
     private static let sourceCount = 64
@@ -19,54 +29,110 @@ struct ColumnGathering {
     /// Returns false when the values do not fit one vector.
     func read(_ ids: UnsafeBufferPointer<UInt64>, into vector: Vector) -> Bool {
         let shift = UInt64(isOfNodes ? base.manifest.nodeRangeBits : base.manifest.relationshipRangeBits)
-        let cells = vector.cells
-        return withUnsafeTemporaryAllocation(of: Source.self, capacity: Self.sourceCount) { sources in
-            sources.initialize(repeating: Source())
-            if let first = ids.first, Self.areConsecutive(ids), first &>> shift == ids[ids.count - 1] &>> shift {
-                guard let source = source(first &>> shift, vector) else { return false }
-                let slot = Int(first & (1 &<< shift &- 1))
-                if source.column?.pointee.read(slot..<slot + ids.count, into: vector) ?? false { return true }
+        guard let first = ids.first, let last = ids.last else { return true }
+        if first &>> shift == last &>> shift, first <= last, last - first < min(3 * ids.count, 4096) {
+            guard let source = source(first &>> shift, vector) else { return false }
+            let slot = Int(first & (1 &<< shift &- 1))
+            let slots = slot..<slot + Int(last - first) + 1
+            if !source.lacksCodes, Self.areConsecutive(ids) {
+                if readConsecutive(slots, source, into: vector) { return true }
+            } else if readNeighbouring(ids, slots, source, into: vector) {
+                return true
             }
-            if readNeighbouring(ids, shift, into: vector) { return true }
-            for row in cells.rows {
-                let id = ids[row]
-                let place = Int(truncatingIfNeeded: id &>> shift) & (Self.sourceCount - 1)
-                if sources[place].range != id &>> shift {
-                    guard let source = source(id &>> shift, vector) else { return false }
-                    sources[place] = source
-                }
-                let slot = Int(truncatingIfNeeded: id & (1 &<< shift &- 1))
-                guard let column = sources[place].column, slot < column.pointee.slotCount,
-                    let index = column.pointee.index(of: slot)
-                else {
-                    vector.setNull(row)
-                    continue
-                }
-                if !column.pointee.isText {
-                    cells.words[row] = Int64(bitPattern: column.pointee.values[index] ^ column.pointee.turnedBits)
-                } else if row > 0, ids[row &- 1] == id {
-                    cells.set(row, cells.text(row &- 1))
-                } else {
-                    cells.set(row, column.pointee.text(at: index))
-                }
-            }
-            return true
         }
+        // Temporary memory of more than a kilobyte comes from the heap anyway.
+        let sources = UnsafeMutablePointer<Source>.allocate(capacity: Self.sourceCount)
+        defer { sources.deallocate() }
+        let rangeCount = isOfNodes ? base.nodeSegments.count : base.relationshipSegments.count
+        let mask = min(Self.sourceCount, ids.count < 16 ? 8 : 2 << (64 - rangeCount.leadingZeroBitCount)) - 1
+        sources.initialize(repeating: Source(), count: mask + 1)
+        return readScattered(ids, shift, sources, mask, into: vector)
+    }
+
+    private func readScattered(
+        _ ids: UnsafeBufferPointer<UInt64>, _ shift: UInt64, _ sources: UnsafeMutablePointer<Source>, _ mask: Int,
+        into vector: Vector
+    ) -> Bool {
+        let cells = vector.cells
+        var row = 0
+        while row < ids.count {
+            if vector.kind != .text { row = Self.readDense(ids, from: row, shift, sources, mask, into: cells.words) }
+            if row == ids.count { break }
+            defer { row += 1 }
+            let id = ids[row]
+            let known = sources + Int(truncatingIfNeeded: id &>> shift) & mask
+            if known.pointee.range != id &>> shift {
+                guard let source = source(id &>> shift, vector) else { return false }
+                known.pointee = source
+            }
+            let slot = Int(truncatingIfNeeded: id & (1 &<< shift &- 1))
+            guard let column = known.pointee.column, slot < column.pointee.slotCount,
+                let index = column.pointee.index(of: slot)
+            else {
+                if known.pointee.lacksCodes { cells.words[row] = -1 } else { vector.setNull(row) }
+                continue
+            }
+            if vector.kind != .text {
+                cells.words[row] = Int64(bitPattern: column.pointee.values[index] &+ known.pointee.addend)
+            } else if row > 0, ids[row &- 1] == id {
+                cells.set(row, cells.text(row &- 1))
+            } else {
+                cells.set(row, column.pointee.text(at: index))
+            }
+        }
+        return true
+    }
+
+    /// Reads numbers from a row on, as long as they are in dense columns that are known. Returns the row at which it stopped.
+    @inline(never)
+    private static func readDense(
+        _ ids: UnsafeBufferPointer<UInt64>, from first: Int, _ shift: UInt64, _ sources: UnsafePointer<Source>,
+        _ mask: Int, into words: UnsafeMutablePointer<Int64>
+    ) -> Int {
+        let slotMask = 1 &<< shift &- 1 as UInt64
+        for row in Range(uncheckedBounds: (first, ids.count)) {
+            let (range, slot) = (ids[row] &>> shift, Int(truncatingIfNeeded: ids[row] & slotMask))
+            let source = sources + Int(truncatingIfNeeded: range) & mask
+            guard source.pointee.range == range, slot < source.pointee.denseCount,
+                source.pointee.presence.unsafelyUnwrapped[slot >> 3] &>> slot & 1 != 0
+            else { return row }
+            words[row] = Int64(bitPattern: source.pointee.values[slot] &+ source.pointee.addend)
+        }
+        return ids.count
     }
 
     /// Reads numbers of ids that lie close together, as they do behind a filter: decodes all between them, and picks.
-    private func readNeighbouring(_ ids: UnsafeBufferPointer<UInt64>, _ shift: UInt64, into vector: Vector) -> Bool {
-        guard let first = ids.first, let last = ids.last, first &>> shift == last &>> shift, first <= last,
-            last - first < min(3 * ids.count, 4096), ids.allSatisfy({ $0 &- first <= last &- first }),
-            let column = source(first &>> shift, vector)?.column, column.pointee.isDense, !column.pointee.isText
+    ///
+    /// - Parameter slots: from that of the first id to that of the last.
+    private func readNeighbouring(
+        _ ids: UnsafeBufferPointer<UInt64>, _ slots: Range<Int>, _ source: Source, into vector: Vector
+    ) -> Bool {
+        guard vector.kind != .text, slots.upperBound <= source.denseCount, source.column?.pointee.hasAll(slots) ?? false
         else { return false }
-        let slot = Int(first & (1 &<< shift &- 1))
-        let (slots, cells) = (slot..<slot + Int(last - first) + 1, vector.cells)
-        guard slots.upperBound <= column.pointee.slotCount, column.pointee.hasAll(slots) else { return false }
         let all = UnsafeMutablePointer<Int64>.allocate(capacity: slots.count)
         defer { all.deallocate() }
-        column.pointee.values.read(slots, turning: column.pointee.turnedBits, into: all)
-        for row in cells.rows { cells.words[row] = all[Int(truncatingIfNeeded: ids[row] &- first)] }
+        source.values.read(slots, adding: source.addend, into: all)
+        let (first, count, words) = (ids[0], UInt64(slots.count), vector.cells.words)
+        for row in ids.indices {
+            guard ids[row] &- first < count else { return false }
+            words[row] = all[Int(truncatingIfNeeded: ids[row] &- first)]
+        }
+        return true
+    }
+
+    /// Reads slots that follow one another, block by block. Returns false when the column does not allow that.
+    private func readConsecutive(_ slots: Range<Int>, _ source: Source, into vector: Vector) -> Bool {
+        guard let column = source.column, column.pointee.isDense else {
+            vector.setAllNull()
+            source.column?.pointee.readSparse(slots, adding: source.addend, into: vector)
+            return true
+        }
+        guard slots.upperBound <= source.denseCount else { return false }
+        source.values.read(slots, adding: source.addend, into: vector.cells.words)
+        if vector.kind == .text { column.pointee.findTexts(slots, vector.cells) }
+        if !column.pointee.hasAll(slots) {
+            for slot in slots where column.pointee.index(of: slot) == nil { vector.setNull(slot - slots.lowerBound) }
+        }
         return true
     }
 
@@ -83,10 +149,18 @@ struct ColumnGathering {
         var source = Source(range: range)
         let columns = base.columns(range: range, ofNodes: isOfNodes)
         for index in columns.indices where columns[index].key == key {
-            guard source.column == nil, let kind = columns[index].kind.inVectors, vector.accepts(kind) else {
-                return nil
+            let column = columns[index]
+            if readsCodes {
+                guard source.column == nil, column.kind == .repeatedString else {
+                    return Source(range: range, lacksCodes: true)
+                }
+            } else {
+                guard source.column == nil, let kind = column.kind.inVectors, vector.accepts(kind) else { return nil }
             }
             source.column = columns.baseAddress?.advanced(by: index)
+            source.denseCount = column.isDense ? column.slotCount : 0
+            (source.presence, source.values) = (column.presence, column.values)
+            source.addend = readsCodes ? UInt64(column.firstCode) : column.kind == .integer ? 1 << 63 : 0
         }
         return source
     }
@@ -105,27 +179,32 @@ extension ColumnKind {
 }
 
 extension ColumnSet.Column {
-    fileprivate var isText: Bool { kind == .string || kind == .repeatedString }
-    fileprivate var turnedBits: UInt64 { kind == .integer ? 1 << 63 : 0 }
-
-    /// Reads slots that follow one another, block by block. Returns false when the column does not allow that.
-    fileprivate func read(_ slots: Range<Int>, into vector: Vector) -> Bool {
-        guard isDense, slots.upperBound <= slotCount else { return false }
-        let cells = vector.cells
-        values.read(slots, turning: turnedBits, into: cells.words)
-        if kind == .string {
-            var end = Int(values[slots.upperBound])
-            for row in cells.rows.reversed() {
-                let start = Int(cells.words[row])
-                cells.set(row, UnsafeRawBufferPointer(rebasing: blob[start..<end]))
-                end = start
-            }
-        } else if kind == .repeatedString {
+    /// Replaces the stored numbers of slots that follow one another by their texts.
+    fileprivate func findTexts(_ slots: Range<Int>, _ cells: Vector.Cells) {
+        guard kind == .string else {
             for row in cells.rows { cells.set(row, slice(repeated, Int(cells.words[row]))) }
+            return
         }
-        if !hasAll(slots) {
-            for slot in slots where index(of: slot) == nil { vector.setNull(slot - slots.lowerBound) }
+        var end = Int(values[slots.upperBound])
+        for row in cells.rows.reversed() {
+            let start = Int(cells.words[row])
+            cells.set(row, UnsafeRawBufferPointer(rebasing: blob[start..<end]))
+            end = start
         }
-        return true
+    }
+
+    /// Goes through the few values that there are, instead of searching for each slot.
+    fileprivate func readSparse(_ wanted: Range<Int>, adding addend: UInt64, into vector: Vector) {
+        let cells = vector.cells
+        for index in slots.lowerBound(of: UInt64(wanted.lowerBound), in: 0..<slots.count)..<slots.count {
+            let row = Int(slots[index]) - wanted.lowerBound
+            if row >= cells.count { return }
+            cells.isNull[row] = false
+            if vector.kind == .text {
+                cells.set(row, text(at: index))
+            } else {
+                cells.words[row] = Int64(bitPattern: values[index] &+ addend)
+            }
+        }
     }
 }

@@ -85,6 +85,13 @@ package import GraphModel
         hasNulls = true
     }
 
+    func setAllNull() {
+        cells.words.update(repeating: 0, count: cells.count)
+        cells.lengths.update(repeating: 0, count: cells.count)
+        cells.isNull.update(repeating: true, count: cells.count)
+        hasNulls = true
+    }
+
     /// Whether values of a kind fit those that are here. The first kind that is not null decides.
     package func accepts(_ other: Kind) -> Bool {
         if kind == .null { kind = other }

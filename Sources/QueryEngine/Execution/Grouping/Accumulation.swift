@@ -11,6 +11,10 @@ protocol Accumulation {
     mutating func add(_ value: Value) throws(GraphError)
     mutating func add(integer: Int64) throws(GraphError)
     mutating func add(float: Double)
+    /// Adds all integers or floats of a vector.
+    mutating func add(_ numbers: Vector) throws(GraphError)
+    /// Whether a text would change nothing, so that no value has to be made of it.
+    func ignores(_ text: UnsafeRawBufferPointer) -> Bool
     /// Adds what another one has made of later rows.
     mutating func absorb(_ other: Self) throws(GraphError)
     /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
@@ -21,6 +25,7 @@ protocol Accumulation {
     func fill(_ states: inout States, to count: Int)
     static func add(_ value: Value, _ group: Int, to states: inout States) throws(GraphError)
     static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
+    static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
     static func absorb(_ others: States, _ groups: ContiguousArray<Int>, into states: inout States) throws(GraphError)
     static func appendResults(
         _ states: inout States, _ groups: Range<Int>, _ parameter: Value?, to values: inout ContiguousArray<Value>
@@ -55,7 +60,16 @@ extension Accumulation {
         }
     }
 
-    private mutating func add(_ numbers: Vector) throws(GraphError) {
+    func ignores(_ text: UnsafeRawBufferPointer) -> Bool { false }
+
+    static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
+        let cells = texts.cells
+        for row in cells.rows where !cells.isNull[row] && !states[groups?[row] ?? 0].ignores(cells.text(row)) {
+            try states[groups?[row] ?? 0].add(texts.value(row))
+        }
+    }
+
+    mutating func add(_ numbers: Vector) throws(GraphError) {
         let cells = numbers.cells
         if numbers.kind == .float {
             for row in cells.rows where !cells.isNull[row] { add(float: cells.float(row)) }

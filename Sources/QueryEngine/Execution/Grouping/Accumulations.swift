@@ -1,16 +1,35 @@
 internal import GraphModel
+internal import Storage
 
 struct Sum: Accumulation {
-    /// Wider than its result, so that the order of the rows does not decide whether it fits.
-    private var whole: Int128 = 0
     private var float = 0.0
+    private var durations: DurationSum?
+    /// The bits of ``whole``. With 96 of them two sums fit one cache line, and four billion of the largest integers the sum.
+    private var low: UInt64 = 0
+    private var high: Int32 = 0
     private var hasFloat = false
     private var hasWhole = false
-    private var durations: DurationSum?
+
+    /// Wider than its result, so that the order of the rows does not decide whether it fits.
+    private var whole: Int128 {
+        get { Int128(high) &<< 64 | Int128(low) }
+        set { (low, high) = (UInt64(truncatingIfNeeded: newValue), Int32(clamping: newValue >> 64)) }
+    }
 
     mutating func add(integer: Int64) { (whole, hasWhole) = (whole &+ Int128(integer), true) }
     mutating func add(float number: Double) { (float, hasFloat) = (float + number, true) }
     mutating func add(_ value: Value) throws(GraphError) { durations = try DurationSum(value, "sum").adding(durations) }
+
+    mutating func add(_ numbers: Vector) {
+        // Null is 0 in a vector.
+        let cells = numbers.cells
+        guard cells.rows.contains(where: { !cells.isNull[$0] }) else { return }
+        if numbers.kind == .float {
+            (float, hasFloat) = (cells.rows.reduce(float) { $0 + cells.float($1) }, true)
+        } else {
+            (whole, hasWhole) = (cells.rows.reduce(whole) { $0 &+ Int128(cells.words[$1]) }, true)
+        }
+    }
 
     mutating func absorb(_ other: Sum) {
         (whole, hasWhole) = (whole + other.whole, hasWhole || other.hasWhole)
@@ -35,6 +54,13 @@ struct Average: Accumulation {
     mutating func add(integer: Int64) { add(float: Double(integer)) }
     mutating func add(float: Double) { (sum, count) = (sum + float, count &+ 1) }
     mutating func add(_ value: Value) throws(GraphError) { durations = try DurationSum(value, "avg").adding(durations) }
+
+    mutating func add(_ numbers: Vector) {
+        // Null is 0 in a vector.
+        let (cells, floats) = (numbers.cells, numbers.numbers)
+        sum = cells.rows.reduce(sum) { $0 + floats[$1] }
+        count += numbers.hasNulls ? cells.rows.count { !cells.isNull[$0] } : cells.count
+    }
 
     mutating func absorb(_ other: Average) {
         (sum, count) = (sum + other.sum, count + other.count)
@@ -100,6 +126,38 @@ struct Extreme: Accumulation {
 
     mutating func add(_ value: Value) {
         if best.isNull || value.order(best, by: unit).signum() == (wantsLarger ? 1 : -1) { best = value }
+    }
+
+    mutating func add(_ numbers: Vector) {
+        let cells = numbers.cells
+        if numbers.kind == .float {
+            forEachBetter(cells, cells.float) { $0.add(float: $1) }
+        } else {
+            forEachBetter(cells, { cells.words[$0] }) { $0.add(integer: $1) }
+        }
+    }
+
+    func ignores(_ text: UnsafeRawBufferPointer) -> Bool {
+        guard unit == .codePoint, case .string(let known) = best else { return false }
+        var bytes = known.text
+        let order = bytes.withUTF8 { text.order(UnsafeRawBufferPointer($0)) }
+        return wantsLarger ? order <= 0 : order >= 0
+    }
+
+    /// Calls `add` with each number that may be better than the last one that it got.
+    @inline(__always)
+    private mutating func forEachBetter<Number: Comparable>(
+        _ cells: Vector.Cells, _ number: (Int) -> Number, _ add: (inout Extreme, Number) -> Void
+    ) {
+        guard let first = cells.rows.first(where: { !cells.isNull[$0] }) else { return }
+        let wantsLarger = wantsLarger
+        var last = number(first)
+        add(&self, last)
+        for row in first..<cells.count where !(wantsLarger ? number(row) <= last : number(row) >= last) {
+            if cells.isNull[row] { continue }
+            last = number(row)
+            add(&self, last)
+        }
     }
 
     mutating func absorb(_ other: Extreme) { if !other.best.isNull { add(other.best) } }

@@ -46,9 +46,13 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         vectors.begin()
         if keys.isEmpty { return nil }
         try numbering.number(keys, frame, &vectors)
+        if numbering.newRows.isEmpty { return numbering.numbers }
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
         for (key, slot) in carried.enumerated() {
-            if slot.isID {
+            if case .slot(let source) = keys[key].shape, source.isID, slot.isID {
+                let ids = batch.columns[source.index].ids
+                for row in numbering.newRows { groups.columns[slot.index].ids.append(ids[row]) }
+            } else if slot.isID {
                 groups.columns[slot.index].ids += numbering.newValues(ofKey: key, frame).lazy.map(\.entityID)
             } else {
                 groups.columns[slot.index].values += numbering.newValues(ofKey: key, frame)

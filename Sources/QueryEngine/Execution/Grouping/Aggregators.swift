@@ -78,6 +78,10 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 
     private func add(_ vector: Vector, _ groups: Groups, _ frame: Frame) throws(GraphError) {
         let cells = vector.cells
+        if vector.kind == .text {
+            try hold(cells.rows.reduce(0) { $0 + 48 + cells.lengths[$1] }, frame)
+            return try State.add(texts: vector, groups, to: &states)
+        }
         guard vector.isNumeric else {
             for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
             return
@@ -142,7 +146,7 @@ private final class Counter: Aggregator {
             count(seen.newRows, groups) { !seen.isNull(key: 0, $0, frame) }
         } else if let slot = aggregate.argumentSlot, slot.isID {
             let ids = frame.batch.columns[slot.index].ids
-            count(rows, groups) { ids[$0] != noID }
+            ids.withUnsafeBufferPointer { ids in count(rows, groups) { ids[$0] != noID } }
         } else if let cells = vectors.evaluate(argument.vector, frame)?.cells {
             count(rows, groups) { !cells.isNull[$0] }
         } else {

@@ -29,8 +29,7 @@ extension Function {
             .unary { value throws(GraphError) in
                 switch value {
                 case .list(let list): return .list(list.elements.reversed())
-                case .string(let text):
-                    return .string(String(String.UnicodeScalarView(text.text.unicodeScalars.reversed())))
+                case .string(let text): return .string(reversed(text.text))
                 default: throw wrong("reverse", "a list or a string", value)
                 }
             }),
@@ -40,6 +39,21 @@ extension Function {
             "The integers from start to end, both included.",
             .strict { frame, values throws(GraphError) in try range(values, frame) }),
     ]
+
+    /// The characters from the last to the first.
+    private static func reversed(_ text: String) -> String {
+        var text = text
+        return text.withUTF8 { bytes in
+            String(unsafeUninitializedCapacity: bytes.count) { result in
+                var (end, count) = (bytes.count, 0)
+                for start in bytes.indices.reversed() where !UTF8.isContinuation(bytes[start]) {
+                    for index in start..<end { (result[count], count) = (bytes[index], count + 1) }
+                    end = start
+                }
+                return count
+            }
+        }
+    }
 
     static let scalarFunctions: [Function] = [
         Function(

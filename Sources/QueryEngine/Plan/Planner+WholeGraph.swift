@@ -1,0 +1,133 @@
+internal import Cypher
+internal import GraphModel
+internal import Storage
+
+// Rewrites of queries in openCypher that only read, and that go through much of the graph.
+extension Planner {
+    func rewriteForWholeGraph() {
+        guard context.dialect == .cypher9, options.mergesRows, !context.isWrite, !context.commitsParts else { return }
+        filterBeforeProjecting()
+        guard let start = FirstExpansion(steps, context.references) else { return }
+        if !scanRelationships(start) { beginAtGroupedEnd(start) }
+    }
+
+    /// A plan's beginning that finds all relationships between nodes with some labels.
+    private struct FirstExpansion {
+        let expansion: Step.Expansion
+        /// The labels of both ends.
+        var fromLabel: String?
+        var toLabels: [String] = []
+        /// The index of the step after it.
+        var end = 2
+
+        init?(_ steps: [Step], _ references: References) {
+            guard steps.count > 2, case .expand(let expansion) = steps[1], expansion.length == nil, !expansion.isInto
+            else { return nil }
+            self.expansion = expansion
+            switch steps[0] {
+            case .allNodes(expansion.from): break
+            case .nodesByLabel(expansion.from, let label): fromLabel = label
+            default: return nil
+            }
+            while end < steps.count - 1, case .filter(let predicate, false) = steps[end],
+                predicate.slots == [expansion.to], let label = predicate.label
+            {
+                toLabels.append(references.names[label].text)
+                end += 1
+            }
+        }
+    }
+
+    private func relationshipCount(_ types: [String]) -> Int {
+        let tokens = types.compactMap { transaction.token(.relationshipType, $0) }
+        return types.isEmpty
+            ? transaction.relationshipCount() : tokens.reduce(0) { $0 + transaction.relationshipCount(type: $1) }
+    }
+
+    /// Goes through the relationships by their ids where nothing reads their nodes. Their properties then lie side by
+    /// side, and the store knows their number. Returns whether it has changed the plan.
+    private func scanRelationships(_ start: FirstExpansion) -> Bool {
+        let (expansion, rest) = (start.expansion, Array(steps[start.end...]))
+        let live = rest.liveSlots(after: Set(columns.map(\.slot)))[0]
+        let assumptions = ([start.fromLabel].compactMap { $0 } + start.toLabels).map(Plan.Assumption.allNodesHave)
+        guard expansion.direction != .both, expansion.types.count <= 1, live.isSubset(of: [expansion.relationship]),
+            assumptions.allSatisfy({ options.makesAssumptions && $0.holds(in: transaction) }),
+            // Rows that leave as they are found keep the order of their nodes.
+            case .aggregate(let keys, let aggregates)? = rest.first(where: { !$0.isRowByRow })
+        else { return false }
+        let isOnlyCounted =
+            keys.isEmpty && !rest[0].isRowByRow
+            && aggregates.allSatisfy { $0.function == .count && ($0.argument == nil || $0.argumentSlot != nil) }
+        // The scan passes the relationships of all other types too.
+        guard isOnlyCounted || relationshipCount(expansion.types) * 8 >= transaction.relationshipCount() else {
+            return false
+        }
+        let scan = expansion.types.first.map { Step.relationshipsByType(expansion.relationship, type: $0) }
+        steps = [scan ?? .allRelationships(expansion.relationship)] + rest
+        context.assumptions += assumptions
+        return true
+    }
+
+    /// Turns the expansion round where its rows are only counted for each node at its end. Then degrees can count them.
+    private func beginAtGroupedEnd(_ start: FirstExpansion) {
+        let old = start.expansion
+        guard options.forcedStart == nil, start.toLabels.count <= 1,
+            case .aggregate(let keys, let aggregates) = steps[start.end], !keys.isEmpty,
+            keys.allSatisfy({ $0.expression.slots.isSubset(of: [old.to]) }),
+            aggregates.allSatisfy({ $0.function == .count && !$0.isDistinct }),
+            // With a rare label at the beginning, few relationships are met.
+            start.fromLabel.map({ Plan.Assumption.allNodesHave(label: $0).holds(in: transaction) }) ?? true,
+            relationshipCount(old.types) >= transaction.nodeCount()
+        else { return }
+        let turned = Step.Expansion(
+            from: old.to, to: old.from, relationship: old.relationship, direction: old.direction.reversed,
+            types: old.types, isInto: false, unique: old.unique, length: nil, isReversed: !old.isReversed)
+        var beginning: [Step] = [start.toLabels.first.map { .nodesByLabel(old.to, label: $0) } ?? .allNodes(old.to)]
+        beginning.append(.expand(turned))
+        if let label = start.fromLabel {
+            let name = context.references.name(.label, label)
+            let test = CompiledPredicate(
+                test: { frame, row in
+                    let node = NodeID(frame.batch.columns[old.from.index].ids[row])
+                    return Truth(frame.transaction.hasLabel(frame.token(name), node))
+                }, slots: [old.from], text: "#\(old.from.index):\(label)", vector: .label(old.from, name: name))
+            beginning.append(.filter(test, isLenient: false))
+        }
+        steps[..<start.end] = beginning[...]
+    }
+
+    /// Tests the WHERE of a WITH before the values of the WITH are made, so that it can work on vectors.
+    private func filterBeforeProjecting() {
+        var index = 0
+        // A calculation may fail. So the first condition has to compute each one for all rows, as the projection would.
+        var isFirst = true
+        while index + 1 < steps.count {
+            defer { index += 1 }
+            guard case .project(let items) = steps[index], case .filter(let predicate, false) = steps[index + 1],
+                !isFirst || items.allSatisfy({ $0.expression.shape.isProperty || predicate.slots.contains($0.slot) }),
+                let moved = predicate.reading(through: items)
+            else {
+                isFirst = true
+                continue
+            }
+            (steps[index], steps[index + 1], isFirst) = (.filter(moved, isLenient: false), .project(items), false)
+        }
+    }
+}
+
+extension CompiledPredicate {
+    /// The same condition for rows that do not have the columns of a projection yet; nil unless it works on vectors.
+    fileprivate func reading(through items: [(expression: Compiled, slot: Slot)]) -> CompiledPredicate? {
+        let used = items.filter { slots.contains($0.slot) }
+        guard used.allSatisfy({ $0.expression.vector != nil && !$0.expression.isRandom }), !isRandom,
+            let vector = vector?.replacingColumns({ slot in used.first { $0.slot == slot }?.expression.vector })
+        else { return nil }
+        let test = test
+        return CompiledPredicate(
+            test: { frame, row throws(GraphError) in
+                for item in used { frame.batch.put(try item.expression.evaluate(frame, row), item.slot, row) }
+                return try test(frame, row)
+            }, slots: used.reduce(slots.subtracting(used.map(\.slot))) { $0.union($1.expression.slots) }, text: text,
+            vector: vector)
+    }
+}

@@ -1,0 +1,153 @@
+internal import GraphModel
+internal import Storage
+
+/// Numbers the combinations of values that rows have for one or more keys, in the order in which they first appear.
+struct RowNumbering {
+    /// Where the values of a key are, for the rows that were numbered last.
+    private enum Source {
+        case slot(Slot)
+        case vector(Vector)
+        case values(ContiguousArray<Value>)
+        /// The rows were numbered by codes, and their values are computed when somebody asks.
+        case codes(Evaluator)
+    }
+
+    /// The number of each row.
+    private(set) var numbers: ContiguousArray<Int> = []
+    /// The first row of each combination that is new.
+    private(set) var newRows: ContiguousArray<Int> = []
+    /// One for the first key. For each other key one for its values, and one for their pairs with all before.
+    private var tables: ContiguousArray<ValueNumbering>
+    private var memories: ContiguousArray<CodeMemory>
+    private var sources: ContiguousArray<Source> = []
+    private var others: ContiguousArray<Int> = []
+    private var heldByteCount = 0
+
+    init(keyCount: Int) {
+        tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1))
+        memories = ContiguousArray(repeating: CodeMemory(), count: keyCount)
+    }
+
+    var count: Int { tables[tables.count - 1].count }
+
+    /// From now on new combinations get -1, and the keys may be other expressions.
+    mutating func close() {
+        for index in tables.indices { tables[index].isClosed = true }
+        for index in memories.indices { memories[index].reset() }
+    }
+
+    /// Numbers the rows of the frame's batch. Throws what the keys throw, and `.queryMemory`.
+    ///
+    /// - Parameter groups: numbers that count as one more key, before the others.
+    mutating func number(
+        _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
+    ) throws(GraphError) {
+        var next = count
+        sources.removeAll(keepingCapacity: true)
+        if let groups { numbers = groups }
+        for (place, key) in keys.enumerated() {
+            let index = groups == nil ? place : place + 1
+            if index == 0 {
+                sources.append(try Self.number(key, &tables[0], &memories[0], frame, &vectors, into: &numbers))
+            } else {
+                sources.append(
+                    try Self.number(key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others))
+                tables[2 * index].pair(&numbers, others)
+            }
+        }
+        newRows.removeAll(keepingCapacity: true)
+        guard count > next else { return }
+        for row in numbers.indices where numbers[row] == next {
+            newRows.append(row)
+            next += 1
+        }
+        let byteCount = tables.indices.reduce(0) { addSaturating($0, tables[$1].byteCount) }
+        defer { heldByteCount = byteCount }
+        try frame.hold(byteCount - heldByteCount)
+    }
+
+    private static func number(
+        _ key: Compiled, _ table: inout ValueNumbering, _ memory: inout CodeMemory, _ frame: Frame,
+        _ vectors: inout VectorEvaluator, into numbers: inout ContiguousArray<Int>
+    ) throws(GraphError) -> Source {
+        if case .slot(let slot) = key.shape {
+            let column = frame.batch.columns[slot.index]
+            numbers.overwrite(count: frame.batch.rowCount) { numbers in
+                if slot.isID {
+                    return column.ids.withUnsafeBytes { ids in
+                        guard let ids = ids.baseAddress else { return }
+                        table.number(integers: ids.assumingMemoryBound(to: Int64.self), into: numbers)
+                    }
+                }
+                for row in numbers.indices {
+                    // UNWIND and expansions repeat a row's values.
+                    if row > 0, case .string(let text) = column.values[row],
+                        case .string(let earlier) = column.values[row - 1], text === earlier
+                    {
+                        numbers[row] = numbers[row - 1]
+                        continue
+                    }
+                    numbers[row] = table.number(column.values[row])
+                }
+            }
+            return .slot(slot)
+        }
+        let hasCodes = try memory.answer(key.vector, frame, into: &numbers) { row throws(GraphError) in
+            table.number(try key.evaluate(frame, row))
+        }
+        if hasCodes { return .codes(key.evaluate) }
+        if let vector = vectors.evaluate(key.vector, frame) {
+            table.number(vector, into: &numbers)
+            return .vector(vector)
+        }
+        var values: ContiguousArray<Value> = []
+        var byteCount = 0
+        numbers.removeAll(keepingCapacity: true)
+        for row in 0..<frame.batch.rowCount {
+            values.append(try key.evaluate(frame, row))
+            numbers.append(table.number(values[row]))
+            byteCount = addSaturating(byteCount, values[row].byteCount)
+            try frame.requireRoom(forValueOf: byteCount)
+        }
+        return .values(values)
+    }
+
+    /// The value of a key in one of the rows that were numbered last.
+    func value(ofKey key: Int, _ row: Int, _ frame: Frame) -> Value {
+        switch sources[key] {
+        case .slot(let slot): frame.batch.value(slot, row)
+        case .vector(let vector): vector.value(row)
+        case .values(let values): values[row]
+        // It was computed without an error for this row, or for one with the same code.
+        case .codes(let evaluate): (try? evaluate(frame, row)) ?? .null
+        }
+    }
+
+    /// The same for all of ``newRows``.
+    func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
+        if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
+        return newRows.map { value(ofKey: key, $0, frame) }
+    }
+
+    /// Whether `=` is true for all values with the same number, unless they are null.
+    var areValuesPlain: Bool {
+        tables.allSatisfy(\.isPlain)
+    }
+
+    /// Whether the value of a key is null in a row.
+    func isNull(key: Int, _ row: Int, _ frame: Frame) -> Bool {
+        switch sources[key] {
+        case .vector(let vector): vector.cells.isNull[row]
+        case .codes where !tables[key == 0 ? 0 : 2 * key - 1].hasNull && memories.count == sources.count: false
+        default: value(ofKey: key, row, frame).isNull
+        }
+    }
+
+    mutating func removeAll() {
+        for index in tables.indices { tables[index].removeAll() }
+        for index in memories.indices { memories[index].reset() }
+        if !sources.isEmpty { sources.removeAll(keepingCapacity: true) }
+        if numbers.capacity > 1 << 12 { (numbers, newRows, others) = ([], [], []) }
+        heldByteCount = 0
+    }
+}

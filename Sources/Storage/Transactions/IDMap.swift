@@ -1,0 +1,96 @@
+/// A dictionary by ids, for what a large transaction looks up for each entity. `Dictionary` would spend most of that time
+/// on a hash that resists chosen keys. Clients do not choose ids.
+struct IDMap<Element> {
+    /// In the order of their insertion, until one is removed.
+    private(set) var entries: ContiguousArray<(id: UInt64, element: Element)> = []
+    /// A hash table with linear probing, of indexes into `entries`; -1 marks a free place. Empty while there are so few
+    /// entries that a search through all is faster.
+    private var places: ContiguousArray<Int32> = []
+    private static var searchedCountMaximum: Int { 8 }
+
+    var count: Int { entries.count }
+    var isEmpty: Bool { entries.isEmpty }
+
+    @inline(__always)
+    private func home(_ id: UInt64) -> Int {
+        Int(truncatingIfNeeded: (id &* 0xD6E8_FEB8_6659_FD93) >> 32) & (places.count &- 1)
+    }
+
+    /// The place of an id, or the free one where it would be.
+    @inline(__always)
+    private func place(of id: UInt64) -> Int {
+        var place = home(id)
+        while places[place] >= 0, entries[Int(places[place])].id != id { place = (place &+ 1) & (places.count &- 1) }
+        return place
+    }
+
+    /// The index in ``entries``.
+    @inline(__always)
+    func index(of id: UInt64) -> Int? {
+        if places.isEmpty { return entries.indices.first { entries[$0].id == id } }
+        let index = places[place(of: id)]
+        return index < 0 ? nil : Int(index)
+    }
+
+    func contains(_ id: UInt64) -> Bool { index(of: id) != nil }
+
+    subscript(id: UInt64) -> Element? { index(of: id).map { entries[$0].element } }
+
+    subscript(at index: Int) -> Element {
+        get { entries[index].element }
+        _modify { yield &entries[index].element }
+    }
+
+    /// The element of an id, which gets `initial` if it has none.
+    subscript(id: UInt64, default initial: Element) -> Element {
+        get { self[id] ?? initial }
+        _modify {
+            let index = index(of: id) ?? add(id, initial)
+            yield &entries[index].element
+        }
+    }
+
+    mutating func set(_ id: UInt64, _ element: consuming Element) {
+        if let index = index(of: id) { entries[index].element = element } else { _ = add(id, element) }
+    }
+
+    private mutating func add(_ id: UInt64, _ element: consuming Element) -> Int {
+        entries.append((id, element))
+        if places.isEmpty ? count > Self.searchedCountMaximum : count * 2 > places.count {
+            places = ContiguousArray(repeating: -1, count: max(64, places.count * 4))
+            for index in entries.indices { places[place(of: entries[index].id)] = Int32(index) }
+        } else if !places.isEmpty {
+            places[place(of: id)] = Int32(count - 1)
+        }
+        return count - 1
+    }
+
+    /// The last entry takes the index of the removed one.
+    mutating func remove(at index: Int) {
+        if !places.isEmpty {
+            free(place(of: entries[index].id))
+            if index < count - 1 { places[place(of: entries[count - 1].id)] = Int32(index) }
+        }
+        entries.swapAt(index, count - 1)
+        entries.removeLast()
+    }
+
+    /// Moves later entries back into the gap, where a search for them would otherwise end.
+    private mutating func free(_ place: Int) {
+        let mask = places.count - 1
+        var (gap, next) = (place, (place + 1) & mask)
+        while places[next] >= 0 {
+            if (next - home(entries[Int(places[next])].id)) & mask >= (next - gap) & mask {
+                (places[gap], gap) = (places[next], next)
+            }
+            next = (next + 1) & mask
+        }
+        places[gap] = -1
+    }
+}
+
+extension IDMap: Sendable where Element: Sendable {}
+
+extension IDMap<Void> {
+    mutating func insert(_ id: UInt64) { set(id, ()) }
+}

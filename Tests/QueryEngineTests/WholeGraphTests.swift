@@ -1,0 +1,134 @@
+import FileSystem
+import GraphModel
+import QueryEngine
+import Storage
+import TestSupport
+import Testing
+
+/// The plans and shortcuts for questions about the whole graph answer as the plainest plan does, row by row.
+@Suite struct WholeGraphTests {
+    /// Segments of 128 nodes, in which `c` and `g` are repeated strings. A tenth of the nodes has `rare`.
+    private static func makeGraph() throws -> Graph {
+        var options = Store.Options()
+        (options.usesLogThread, options.nodeRangeBits, options.relationshipRangeBits) = (false, 7, 8)
+        let graph = try Graph(try Store.open("store", fileSystem: CrashableFileSystem(), options: options))
+        try graph.run("MATCH (n) DELETE n")
+        try graph.run("CREATE CONSTRAINT FOR (n:P) REQUIRE n.k IS UNIQUE")
+        try graph.run("CREATE INDEX FOR (n:P) ON (n.i)")
+        try graph.run("CREATE INDEX FOR (n:P) ON (n.t)")
+        try graph.run(
+            """
+            UNWIND range(0, 599) AS k CREATE (:P {
+                k: k, i: k * 37 % 23, c: ['ab', 'Ab', '', 'äb', null][(k * k + k / 9) % 5], g: ['x', 'y'][k / 3 % 2],
+                t: 'a rather long name ' + k * 7 % 250, rare: CASE k % 10 WHEN 3 THEN ['u', 'v'][k / 10 % 2] END})
+            """)
+        try graph.run(
+            """
+            MATCH (a:P) UNWIND range(1, a.k % 7) AS j MATCH (b:P {k: (a.k * j * 13 + j) % 600})
+            CREATE (a)-[:R {w: j / 4.0, c: b.g}]->(b) FOREACH (x IN range(6, j) | CREATE (b)-[:S]->(a))
+            """)
+        try graph.committer.finishSchemaWork()
+        try graph.store.checkpoint()
+        return graph
+    }
+
+    /// Each query with a text that its plan has.
+    private static let queries = [
+        ("MATCH (a:P)-[:R]->(b) RETURN a.k, count(b) AS n ORDER BY n DESC, a.k LIMIT 9", "Projection degree"),
+        ("MATCH (a:P)-[:R]->(b:P) WITH b, count(*) AS n RETURN n, count(*)", "by degree"),
+        ("MATCH (a:P)-[r]-(b) WHERE a.i > 20 RETURN a.k, a.c, count(r)", "Projection degree"),
+        ("MATCH (a:P)-[:R]->() RETURN a.i, count(*)", "Aggregation"),
+        ("MATCH (:P)-[r:R]->(:P) RETURN count(r)", "Count"),
+        ("MATCH (:P)<-[r:R]-(:P) WHERE r.w > 0.3 RETURN r.c, count(*), sum(r.w)", "RelationshipTypeScan"),
+        ("MATCH ()-[r]->() RETURN r.c, min(r.w)", "AllRelationshipsScan"),
+        (
+            "MATCH (a:P) WITH a.i * 2 AS x, a.c AS c WHERE x > 9 AND c <> 'ab' RETURN c, sum(x)",
+            "c <> 'ab'\nAggregation"
+        ),
+        ("MATCH (a:P) WITH DISTINCT a.c AS c RETURN count(c)", "of distinct values"),
+        ("MATCH (a:P) WITH DISTINCT a.c AS c RETURN count(*)", "Distinct"),
+        ("MATCH (a:P {g: 'x'}), (b:P {c: 'äb'}) WHERE a.k > b.k * 9 RETURN a.k, b.k", "CartesianProduct"),
+        ("MATCH (a:P {rare: 'u'}), (b:P {c: 'Ab'}) WHERE a.i < b.i RETURN count(*)", "CartesianProduct"),
+        ("MATCH (a:P), (b:P) WHERE a.rare = b.rare AND b.g = 'y' AND a.c = b.c RETURN a.k, b.k", "ValueHashJoin"),
+        ("MATCH (a:P), (b:P) WHERE a.t = b.t RETURN a.k, b.k", "NodeIndexSeek"),
+        ("MATCH (a:P)-[r:R]->(b) RETURN toUpper(a.c), b.rare, r.c, count(*), count(DISTINCT b.c)", "Aggregation"),
+        ("MATCH (a:P)-->(b) WHERE b.c IN ['ab', ''] AND a.rare IS NULL RETURN count(*)", "Filter"),
+        ("MATCH (a:P) WHERE a.k >= 100 AND a.k % 2 = 0 AND a.i > 3 AND a.i <= 9.5 RETURN a.k", "Filter"),
+        ("MATCH (a:P) WHERE NOT EXISTS { (a)-[r:R]->(b) WHERE b.c = a.c OR r.w > 1 } RETURN a.k", "Filter"),
+        ("MATCH (a:P)-->(b)-->(c) WHERE (c)--(a) OR NOT (b)<-[:S]-(c) AND c.i < 2 RETURN a.k, c.k", "Filter"),
+        ("MATCH (a:P) RETURN a.k, COUNT { (a)-->()-[:R]->(c {g: 'x'}) }, COUNT { (a)<-[:S]-() }", "Projection"),
+    ]
+
+    /// Each leaves the graph in another state. The last ones take away what some plans assume.
+    private static let changes = [
+        "MATCH (n:P) WHERE n.k % 13 = 0 SET n.c = 'new', n.rare = 'u', n.g = null",
+        "MATCH (n:P)-[r]->() WHERE n.k % 17 = 0 SET r.c = 'new', r.w = null",
+        "MATCH (n:P) WHERE n.k % 41 = 0 CREATE (:P {k: -1 - n.k, c: n.c})-[:R {w: 1.5}]->(:P {k: n.k + 1000}) DETACH DELETE n",
+        "MATCH (n:P) WHERE n.k % 50 = 6 REMOVE n.k", "MATCH (n:P) WHERE n.k % 60 = 5 REMOVE n:P",
+    ]
+
+    @Test(arguments: queries.indices)
+    func answersAsThePlainestPlan(number: Int) throws {
+        let (graph, (query, step)) = (try Self.makeGraph(), Self.queries[number])
+        #expect(try graph.lines("EXPLAIN " + query).joined().contains(step))
+        var (fast, plain) = (QueryEngine.Options(), QueryEngine.Options())
+        fast.batchRowCount = 40
+        (plain.mergesRows, plain.usesIndexes, plain.vectorRowCountMinimum) = (false, false, .max)
+        // Planned once, for the graph as it is now.
+        let plans = try [fast, plain].map {
+            try QueryEngine($0).prepare(query, dialect: .cypher9, over: graph.store.beginRead())
+        }
+        func compare(_ transaction: Transaction, _ comment: Comment) throws {
+            let answers = try plans.map { try Graph.run($0, transaction).sorted }
+            #expect(!answers[1].isEmpty && answers[0].elementsEqual(answers[1]), comment)
+        }
+        try compare(graph.store.beginRead(), "at first")
+        for change in Self.changes {
+            let (before, writer) = (graph.store.beginRead(), graph.committer.begin(nodes: 99, relationships: 99))
+            _ = try Graph.run(try graph.engine.prepare(change, dialect: .cypher9, over: writer), writer)
+            try compare(writer, "within \(change)")
+            try graph.committer.commitAndWait(writer)
+            try compare(before, "a snapshot before \(change)")
+            try compare(graph.store.beginRead(), "after \(change)")
+        }
+        try graph.store.checkpoint()
+        try compare(graph.store.beginRead(), "after a checkpoint")
+    }
+
+    @Test func aPlanGivesWayWhereItsAssumptionFails() throws {
+        let graph = try Self.makeGraph()
+        let query = "EXPLAIN MATCH (a:P)-[:R]->(b) RETURN a.k, count(b)"
+        try graph.run("CREATE (:P {k: -1})")
+        #expect(try !graph.lines(query).joined().contains("Aggregation"))
+        try graph.run("CREATE (:P)")
+        #expect(try graph.lines(query).joined().contains("Aggregation"))
+    }
+
+    /// Rows with equal keys keep their order, whatever the limit.
+    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    func sortsAsAStableSortDoes(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
+        let kinds: [[Value]] = [
+            [.integer(.min), .integer(-1), .integer(0), .integer(7), .integer(.max)],
+            [.integer(1), .float(1), .float(-0.0), .float(.nan), .integer(1 << 53 + 1), .float(0x1p53), .null],
+            ["", "a", "a\0", "fifteen bytes..", "sixteen bytes..b", "sixteen bytes..c", "sixteen bytes..cc"].map {
+                .string($0)
+            }, [.string("a"), .integer(1), .boolean(true), .list([]), .null],
+        ]
+        let graph = try Graph()
+        for limit in [0, 1, 5, 400, 5000, 5000, 3, 90] {
+            let chosen = (0..<3).map { _ in kinds[Int.random(in: kinds.indices, using: &generator)] }
+            let rows = (0..<2500).map { _ in chosen.map { $0[Int.random(in: $0.indices, using: &generator)] } }
+            let expected = rows.indices.sorted { a, b in
+                let orders = [rows[a][0].order(rows[b][0]), rows[b][1].order(rows[a][1]), rows[a][2].order(rows[b][2])]
+                return orders.first { $0 != 0 }.map { $0 < 0 } ?? (a < b)
+            }
+            let found = try graph.lines(
+                """
+                UNWIND range(0, 2499) AS i WITH i, $rows[i][0] AS a, $rows[i][1] AS b, $rows[i][2] AS c
+                RETURN i ORDER BY a, b DESC, c LIMIT \(limit)
+                """, ["rows": .list(rows.map { .list($0) })])
+            #expect(found.elementsEqual(expected.prefix(limit).map(String.init)), "seed \(seed), limit \(limit)")
+        }
+    }
+}
