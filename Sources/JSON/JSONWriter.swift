@@ -80,20 +80,20 @@ package struct JSONWriter: Sendable {
     }
 
     private mutating func beginKey() {
-        if hasElement { bytes.append(UInt8(ascii: ",")) }
-        if isIndented { newLine() }
-        bytes.append(UInt8(ascii: "\""))
+        // The usual beginnings are appended at once.
+        switch (hasElement, isIndented ? depth : -1) {
+        case (true, -1): literal(",\"")
+        case (true, 1): literal(",\n  \"")
+        case (true, 2): literal(",\n    \"")
+        default:
+            if hasElement { bytes.append(UInt8(ascii: ",")) }
+            if isIndented { newLine() }
+            bytes.append(UInt8(ascii: "\""))
+        }
     }
 
     private mutating func endKey() {
-        bytes.append(UInt8(ascii: "\""))
-        if isIndented {
-            bytes.append(UInt8(ascii: " "))
-            bytes.append(UInt8(ascii: ":"))
-            bytes.append(UInt8(ascii: " "))
-        } else {
-            bytes.append(UInt8(ascii: ":"))
-        }
+        literal(isIndented ? "\" : " : "\":")
         isAfterKey = true
     }
 
@@ -192,6 +192,24 @@ package struct JSONWriter: Sendable {
         hasElement = true
     }
 
+    /// A key and a string of two parts, none of which needs escaping.
+    package mutating func plainField(_ name: StaticString, _ first: UnsafeBufferPointer<UInt8>, _ second: StaticString)
+    {
+        beginKey()
+        let middle: StaticString = isIndented ? "\" : \"" : "\":\""
+        let count = name.utf8CodeUnitCount + middle.utf8CodeUnitCount + first.count + second.utf8CodeUnitCount + 1
+        var end = bytes.count
+        bytes.append(contentsOf: repeatElement(UInt8(ascii: "\""), count: count))
+        bytes.withUnsafeMutableBufferPointer { bytes in
+            func put(_ part: UnsafeBufferPointer<UInt8>) { end = bytes[end...].update(fromContentsOf: part) }
+            name.withUTF8Buffer(put)
+            middle.withUTF8Buffer(put)
+            put(first)
+            second.withUTF8Buffer(put)
+        }
+        (hasElement, isInList) = (true, false)
+    }
+
     /// A value that another writer of the same layout wrote on its own; its lines are indented as they are here.
     package mutating func embed(_ value: [UInt8]) {
         beforeValue()
@@ -217,14 +235,14 @@ package struct JSONWriter: Sendable {
             bytes.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number))
             return
         }
-        let start = bytes.count
-        var rest = number
-        while rest > 0 {
-            let (quotient, digit) = rest.quotientAndRemainder(dividingBy: 10)
-            bytes.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: digit))
-            rest = quotient
+        withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
+            var (rest, start) = (number, digits.count)
+            while rest > 0 {
+                start -= 1
+                (digits[start], rest) = (UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10), rest / 10)
+            }
+            bytes.append(contentsOf: UnsafeBufferPointer(rebasing: digits[start...]))
         }
-        bytes[start...].reverse()
     }
 
     // MARK: Fields

@@ -79,15 +79,18 @@ package struct RepresentationWriter {
     mutating func node(_ id: NodeID, _ placement: Placement, _ mark: IndexMark = IndexMark()) {
         json.beginObject()
         if placement == .listed { write(mark) }
+        // All URIs of the node begin with it.
+        var own = JSONWriter(.compact, capacity: base.data.count + 26)
+        own.plain(base.data)
+        own.plain("/node/")
+        own.plain(id.rawValue)
         for key in placement == .alone ? Self.aloneKeys : Self.listedKeys {
             switch key {
             case .extensions: noExtensions()
             case .data:
                 json.key("data")
                 properties(of: .node(id))
-            case .uri(let name, let rest):
-                json.key(name)
-                uri("/node/", id.rawValue, rest)
+            case .uri(let name, let rest): own.bytes.withUnsafeBufferPointer { json.plainField(name, $0, rest) }
             }
         }
         metadata(id)
@@ -104,7 +107,9 @@ package struct RepresentationWriter {
         json.key("id")
         value(.integer(Int64(bitPattern: id.rawValue)))
         json.key("labels")
-        value(.list(labels.map { .string(transaction.name(.label, $0)) }))
+        json.beginList()
+        for label in labels { json.string(transaction.name(.label, label)) }
+        json.endList()
         json.endObject()
     }
 
