@@ -301,8 +301,9 @@ if withBenchmarks {
     targets.append(
         .executableTarget(
             name: "cypher-bench",
-            dependencies: ["GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "Database", "Martlet"],
-            path: "Benchmarks/Cypher", swiftSettings: swiftSettings))
+            dependencies: [
+                "GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "QueryEngine", "Database", "Martlet",
+            ], path: "Benchmarks/Cypher", swiftSettings: swiftSettings))
 }
 if withBenchmarks && !coreOnly {
     targets.append(
@@ -314,7 +315,8 @@ if withBenchmarks && !coreOnly {
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Benchmarks", exclude: ["Storage", "Cypher", "questions.toml"], swiftSettings: swiftSettings))
+            ], path: "Benchmarks", exclude: ["Storage", "Cypher", "questions.toml", "held-out.toml", "loops.c"],
+            swiftSettings: swiftSettings))
 }
 
 let package = Package(

@@ -141,6 +141,16 @@ def tables(results):
     return lines
 
 
+def write_part(name, text):
+    """Replaces what stands in docs/performance.md between the two comments that name a part."""
+    path = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "docs", "performance.md")
+    with open(path) as source:
+        page = source.read()
+    begin, end = f"<!-- {name} -->", f"<!-- end of {name} -->"
+    with open(path, "w") as out:
+        out.write(f"{page[: page.index(begin) + len(begin)]}\n{text}\n{page[page.index(end) :]}")
+
+
 def write_report(directory, results, facts):
     """Puts this run's figures into the page; those that it did not measure stay."""
     path = os.path.join(directory, "performance.json")
@@ -155,12 +165,5 @@ def write_report(directory, results, facts):
     with open(path, "w") as out:
         json.dump({"facts": facts, "series": series}, out, indent=1)
         out.write("\n")
-    page = os.path.join(directory, "performance.md")
-    with open(page) as source:
-        text = source.read()
-    begin, end = "<!-- figures -->", "<!-- end of figures -->"
-    before, after = text[: text.index(begin) + len(begin)], text[text.index(end) :]
-    with open(page, "w") as out:
-        head = [f"* {name}: {facts[name]}" for name in ("machine", "graph", "node representation", "rounds")]
-        text = re.sub(r"\n{3,}", "\n\n", "\n".join(head + [""] + tables(results))).rstrip()
-        out.write(f"{before}\n{text}\n{after}")
+    head = [f"* {name}: {facts[name]}" for name in ("machine", "graph", "node representation", "rounds")]
+    write_part("figures", re.sub(r"\n{3,}", "\n\n", "\n".join(head + [""] + tables(results))).rstrip())

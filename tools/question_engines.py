@@ -48,11 +48,25 @@ def start(command, place, *forms):
         time.sleep(0.01)
 
 
-class Martlet:
-    """A server on loopback, asked over Bolt: 0.1 ms of each time is the way there and back."""
+class Piped:
+    """A program of ours that gets a line for each question, and answers with a line of JSON: nanoseconds and rows."""
+
+    def start(self, command):
+        self.server = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def exchange(self, line):
+        print(line, file=self.server.stdin, flush=True)
+        answer = json.loads(self.server.stdout.readline())
+        if isinstance(answer, str):
+            raise RuntimeError(answer)
+        return answer
+
+
+class Martlet(Piped):
+    """The library within a program, as the peers are."""
 
     languages = ("martlet", "cypher")
-    program = "martlet"
+    programs = "."
     threads = 1
 
     def __init__(self, place, data):
@@ -65,8 +79,26 @@ class Martlet:
             next(source)
             target.write(":START_ID,:END_ID,since:int,w:double\n" + source.read())
         nodes, relationships = f"Person={place}/people.csv", f"F={place}/friends.csv"
-        command = [self.program, "import", "--into", store, "--nodes", nodes, "--relationships", relationships]
-        subprocess.run(command, check=True, capture_output=True)
+        command = [f"{self.programs}/martlet", "import", "--into", store, "--nodes", nodes]
+        subprocess.run([*command, "--relationships", relationships], check=True, capture_output=True)
+        self.open(store, place)
+        self.ask("CREATE CONSTRAINT FOR (p:Person) REQUIRE p.id IS UNIQUE", {})
+        for key in ("age", "name"):
+            self.ask(f"CREATE INDEX FOR (p:Person) ON (p.{key})", {})
+        while any("ONLINE" not in row for row in self.ask("SHOW INDEXES", {})[1]):
+            time.sleep(0.01)
+
+    def open(self, store, place):
+        self.start([f"{self.programs}/cypher-bench", "ask", store, str(self.threads)])
+
+    def ask(self, text, parameters):
+        return self.exchange(json.dumps([text, used(text, parameters)]))
+
+
+class Bolt(Martlet):
+    """Martlet as a server on loopback. Each time includes the way there and back."""
+
+    def open(self, store, place):
         settings = {
             "org.neo4j.server.webserver.port": "0",
             "org.neo4j.server.database.location": store,
@@ -74,20 +106,29 @@ class Martlet:
             "online_backup_enabled": "false",
             "martlet.query.parallelism": str(self.threads),
         }
-        words = [word for pair in settings.items() for word in ("--set", "=".join(pair))]
-        self.server, (bolt, _) = start(
-            [self.program, "server", "console", *words], place, "Bolt listens address=([0-9.]+):([0-9]+)", "^ready "
-        )
+        command = [f"{self.programs}/martlet", "server", "console"]
+        command += [word for pair in settings.items() for word in ("--set", "=".join(pair))]
+        self.server, (bolt, _) = start(command, place, "Bolt listens address=([0-9.]+):([0-9]+)", "^ready ")
         self.client = BoltClient(bolt[1], int(bolt[2]))
-        self.ask("CREATE CONSTRAINT FOR (p:Person) REQUIRE p.id IS UNIQUE", {})
-        for key in ("age", "name"):
-            self.ask(f"CREATE INDEX FOR (p:Person) ON (p.{key})", {})
-        while any("ONLINE" not in row for row in self.ask("SHOW INDEXES", {})[1]):
-            time.sleep(0.01)
 
     def ask(self, text, parameters):
         elapsed, answer = timed(lambda: self.client.ask(text, used(text, parameters)))
         return elapsed, self.client.rows(answer)
+
+
+class Loop(Piped):
+    """No engine, but a plain loop over arrays for each question that has one: Benchmarks/loops.c."""
+
+    languages = ("loop",)
+
+    def __init__(self, place, data):
+        source = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "Benchmarks", "loops.c")
+        subprocess.run(["cc", "-O2", "-o", f"{place}/loops", source], check=True)
+        self.start([f"{place}/loops", data])
+        self.server.stdout.readline()
+
+    def ask(self, text, parameters):
+        return self.exchange(f"{text} {parameters['a']} {parameters['b']}")
 
 
 class Ladybug:
@@ -229,4 +270,5 @@ class FalkorDB:
         return elapsed, answer[1] if len(answer) == 3 else []
 
 
-ENGINES = {engine.__name__: engine for engine in (Martlet, Ladybug, DuckDB, SQLite, FalkorDB)}
+PEERS = {engine.__name__: engine for engine in (Ladybug, DuckDB, SQLite, FalkorDB)}
+ENGINES = {engine.__name__: engine for engine in (Martlet, Bolt, Loop)} | PEERS

@@ -4,13 +4,13 @@ internal import Martlet
 internal import Storage
 
 /// Measures queries as an embedding program asks them, text and parameters each time:
-/// `cypher-bench import|run|explain|mixed STORE [ARGUMENT …]`. Prints lines of words; `tools/bench_cypher` drives it.
+/// `cypher-bench import|run|explain|mixed|ask STORE [ARGUMENT …]`. `tools/bench_cypher` and `tools/bench_questions` drive it.
 @main
 struct CypherBench {
     static func main() throws {
         let arguments = CommandLine.arguments
         guard arguments.count >= 3 else {
-            throw GraphError(.argumentError, "usage: cypher-bench import|run|explain|mixed STORE [ARGUMENT …]")
+            throw GraphError(.argumentError, "usage: cypher-bench import|run|explain|mixed|ask STORE [ARGUMENT …]")
         }
         let directory = arguments[2]
         let rest = Array(arguments.dropFirst(3))
@@ -19,6 +19,7 @@ struct CypherBench {
         case "run": try Questions(rest).run(directory)
         case "explain": try Questions(rest).explain(directory)
         case "mixed": try Mixed(rest).run(directory)
+        case "ask": try Asking.run(directory, threadCount: rest.first.flatMap { Int($0) } ?? 1)
         case "parse": try Parsing.run(5)
         default: throw GraphError(.argumentError, "\(arguments[1]) is no benchmark")
         }
