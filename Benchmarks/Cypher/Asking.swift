@@ -26,27 +26,12 @@ enum Asking {
                 let elapsed = monotonicNanoseconds() - before
                 output.beginList()
                 output.value(elapsed)
-                write(.list(result.rows.map { .list($0.values) }), to: &output)
+                output.plainValue(.list(result.rows.map { .list($0.values) }))
                 output.endList()
             } catch {
                 output.string(error.message)
             }
             StandardStream.output.writeLine(output.text)
-        }
-    }
-
-    private static func write(_ value: Value, to output: inout JSONWriter) {
-        switch value {
-        case .null: output.null()
-        case .boolean(let flag): output.value(flag)
-        case .integer(let integer): output.value(integer)
-        case .float(let float): output.value(float)
-        case .string(let string): output.string(string.text)
-        case .list(let list):
-            output.beginList()
-            for element in list.elements { write(element, to: &output) }
-            output.endList()
-        default: output.string(value.kindName)
         }
     }
 }

@@ -249,9 +249,7 @@ extension Step {
     var isRowByRow: Bool {
         switch self {
         case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
-            .indexSeek, .join,
-            .endpoints,
-            .entity, .path, .unwind, .unwindRange:
+            .indexSeek, .join, .endpoints, .entity, .path, .unwind, .unwindRange:
             true
         case .expand(let expansion): expansion.hopTests?.conditions.allSatisfy(\.isRepeatable) ?? true
         case .shortestPath(let step): step.tests?.isRepeatable ?? true

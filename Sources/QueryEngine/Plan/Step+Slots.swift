@@ -70,9 +70,8 @@ extension Step {
     var writes: Set<Slot> {
         switch self {
         case .allNodes(let slot), .nodesByLabel(let slot, _), .nodesByID(let slot, _, _), .allRelationships(let slot),
-            .relationshipsByType(let slot, _),
-            .relationshipsByID(let slot, _), .entity(_, let slot), .path(let slot, _), .unwind(_, let slot),
-            .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
+            .relationshipsByType(let slot, _), .relationshipsByID(let slot, _), .entity(_, let slot),
+            .path(let slot, _), .unwind(_, let slot), .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
             return [slot]
         case .apply(_, let outputs, _), .union(_, let outputs): return Set(outputs)
         case .inTransactions(let call): return Set(call.outputs + [call.status].compactMap { $0 })

@@ -82,9 +82,7 @@ extension Step {
     var readsRows: Bool {
         switch self {
         case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
-            .indexSeek, .expand, .join,
-            .distinctWalk,
-            .endpoints, .shortestPath, .startIndex, .count:
+            .indexSeek, .expand, .join, .distinctWalk, .endpoints, .shortestPath, .startIndex, .count:
             true
         default: false
         }

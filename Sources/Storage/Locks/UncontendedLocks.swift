@@ -22,7 +22,7 @@ final class UncontendedLocks: Sendable {
         var mode: LockMode
     }
 
-    /// The locked entities of a stripe. By the bits of their keys. The element nil is a mark: the lock is in the table.
+    /// The locked entities of a stripe, by the bits of their keys. The element nil is a mark: the lock is in the table.
     private typealias Places = IDMap<Holder?>
 
     private final class Stripe: Sendable {

@@ -159,35 +159,15 @@ package enum ClusterTool {
             json.beginObject()
             json.field("http_address", view.httpAddress)
             json.key("server_id")
-            write(view.id.map { .integer($0) } ?? .null, &json)
+            json.plainValue(view.id.map { .integer($0) } ?? .null)
             json.key("status")
-            write(view.status ?? .null, &json)
+            json.plainValue(view.status ?? .null)
             json.key("problem")
-            write(view.problem.map { .string($0) } ?? .null, &json)
+            json.plainValue(view.problem.map { .string($0) } ?? .null)
             json.endObject()
         }
         json.endList()
         return json.text
-    }
-
-    private static func write(_ value: Value, _ json: inout JSONWriter) {
-        switch value {
-        case .map(let map):
-            json.beginObject()
-            for entry in map.entries {
-                json.key(entry.key)
-                write(entry.value, &json)
-            }
-            json.endObject()
-        case .list(let list):
-            json.beginList()
-            for element in list.elements { write(element, &json) }
-            json.endList()
-        case .boolean(let flag): json.value(flag)
-        case .integer(let number): json.value(number)
-        case .string(let string): json.string(string.text)
-        default: json.null()
-        }
     }
 
     static func number(_ value: Value?) -> Int64? {

@@ -4,7 +4,7 @@ internal import Storage
 struct Sum: Accumulation {
     private var float = 0.0
     private var durations: DurationSum?
-    /// The bits of ``whole``. With 96 of them two sums fit one cache line, and four billion of the largest integers the sum.
+    /// The 96 bits of ``whole``. They hold the sum of four billion integers of any size, and two sums fit one cache line.
     private var low: UInt64 = 0
     private var high: Int32 = 0
     private var hasFloat = false
