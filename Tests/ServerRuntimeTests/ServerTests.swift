@@ -34,7 +34,6 @@ import Testing
             #expect(first.httpPort > 0)
             #expect(
                 first.readyLine == "ready http://127.0.0.1:\(first.httpPort)/ mode=SINGLE store=\(directory)/graph.db")
-            // Nothing may hold on to the database: its store stays locked as long as it lives.
             let written = try #require(
                 try await first.database?.write { transaction throws(GraphError) in
                     try transaction.createNode(properties: [("name", .string("a"))])

@@ -23,6 +23,32 @@ import Testing
         #expect(try disk.readAll("store/" + Store.manifestName) == manifest)
     }
 
+    @Test func theDirectoryOpensAgainWhileSomethingStillRefersToTheClosedStore() throws {
+        let disk = CrashableFileSystem()
+        let first = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        try Self.commit(LocalCommitter(first))
+        first.close()
+        let second = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        defer { second.close() }
+        #expect(second.applied == first.applied)
+        // The lock that the first store gave up is not the one that the second holds.
+        first.close()
+        #expect { try Store.open("store", fileSystem: disk, options: CrashTests.options) } throws: {
+            ($0 as? GraphError)?.code == .storeLocked
+        }
+    }
+
+    @Test func aClosedStoreTakesNoCommit() throws {
+        let disk = CrashableFileSystem()
+        let store = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        let committer = try LocalCommitter(store)
+        store.close()
+        #expect(throws: GraphError.self) { try Self.commit(committer) }
+        let again = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        defer { again.close() }
+        #expect(again.last == store.applied)
+    }
+
     @Test func aReaderThatOutlivesTheStoreRemovesNoFile() throws {
         let disk = CrashableFileSystem()
         let store = try Store.open("store", fileSystem: disk, options: CrashTests.options)

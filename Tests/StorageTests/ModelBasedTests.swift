@@ -134,7 +134,6 @@ import Testing
         try store?.apply(upTo: TransactionID(1))
         for number in 2...4 as ClosedRange<UInt64> {
             do {
-                // The directory stays locked as long as anything refers to the store.
                 let committer = try LocalCommitter(try #require(store))
                 let transaction = committer.begin()
                 _ = try transaction.createNode()

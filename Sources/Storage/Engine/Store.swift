@@ -95,14 +95,15 @@ public final class Store: Sendable {
     /// One line for the operator when opening had to cut a torn end off the log.
     public let recoveryNote: String?
     let log: TransactionLog
-    private let lock: any FileLock
+    /// Keeps other stores out of the directory; nil once this one is closed.
+    private let lock: Mutex<(any FileLock)?>
     let current: BriefMutex<AppliedState>
     /// Held while entries are applied, and while a checkpoint changes the overlays or the base.
     let applying = Mutex<Void>(())
     private let overlaySize = Atomic<Int>(0)
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
     /// wait while other entries are applied.
-    let unapplied: Mutex<ReleasingQueue<LogRecord>>
+    let unapplied: BriefMutex<ReleasingQueue<LogRecord>>
     /// Held while a checkpoint is made. The value says whether the store is closed and makes no more checkpoints.
     let checkpointing = Mutex(false)
     /// How many checkpoints failed at their last step, so that nobody knows whether their manifest is in force. The
@@ -127,7 +128,7 @@ public final class Store: Sendable {
             var onFailure: (@Sendable (GraphError) -> Void)?
             var onGraphComparison: (@Sendable (MarkedGraph) -> Void)?
         }
-        private let calls = Mutex(Calls())
+        private let calls = BriefMutex(Calls())
 
         var onDurable: (@Sendable (LogPosition) -> Void)? {
             get { calls.withLock { $0.onDurable } }
@@ -151,7 +152,7 @@ public final class Store: Sendable {
         self.fileSystem = fileSystem
         self.options = options
         self.log = log
-        self.lock = lock
+        self.lock = Mutex(lock)
         self.recoveryNote = recoveryNote
         self.hooks = hooks
         storeID = state.view.base.manifest.storeID
@@ -160,7 +161,7 @@ public final class Store: Sendable {
         requests = AppliedRequests(state.view.base.manifest.requests)
         var queue = ReleasingQueue<LogRecord>()
         for record in unapplied { queue.append(record) }
-        self.unapplied = Mutex(queue)
+        self.unapplied = BriefMutex(queue)
     }
 
     /// Sets the function that the log thread calls when everything up to a position is on the disk. Set it before the
@@ -287,12 +288,14 @@ public final class Store: Sendable {
     public var firstAvailable: TransactionID { log.firstAvailable }
 
     /// Writes what is pending and stops the log thread. Waits until a running checkpoint is finished and the population
-    /// of indexes has stopped. Snapshots can still be read, but this store no longer changes its directory.
+    /// of indexes has stopped. Snapshots can still be read, but this store no longer changes its directory, and another
+    /// one may open it.
     public func close() {
         log.stop()
         populations.stop()
         checkpointing.withLock { $0 = true }
         ownership.end()
+        lock.withLock { $0 = nil }
         schemaWatch.wake()
     }
 }

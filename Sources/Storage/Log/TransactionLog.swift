@@ -90,7 +90,7 @@ package final class TransactionLog: Sendable {
         self.thread.withLock { $0 = thread }
     }
 
-    /// Writes what is pending and ends the log thread.
+    /// Writes what is pending and ends the log thread. From then on the log refuses every change.
     package func stop() {
         state.withLock { $0.isStopping = true }
         state.signal()
@@ -104,7 +104,7 @@ package final class TransactionLog: Sendable {
     /// `wakesThread: false` the caller must call ``writeHere()`` or ``wakeThread()`` next.
     package func append(_ records: [LogRecord], wakesThread: Bool = true) throws(GraphError) {
         try state.withLock { state throws(GraphError) in
-            if let failure = state.failure { throw failure }
+            try requireOpen(state)
             for record in records {
                 guard record.previousChecksum == state.last.checksum,
                     record.position.transactionID == state.last.transactionID.next
@@ -119,6 +119,11 @@ package final class TransactionLog: Sendable {
             shortenTail(&state)
         }
         if wakesThread { state.signal() }
+    }
+
+    private func requireOpen(_ state: borrowing State) throws(GraphError) {
+        if let failure = state.failure { throw failure }
+        if state.isStopping { throw GraphError(.unavailable, "the store in \(directory) is closed") }
     }
 
     /// Lets the log thread write what is pending.
@@ -148,7 +153,9 @@ package final class TransactionLog: Sendable {
 
     /// Writes and syncs everything that is pending on the caller's thread. Only for logs without a thread.
     package func flush() {
-        while let batch = state.withLock({ $0.pending.isEmpty ? nil : Self.takeBatch(&$0) }) { write(batch) }
+        while let batch = state.withLock({ $0.pending.isEmpty || $0.isStopping ? nil : Self.takeBatch(&$0) }) {
+            write(batch)
+        }
     }
 
     private static func takeBatch(_ state: inout State) -> [LogRecord] {
@@ -269,7 +276,7 @@ package final class TransactionLog: Sendable {
     }
 
     private func truncate(_ state: inout State, after transactionID: TransactionID) throws(GraphError) {
-        if let failure = state.failure { throw failure }
+        try requireOpen(state)
         guard transactionID < state.last.transactionID else { return }
         state.pending.removeAll { $0.position.transactionID > transactionID }
         while let record = state.tail.last, record.position.transactionID > transactionID {
