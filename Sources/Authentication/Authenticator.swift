@@ -2,7 +2,6 @@ internal import Cryptography
 internal import FileSystem
 package import GraphModel
 package import Security
-internal import Synchronization
 
 /// What a client shows to say who it is.
 package enum Credentials: Sendable, Equatable {
@@ -31,7 +30,7 @@ package final class Authenticator: Sendable {
     private let passwords: PasswordThread
     private let improve: Improve
     private let omitted: AccessCheck?
-    private let state: Mutex<State>
+    private let state: BriefMutex<State>
     /// Goes into digests, so that memory holds nothing that could be compared with a list of passwords.
     private let key = Crypto.randomBytes(32)
     /// Compared with the passwords of names that nobody has: they take as long as others.
@@ -51,7 +50,7 @@ package final class Authenticator: Sendable {
         self.accounts = accounts
         self.improve = improve
         self.omitted = omitted
-        state = Mutex(State(limiter: limiter))
+        state = BriefMutex(State(limiter: limiter))
         decoy = PasswordHash(
             passwords.cost, salt: Crypto.randomBytes(PasswordHash.saltByteCount),
             key: Crypto.randomBytes(PasswordHash.keyByteCount))

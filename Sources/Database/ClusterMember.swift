@@ -49,9 +49,9 @@ public final class ClusterMember: CommitPipeline {
     let configuration: Configuration
     private let conditions = Mutex<[Condition]>([])
     let queue = Monitor(Queue())
-    let snapshot = Mutex(MemberSnapshot())
+    let snapshot = BriefMutex(MemberSnapshot())
     /// The store that reads use; nil while there is none or it is being replaced.
-    let openStore: Mutex<Store?>
+    let openStore: BriefMutex<Store?>
     let note: @Sendable (NoteLevel, String) -> Void
     private let summer = GraphSummer()
     let meter = FetchMeter()
@@ -128,7 +128,7 @@ public final class ClusterMember: CommitPipeline {
                 )
             }
         }
-        openStore = Mutex(store)
+        openStore = BriefMutex(store)
     }
 
     /// Joins the cluster, telling the others where this member's servers listen.
@@ -351,9 +351,6 @@ public final class ClusterMember: CommitPipeline {
             thread?.join()
             thread = nil
         }
-        openStore.withLock { store in
-            store?.close()
-            store = nil
-        }
+        openStore.withLock { $0.take() }?.close()
     }
 }

@@ -189,12 +189,16 @@ extension Database {
     }
 
     private func makeControl(_ request: RequestOptions, foundCountMaximum: Int) -> ExecutionControl {
-        let options = options
-        let limits = [options.queryTimeout, request.timeout ?? 0].filter { $0.rawValue > 0 }
+        let (own, byteCountMaximum, passwords) = currentOptions.withLock {
+            ($0.queryTimeout, $0.queryByteCountMaximum, $0.passwords)
+        }
+        // 0 means no limit.
+        let asked = request.timeout ?? 0
+        let limit = own.rawValue == 0 || asked.rawValue == 0 ? max(own, asked) : min(own, asked)
         return ExecutionControl(
-            deadlineNanoseconds: limits.min().flatMap(Self.deadline),
-            byteCountMaximum: options.queryByteCountMaximum, statementInstant: nil,
-            foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.passwords,
+            deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
+            byteCountMaximum: byteCountMaximum, statementInstant: nil,
+            foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: passwords,
             form: request.form, surroundings: self)
     }
 
@@ -230,10 +234,8 @@ extension Database {
 
     private func note(_ query: PreparedQuery, _ control: ExecutionControl, _ error: GraphError?) {
         // What failed for a moment runs again.
-        guard let note = options.noteStatement, !(error?.isRetryable ?? false) else { return }
-        if query.changesAdministration || error?.code == .forbidden {
-            note(query.changesAdministration ? query.text : "a statement", control.origin, error)
-        }
+        guard query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false) else { return }
+        options.noteStatement?(query.changesAdministration ? query.text : "a statement", control.origin, error)
     }
 }
 

@@ -68,7 +68,7 @@ public final class Database: Sendable {
     }
 
     public let pipeline: any CommitPipeline
-    private let currentOptions: Mutex<Options>
+    let currentOptions: BriefMutex<Options>
     public let engine = QueryEngine()
     let workers: WorkerPool
     /// The commits of query threads whose outcome is not known yet.
@@ -86,7 +86,7 @@ public final class Database: Sendable {
 
     public init(_ pipeline: any CommitPipeline, options: Options = Options()) {
         self.pipeline = pipeline
-        currentOptions = Mutex(options)
+        currentOptions = BriefMutex(options)
         let count = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
         workers = WorkerPool(threadCount: count, niceness: options.queryNiceness)
     }

@@ -1,13 +1,13 @@
 internal import CBriefLock
 
-/// A mutex for critical sections of a few dozen nanoseconds that every query enters, on any number of threads.
+/// A mutex for short critical sections that every query or every commit enters, on any number of threads.
 ///
 /// `Synchronization.Mutex` hands itself to the thread that has waited longest, and that thread must be woken first. So
 /// once two threads have met at it, all of them go on at the pace of the scheduler. A ``BriefMutex`` goes to whichever
 /// thread asks while it is free. A thread that finds it taken tries again for a while, then sleeps until it is free
 /// (`CBriefLock`).
 ///
-/// Code inside must neither wait for anything nor call unknown code.
+/// Code inside must neither wait for the disk or the network nor call unknown code.
 ///
 /// Locking and unlocking are calls of C functions that the optimiser cannot look into. With inlined Swift atomics the
 /// optimiser moved the retain of an object that was read inside to after the unlocking, when the object could already

@@ -278,7 +278,7 @@ public final class RESTService: Sendable {
 
 /// Lets the metrics page know the metrics, which are made from the table that the page's own route is in.
 private final class MetricsBox: Sendable {
-    private let box = Mutex<RequestMetrics?>(nil)
+    private let box = BriefMutex<RequestMetrics?>(nil)
     func set(_ metrics: RequestMetrics) { box.withLock { $0 = metrics } }
     var metrics: RequestMetrics { box.withLock { $0 } ?? RequestMetrics(RouteTable()) }
 }

@@ -114,14 +114,18 @@ extension Database {
     ) throws(GraphError) -> (consumer: Consumer, transactionID: TransactionID?) {
         let control = statement.control ?? makeControl(statement.request)
         var plan: PreparedQuery?
-        let found = try readBlocking {
-            transaction throws(GraphError) -> (consumer: Consumer, transactionID: TransactionID?)? in
+        // Not a tuple: its type would be looked up at run time in each call.
+        var committed: TransactionID?
+        let found = try readBlocking { transaction throws(GraphError) -> Consumer? in
             let query = try engine.prepare(statement.text, dialect: statement.dialect, over: transaction)
             plan = query
             if query.isWrite && transaction.isReadOnly { return nil }
-            return try runAlone(query, statement, control, makeConsumer(), in: transaction)
+            if !query.commitsParts { return try run(query, statement, control, makeConsumer(), in: transaction) }
+            let (consumer, transactionID) = try runAlone(query, statement, control, makeConsumer(), in: transaction)
+            committed = transactionID
+            return consumer
         }
-        if let found { return found }
+        if let found { return (found, committed) }
         let result = try writeBlocking(requestID: statement.request.requestID) {
             transaction throws(GraphError) -> Consumer in
             let query = try engine.prepare(statement.text, dialect: statement.dialect, over: transaction, known: plan)

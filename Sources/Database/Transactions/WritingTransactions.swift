@@ -1,7 +1,6 @@
 internal import FileSystem
 package import QueryEngine
 package import Storage
-internal import Synchronization
 
 /// Counts the transactions that may write, whichever interface has begun them, and knows whose each open one is. A
 /// transaction that runs again after a conflict keeps its lock session, and so counts once.
@@ -25,7 +24,7 @@ package final class WritingTransactions: Sendable {
         var counts = Counts()
         var open: [ObjectIdentifier: Owner] = [:]
     }
-    private let state = Mutex(State())
+    private let state = BriefMutex(State())
 
     package var counts: Counts {
         state.withLock { state in

@@ -1,5 +1,4 @@
 internal import FileSystem
-internal import Synchronization
 
 /// The value of the `Date` header, made once a second.
 final class DateHeader: Sendable {
@@ -7,7 +6,7 @@ final class DateHeader: Sendable {
         var second: Int64 = -1
         var text = ""
     }
-    private let cached = Mutex(Cached())
+    private let cached = BriefMutex(Cached())
 
     var text: String {
         let second = wallClockMilliseconds() / 1000

@@ -1,7 +1,7 @@
+internal import FileSystem
 internal import GraphModel
 internal import NIOCore
 internal import NIOPosix
-internal import Synchronization
 
 /// Counts the requests that a stop waits for.
 final class RequestsUnderWay: Sendable {
@@ -16,7 +16,7 @@ final class RequestsUnderWay: Sendable {
             return taken
         }
     }
-    private let state = Mutex(State())
+    private let state = BriefMutex(State())
 
     func begin() { state.withLock { $0.count += 1 } }
 

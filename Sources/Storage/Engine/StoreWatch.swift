@@ -1,4 +1,4 @@
-internal import Synchronization
+internal import FileSystem
 
 /// Holds those who wait for something to happen in a store.
 package final class StoreWatch: Sendable {
@@ -8,7 +8,7 @@ package final class StoreWatch: Sendable {
         let number: Int
         let body: @Sendable () -> Void
     }
-    private let state = Mutex((lastNumber: 0, waiters: [Waiter]()))
+    private let state = BriefMutex((lastNumber: 0, waiters: [Waiter]()))
 
     /// Has `body` called once, at the next event. It must return quickly. The result is for ``remove(_:)``.
     @discardableResult

@@ -27,10 +27,10 @@ public final class LockManager: Sendable {
 
     private let uncontended = UncontendedLocks()
     /// Entities with explicit locks, and the number of sessions that hold or want one.
-    private let explicit = Mutex<[LockTable.Key: Int]>([:])
+    private let explicit = BriefMutex<[LockTable.Key: Int]>([:])
     private let explicitCount = Atomic<Int>(0)
     /// Where this mutex and that of a stripe are both needed, this one is taken first.
-    private let state = Mutex(State())
+    private let state = BriefMutex(State())
     private let lastSession = Atomic<UInt64>(0)
     private let deadlocks = Atomic<UInt64>(0)
     private let waits = Atomic<UInt64>(0)

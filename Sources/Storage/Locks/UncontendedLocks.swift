@@ -1,5 +1,5 @@
+internal import FileSystem
 internal import GraphModel
-internal import Synchronization
 
 /// Holds the locks that have a single holder and that nobody else has asked for. These are nearly all. They are spread
 /// over 64 stripes with a mutex each, because the single mutex of the ``LockTable`` would be taken by every commit of
@@ -26,7 +26,7 @@ final class UncontendedLocks: Sendable {
     private typealias Places = IDMap<Holder?>
 
     private final class Stripe: Sendable {
-        let places = Mutex(Places())
+        let places = BriefMutex(Places())
     }
 
     private let stripes: [Stripe]

@@ -1,5 +1,5 @@
+internal import FileSystem
 public import GraphModel
-internal import Synchronization
 
 /// The ids that this member may give to new nodes and relationships. The master reserves them for the member in blocks.
 ///
@@ -11,7 +11,7 @@ public final class IDReserve: Sendable {
         var nodes: ArraySlice<Range<UInt64>> = []
         var relationships: ArraySlice<Range<UInt64>> = []
     }
-    private let state = Mutex(State())
+    private let state = BriefMutex(State())
 
     public init() {}
 

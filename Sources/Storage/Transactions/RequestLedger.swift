@@ -1,5 +1,5 @@
+internal import FileSystem
 internal import GraphModel
-internal import Synchronization
 
 /// Remembers which transaction carried out which request, for the latest requests. It is a part of a store's state:
 /// members that have applied the same transactions have the same ledger.
@@ -30,9 +30,9 @@ struct RequestLedger: Sendable {
 /// The ledger of everything that a store has applied. The thread that applies entries changes it, and any thread may
 /// look requests up.
 final class AppliedRequests: Sendable {
-    private let ledger: Mutex<RequestLedger>
+    private let ledger: BriefMutex<RequestLedger>
 
-    init(_ entries: [RequestLedger.Entry]) { ledger = Mutex(RequestLedger(entries)) }
+    init(_ entries: [RequestLedger.Entry]) { ledger = BriefMutex(RequestLedger(entries)) }
 
     subscript(id: RequestID) -> TransactionID? { ledger.withLock { $0[id] } }
     var entries: [RequestLedger.Entry] { ledger.withLock { $0.entries.elements } }

@@ -1,6 +1,5 @@
 internal import FileSystem
 public import GraphModel
-internal import Synchronization
 
 extension Store {
     /// Begins a read transaction. Its snapshot is the newest applied state.
@@ -40,9 +39,9 @@ public final class LocalCommitter: Sendable {
     public let reserve = IDReserve()
     /// The last epoch in the log. A store that comes from a cluster stays in it, because epochs never decrease.
     private let epoch: Epoch
-    private let sequencer: Mutex<Sequencer>
-    private let waiters: Mutex<[Waiter]>
-    private let failure = Mutex<GraphError?>(nil)
+    private let sequencer: BriefMutex<Sequencer>
+    private let waiters: BriefMutex<[Waiter]>
+    private let failure = BriefMutex<GraphError?>(nil)
 
     private struct Waiter {
         let transactionID: TransactionID
@@ -52,8 +51,8 @@ public final class LocalCommitter: Sendable {
     public init(_ store: Store) throws(GraphError) {
         self.store = store
         epoch = store.last.epoch
-        sequencer = Mutex(try Sequencer(store))
-        waiters = Mutex([])
+        sequencer = BriefMutex(try Sequencer(store))
+        waiters = BriefMutex([])
         store.onDurable { [weak self] position in self?.durable(position) }
         store.onFailure { [weak self] failure in self?.failed(failure) }
     }
