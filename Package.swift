@@ -62,7 +62,8 @@ var targets: [Target] = [
     module("Cypher", ["GraphModel"]),
     module("Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
     module(
-        "QueryEngine", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal"],
+        "QueryEngine",
+        ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "CPrefetch"],
         exclude: ["DESIGN.md"]),
     module("Gremlin", ["GraphModel", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
     module("Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),

@@ -17,6 +17,7 @@ import Testing
                 big: [9223372036854775807, 9007199254740993, -9223372036854775807 - 1, 0][k % 4],
                 odd: [0.0 / 0.0, -0.0, 0.0, 1.0 / 0.0, 9007199254740992.0][k % 5], b: [true, false, null][k % 3],
                 s: ['ab', 'Ab', '', 'äb', 'b😀a', 'b\\uFFFD', null][k % 7], t: 'name number ' + k * 7 % 250,
+                u: [' a b ', '\\u2003ä\\t', '  ', 'a long text with ä in the middle of it '][k % 4],
                 m: [1, 1.0, 'ab', true, [1], null][k / 50]})
             """)
         try graph.run(
@@ -40,11 +41,12 @@ import Testing
                 "(№ + №)", "(№ - №)", "(№ * №)", "(№ / 4)", "(№ % 3)", "(№ % №)", "(-№)", "abs(№)", "floor(№)",
                 "ceil(№)",
                 "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
+                "round(№)", "log(№)", "(№ ^ 2)",
                 "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
             ],
             "¶": [
                 "toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)",
-                "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)",
+                "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)", "trim(¶)", "ltrim(¶)", "rtrim(¶)",
             ],
             "¿": [
                 "(№ < №)", "(№ = №)", "(№ >= №)", "(¶ <> ¶)", "(¶ > ¶)", "(¶ = №)", "(¿ AND ¿)", "(¿ OR ¿)", "(NOT ¿)",
@@ -57,7 +59,8 @@ import Testing
             "№": [
                 "n.i", "n.i", "n.f", "n.k", "r.i", "r.f", "2", "0.5", "n.big", "n.odd", "n.no", "COUNT { (n)-->(:Q) }",
             ],
-            "¶": ["n.s", "n.t", "r.s", "a.s", "'ab'"], "¿": ["n.b", "n:Q", "(a = n)", "EXISTS { (n)-[:R]->() }"],
+            "¶": ["n.s", "n.t", "r.s", "a.s", "'ab'", "n.u"],
+            "¿": ["n.b", "n:Q", "(a = n)", "EXISTS { (n)-[:R]->() }"],
         ]
 
         /// Puts a number for each `№`, a text for each `¶` and a condition for each `¿`.
@@ -76,6 +79,7 @@ import Testing
         "RETURN n.m, count(¿), collect(DISTINCT №)",
         "RETURN id(r), ¶ ORDER BY № DESC, id(r) SKIP 2 LIMIT 9", "RETURN id(r) ORDER BY ¶, №, id(r)",
         "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3", "RETURN id(r) ORDER BY ¶, № DESC, ¿ LIMIT 7",
+        "RETURN a.k % 3, collect(¶), sum(n.i), sum(n.f), avg(n.k), min(n.f)",
         "RETURN min(¶), max(¶), min(№), max(№), sum(n.i), avg(r.f)",
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
@@ -103,7 +107,8 @@ import Testing
         let helpers = Helpers()
         func lines(_ query: String, vectorsFrom rowCount: Int, _ helpers: Helpers? = nil) throws -> [String] {
             var options = QueryEngine.Options()
-            (options.batchRowCount, options.vectorRowCountMinimum, options.helpAfterNanoseconds) = (40, rowCount, 0)
+            (options.vectorRowCountMinimum, options.helpAfterNanoseconds) = (rowCount, 0)
+            options.batchRowCount = seed % 4 < 2 ? 40 : 150
             let transaction = graph.store.beginRead()
             let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
             let answer = try? Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers))
@@ -124,6 +129,35 @@ import Testing
         let threads = helpers.threads.withLock { $0 }
         for thread in threads { thread.join() }
         #expect(threads.count > 20)
+    }
+
+    /// The filter in the second query makes the expansion repeat the values.
+    @Test(arguments: [
+        "n.k, sum(x / 2), avg(y), max(x + y)", "a.s, sum(coalesce(y, 1)), collect(x), count(*)", "min(z), collect(z)",
+        "sum(100 / degree), sum(n.i)", "x, sum(y)", "n.s, count(x), sum(DISTINCT x), sum(x * n.k)",
+    ])
+    func valuesThatAnExpansionCarriesAreComputedOncePerNode(result: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        let start = """
+            MATCH (a:P) WITH a, a.i AS x, a.f AS y, a.m AS z, COUNT { (a)-[:R]->() } AS degree MATCH (a)-[:R]->(n)
+            """
+        let expected = try graph.lines("\(start) WHERE [n][0] = n RETURN \(result)")
+        #expect(try graph.lines("\(start) RETURN \(result)") == expected && !expected.isEmpty)
+    }
+
+    /// The modes UP and DOWN go by the digits, and the nearest number is one of their two results.
+    @Test func roundingWithoutDigitsAgreesWithTheDigits() throws {
+        let lines = try Graph("RETURN 1").lines(
+            """
+            UNWIND range(-3000, 3000) AS i UNWIND [i / 1000.0, i / 7.0, i * 1234567.891, i * 1e-7] AS x
+            UNWIND [1, 2, 5, 12] AS p
+            WITH x, p, round(x, p) AS found, round(x, p, 'UP') AS up, round(x, p, 'DOWN') AS down
+            WITH found, up, down, abs(up - x) / abs(x - down) AS ratio
+            WHERE toString(found) <> toString(CASE WHEN ratio < 0.9 THEN up WHEN ratio > 1.1 THEN down
+                WHEN found = up THEN up ELSE down END)
+            RETURN found, up, down
+            """)
+        #expect(lines == [])
     }
 
     @Test(arguments: [

@@ -48,10 +48,13 @@ import Testing
         }
         func verify(_ transaction: Transaction) throws {
             let vector = Vector()
-            for (name, round) in keys.flatMap({ key in (0..<24).map { (key, $0) } }) {
-                let (key, first) = (try #require(transaction.token(.propertyKey, name)), chance(2700))
+            // A transaction that writes takes ids beyond the last node for deleted ones.
+            let end = transaction.isReadOnly ? 3300 : 3000
+            for (name, round) in keys.flatMap({ key in (0..<60).map { (key, $0) } }) {
+                // So many rounds that the later ones read decoded columns.
+                let (key, first) = (try #require(transaction.token(.propertyKey, name)), chance(end - 300))
                 let close = first..<first + 1 + chance(300)
-                let numbers = [Array(close), close.filter { _ in chance(2) == 0 }, close.map { _ in chance(3000) }]
+                let numbers = [Array(close), close.filter { _ in chance(2) == 0 }, close.map { _ in chance(end) }]
                 let ids = ContiguousArray(numbers[round % 3].map(UInt64.init))
                 let expected = ids.map { transaction.property(key, ofNode: NodeID($0)) ?? .null }
                 #expect(transaction.read(key, of: ids, areNodes: true, into: vector))

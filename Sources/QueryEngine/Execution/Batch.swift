@@ -25,6 +25,8 @@ struct Column {
 final class Batch {
     var rowCount = 0
     var columns: ContiguousArray<Column>
+    /// Where the columns of values are instead, for an operator that ``Operator/takesRuns``.
+    var runs: Runs?
 
     init(slotCount: Int) { columns = ContiguousArray(repeating: Column(), count: slotCount) }
 

@@ -31,9 +31,11 @@ private final class ExpandOperator: BatchingOperator {
         toColumn = plan.expansion.to.index
         relationshipColumn = plan.expansion.relationship.index
         types = TypeNumbers(plan.types)
+        let values = next.takesRuns ? plan.carried.filter { !$0.isID } : []
         super.init(
-            frame, next: next, carried: plan.carried,
+            frame, next: next, carried: plan.carried.filter { !values.contains($0) },
             produced: [plan.expansion.relationship, plan.expansion.to])
+        if !values.isEmpty { output.runs = Runs(values, frame) }
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
@@ -45,6 +47,7 @@ private final class ExpandOperator: BatchingOperator {
             counts.removeAll(keepingCapacity: true)
             expand(row..<min(row + Self.blockRowCount, batch.rowCount), of: batch, sources, types)
             output.append(from: row, of: batch, carried, counts: counts)
+            output.runs?.append(from: row, of: batch, counts: counts)
             output.rowCount += neighbours.count - before
             row += counts.count
             if output.rowCount >= frame.batchRowCount, try !handOn() { return false }
@@ -88,7 +91,13 @@ private final class ExpandOperator: BatchingOperator {
         neighbours.removeAll(keepingCapacity: true)
         swap(&output.columns[relationshipColumn].ids, &relationships)
         relationships.removeAll(keepingCapacity: true)
+        defer { output.runs?.removeAll() }
         return try flush()
+    }
+
+    override func reset() {
+        output.runs?.reset()
+        super.reset()
     }
 
     /// Whether a relationship found from this row may be one that the row already uses.

@@ -88,8 +88,14 @@ struct RowFilter {
     ) throws(GraphError) -> Bool {
         frame.batch = batch
         let hasCodes = try memory.answer(condition.predicate.vector, frame, into: &selection) {
-            row throws(GraphError) in
-            try condition.predicate.test(frame, row) == .true ? 1 : 0
+            vectors, answers throws(GraphError) in
+            answers.removeAll(keepingCapacity: true)
+            if let truths = vectors.evaluate(condition.predicate.vector, frame), truths.kind == .boolean {
+                return answers.append(count: truths.cells.count) { Int(truths.cells.words[$0]) }
+            }
+            for row in 0..<frame.batch.rowCount {
+                answers.append(try condition.predicate.test(frame, row) == .true ? 1 : 0)
+            }
         }
         guard hasCodes else { return false }
         var count = 0

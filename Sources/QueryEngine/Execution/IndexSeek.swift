@@ -19,6 +19,8 @@ private final class IndexSeekOperator: BatchingOperator {
     private let leadingValues: [Evaluator]
     private let isEqual: Bool
     private var index: SchemaRuleID?
+    /// The keys of the index.
+    private var tokens: [TokenID] = []
     /// The values for the first keys of the index, from the current row.
     private var leading: [Value] = []
     private var found: ContiguousArray<UInt64> = []
@@ -61,8 +63,7 @@ private final class IndexSeekOperator: BatchingOperator {
     }
 
     private func findIndex(_ token: TokenID) -> SchemaRuleID? {
-        var tokens: [TokenID] = []
-        tokens.reserveCapacity(plan.keys.count)
+        tokens.removeAll(keepingCapacity: true)
         for key in plan.keys {
             let token = frame.token(key)
             if token == noToken { return nil }

@@ -27,6 +27,9 @@ class Operator {
     /// Takes a batch of rows. Returns false when no more rows are wanted.
     func push(_ batch: Batch) throws(GraphError) -> Bool { try pass(batch) }
 
+    /// Whether it can read batches with ``Batch/runs``.
+    var takesRuns: Bool { false }
+
     /// Called after the last row.
     func finish() throws(GraphError) {
         try frame.checkStack()

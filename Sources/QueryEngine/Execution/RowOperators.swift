@@ -56,7 +56,8 @@ private final class ProjectOperator: Operator {
             defer { swap(&values, &batch.columns[item.target].values) }
             values.removeAll(keepingCapacity: true)
             values.reserveCapacity(batch.rowCount)
-            let vector = vectors.evaluate(item.vector, frame)
+            // Each row needs a value anyway, so a vector is worth it only for more rows than elsewhere.
+            let vector = batch.rowCount / 2 < frame.vectorRowCountMinimum ? nil : vectors.evaluate(item.vector, frame)
             if let vector, vector.kind != .text {
                 vector.append(to: &values)
                 continue

@@ -35,6 +35,19 @@ struct SharedScanPlan: OperatorPlan {
     func make(_ frame: Frame, next: Operator) -> Operator { SharedScanOperator(frame, next: next, self) }
 }
 
+/// Passes rows on, but not their end.
+private final class Gate: Operator {
+    private let target: Operator
+
+    init(_ frame: Frame, next: Operator) {
+        target = next
+        super.init(frame, next: nil)
+    }
+
+    override var takesRuns: Bool { target.takesRuns }
+    override func push(_ batch: Batch) throws(GraphError) -> Bool { try target.push(batch) }
+}
+
 private final class SharedScanOperator: Operator {
     private let plan: SharedScanPlan
     fileprivate let gatherer: Operator
@@ -44,9 +57,7 @@ private final class SharedScanOperator: Operator {
     init(_ frame: Frame, next: Operator, _ plan: SharedScanPlan) {
         self.plan = plan
         let gatherer = plan.gathering.make(frame, next: next)
-        // Rows go through to the gatherer, but their end does not.
-        let gate = TakingSink(frame, next: nil)
-        gate.take = gatherer.push
+        let gate = Gate(frame, next: gatherer)
         head = plan.between.reversed().reduce(gate as Operator) { $1.make(frame, next: $0) }
         found = Batch(slotCount: frame.slotCount)
         self.gatherer = gatherer

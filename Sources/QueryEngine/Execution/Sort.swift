@@ -79,6 +79,11 @@ private final class SortOperator: BatchingOperator, Gathering {
             }
             isWantedKnown = true
         }
+        if let wanted, isSorted(batch, first: wanted) {
+            batch.keep(0..<wanted, carried)
+            _ = try pass(batch)
+            return false
+        }
         try frame.checkControl()
         try hold(addSaturating(heldByteCount, byteCount(batch)))
         rows.append(all: batch, plan.slots)
@@ -91,6 +96,14 @@ private final class SortOperator: BatchingOperator, Gathering {
             try keepFirst()
         }
         return true
+    }
+
+    /// Whether an index has delivered all wanted rows in its first batch, and in their final order.
+    private func isSorted(_ batch: Batch, first count: Int) -> Bool {
+        guard plan.keys.count == 1, plan.keys[0].isIndexOrder, frame.isInIndexOrder, rows.rowCount == 0,
+            batch.rowCount >= count
+        else { return false }
+        return batch.columns[plan.keys[0].slot.index].values.prefix(count).allSatisfy(\.isOrderedAlikeInIndexes)
     }
 
     /// The numbers of the needed rows, in order. Throws when the query must end.
@@ -142,6 +155,7 @@ private final class SortOperator: BatchingOperator, Gathering {
     }
 
     override func finish() throws(GraphError) {
+        if rows.rowCount == 0 { return try super.finish() }
         let order = if let count = sortedCount.take() { ContiguousArray(0..<count) } else { try order() }
         for start in stride(from: 0, to: order.count, by: frame.batchRowCount) {
             output.append(order[start...].prefix(frame.batchRowCount), of: rows, carried)

@@ -22,15 +22,7 @@ struct SortKeys {
         /// Whether indexes and queries agree on what comes before and after each of the first values.
         func isOrderedAlike(first count: Int) -> Bool {
             if isPlain { return integers.prefix(count).allSatisfy { ($0 ^ mask).magnitude < 1 << 53 } }
-            return values.prefix(count).allSatisfy { value in
-                switch value {
-                case .integer(let integer): integer.magnitude < 1 << 53
-                case .float(let float): float.magnitude < 0x1p53
-                // Characters from U+E000 on begin with these bytes: see `IndexBounds`.
-                case .string(let string): !string.text.utf8.contains { $0 >= 0xEE }
-                default: false
-                }
-            }
+            return values.prefix(count).allSatisfy(\.isOrderedAlikeInIndexes)
         }
 
         /// Writes a number for each row. Where those of two rows differ, the row with the lower one comes first.
@@ -195,5 +187,20 @@ struct SortKeys {
             }
         }
         return a < b
+    }
+}
+
+extension Value {
+    /// Whether indexes and queries agree on what comes before and after it.
+    var isOrderedAlikeInIndexes: Bool {
+        switch self {
+        case .integer(let integer): return integer.magnitude < 1 << 53
+        case .float(let float): return float.magnitude < 0x1p53
+        case .string(let string):
+            var text = string.text
+            // Characters from U+E000 on begin with these bytes: see `IndexBounds`.
+            return text.withUTF8 { $0.reduce(0, Swift.max) < 0xEE }
+        default: return false
+        }
     }
 }

@@ -19,8 +19,22 @@ private final class UpdateOperator: Operator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         frame.batch = batch
         try frame.checkControl()
+        guard plan.updates.count == 1, case .property(let target, let key, let value) = plan.updates[0] else {
+            for row in 0..<batch.rowCount {
+                for update in plan.updates { try frame.apply(update, row) }
+            }
+            _ = try pass(batch)
+            return true
+        }
+        // The most common one is unpacked only once.
+        var nodes: ArraySlice<UInt64> = []
+        if case .slot(let slot) = target.shape, slot.holding == .node, batch.rowCount > 1 {
+            nodes = batch.columns[slot.index].ids[...]
+        }
         for row in 0..<batch.rowCount {
-            for update in plan.updates { try frame.apply(update, row) }
+            if row % 32 == 0 { frame.transaction.prefetch(nodes: nodes.dropFirst(row).prefix(32)) }
+            let entity = try target.evaluate(frame, row)
+            try frame.set(key, try value.evaluate(frame, row), of: entity)
         }
         _ = try pass(batch)
         return true
@@ -62,7 +76,7 @@ extension Frame {
         return names
     }
 
-    private func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) {
+    fileprivate func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) {
         switch entity {
         case .null: return
         case .node(let id):

@@ -72,7 +72,7 @@ enum Calculating {
         case .multiply: x * y
         case .divide: x / y
         case .modulo: x.truncatingRemainder(dividingBy: y)
-        case .power: pow(x, y)
+        case .power: y == 2 ? x * x : pow(x, y)
         }
     }
 

@@ -103,7 +103,6 @@ enum Converting {
     /// Cuts off white space.
     static func trim(_ text: String, start: Bool, end: Bool) -> String {
         var bytes = text.utf8[...]
-        func isBlank(_ byte: UInt8) -> Bool { byte == 32 || (9...13).contains(byte) }
         if start { bytes = bytes.drop(while: isBlank) }
         if end { while let last = bytes.last, isBlank(last) { bytes.removeLast() } }
         // Characters beyond ASCII at an end may be white space too.
@@ -111,6 +110,9 @@ enum Converting {
         return isPlain
             ? String(Substring(bytes)) : trim(text, start: start, end: end) { $0.properties.isWhitespace }
     }
+
+    /// Whether a byte is white space of ASCII.
+    @inline(__always) static func isBlank(_ byte: UInt8) -> Bool { byte == 32 || (9...13).contains(byte) }
 
     static func trim(_ text: String, start: Bool, end: Bool, _ isUnwanted: (Unicode.Scalar) -> Bool) -> String {
         var scalars = text.unicodeScalars[...]

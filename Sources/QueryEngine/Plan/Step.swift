@@ -189,9 +189,12 @@ indirect enum Step: Sendable {
 
     /// Finds nodes with a label, or relationships of a type, by the values of an index's keys.
     struct IndexSeek: Sendable {
-        struct Bound: Sendable {
+        /// An object, so that each execution copies only a reference.
+        final class Bound: Sendable {
             let value: Compiled
             let isIncluded: Bool
+
+            init(value: Compiled, isIncluded: Bool) { (self.value, self.isIncluded) = (value, isIncluded) }
         }
         /// The condition on the key after the leading ones.
         enum Probe: Sendable {

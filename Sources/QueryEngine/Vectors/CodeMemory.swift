@@ -5,52 +5,97 @@ internal import Storage
 /// nothing but that property. `p.country = 'FI'` or `toLower(p.country)` then is computed once for each country in each
 /// segment, and the other rows only look their code up.
 struct CodeMemory {
-    /// By code; -1 where nothing is known yet.
+    /// What it needs once it is used.
+    private final class Parts {
+        let codes = Vector()
+        /// The rows whose answers must be computed.
+        let unknown: Batch
+        var vectors = VectorEvaluator()
+        var computed: ContiguousArray<Int> = []
+        /// The rows that wait for an answer. Meanwhile each has the number of its row in `unknown` as its answer.
+        var waiting: ContiguousArray<Int> = []
+
+        init(_ frame: Frame) { unknown = Batch(slotCount: frame.slotCount) }
+    }
+
+    /// Replaces the numbers by an answer for each row of the frame's batch. A negative answer is not remembered.
+    typealias Computation = (inout VectorEvaluator, inout ContiguousArray<Int>) throws(GraphError) -> Void
+
+    /// By code; -1 where nothing is known yet. During a call, -2 and less stand for the rows of ``Parts/unknown``.
     private var answers: ContiguousArray<Int32> = []
     private var generation: UInt32 = 0
-    private var codes: Vector?
+    private var parts: Parts?
     private var rowCount = 0
+    /// After a batch in which many rows had no code, it waits until `rowCount` reaches this.
+    private var pauseEnd = 0
 
     /// Replaces `numbers` by an answer for each row of the frame's batch.
     ///
-    /// - Parameter answer: computes one row. A negative answer is not remembered.
+    /// - Parameter compute: gets a batch with the first row of each new code, and with the rows that have no code.
     /// - Returns: false, and no answers, when codes would not save work.
     mutating func answer(
         _ expression: VectorExpression?, _ frame: Frame, into numbers: inout ContiguousArray<Int>,
-        _ answer: (Int) throws(GraphError) -> Int
+        _ compute: Computation
     ) throws(GraphError) -> Bool {
         rowCount += frame.batch.rowCount
-        guard rowCount >= frame.batchRowCount, frame.batch.rowCount >= frame.vectorRowCountMinimum,
-            let (slot, key) = expression?.onlyProperty, let cells = readCodes(slot, key, frame)
+        guard rowCount >= max(frame.batchRowCount, pauseEnd), frame.batch.rowCount >= frame.vectorRowCountMinimum,
+            let (slot, key) = expression?.onlyProperty, let parts = readCodes(slot, key, frame)
         else { return false }
-        let hitCount = frame.hitCount
-        numbers.overwrite(count: cells.count) { _ in }
-        var row = 0
-        while row < cells.count {
-            row = numbers.withUnsafeMutableBufferPointer { answers.lookUp(cells.words, from: row, into: $0) }
-            if row == cells.count { break }
-            numbers[row] = try answer(row)
-            if cells.words[row] >= 0 { answers[Int(cells.words[row])] = Int32(truncatingIfNeeded: numbers[row]) }
-            row += 1
+        let (batch, codes, hitCount) = (frame.batch, parts.codes.cells, frame.hitCount)
+        defer { (frame.batch, frame.hitCount) = (batch, hitCount &+ codes.count) }
+        numbers.overwrite(count: codes.count) { lookUp(codes, batch.columns[slot.index].ids, slot, parts, into: $0) }
+        if parts.waiting.isEmpty { return true }
+        frame.batch = parts.unknown
+        parts.vectors.begin()
+        do throws(GraphError) { try compute(&parts.vectors, &parts.computed) } catch {
+            answers = []
+            throw error
         }
-        frame.hitCount = hitCount &+ cells.count
+        var missingCount = 0
+        for row in parts.waiting {
+            numbers[row] = parts.computed[numbers[row]]
+            let code = Int(codes.words[row])
+            if code >= 0 { answers[code] = Int32(truncatingIfNeeded: numbers[row]) } else { missingCount += 1 }
+        }
+        if missingCount * 4 > codes.count { pauseEnd = rowCount + 8 * codes.count }
         return true
     }
 
-    private mutating func readCodes(_ slot: Slot, _ name: Int, _ frame: Frame) -> Vector.Cells? {
+    private mutating func lookUp(
+        _ codes: Vector.Cells, _ ids: ContiguousArray<UInt64>, _ slot: Slot, _ parts: Parts,
+        into numbers: UnsafeMutableBufferPointer<Int>
+    ) {
+        var (unknown, waiting) = (ContiguousArray<UInt64>(), ContiguousArray<Int>())
+        var row = answers.lookUp(codes.words, from: 0, into: numbers)
+        while row < codes.count {
+            let code = Int(codes.words[row])
+            if code >= 0, answers[code] < -1 {
+                numbers[row] = -2 - Int(answers[code])
+            } else {
+                if code >= 0 { answers[code] = Int32(-2 - unknown.count) }
+                numbers[row] = unknown.count
+                unknown.append(ids[row])
+            }
+            waiting.append(row)
+            row = answers.lookUp(codes.words, from: row + 1, into: numbers)
+        }
+        (parts.unknown.columns[slot.index].ids, parts.unknown.rowCount) = (unknown, unknown.count)
+        parts.waiting = waiting
+    }
+
+    private mutating func readCodes(_ slot: Slot, _ name: Int, _ frame: Frame) -> Parts? {
         let (key, areNodes) = (frame.token(name), slot.holding == .node)
         let (count, generation) = frame.transaction.codes(key, ofNodes: areNodes)
         // The first row with a code costs as much as several rows of a vector.
-        guard count > 0, rowCount >= 4 * count else { return nil }
+        guard count > 0, rowCount >= count else { return nil }
         if answers.isEmpty || generation != self.generation {
             (answers, self.generation) = (ContiguousArray(repeating: -1, count: count + 1), generation)
         }
-        let vector = codes ?? Vector()
-        codes = vector
-        frame.transaction.readCodes(key, of: frame.batch.columns[slot.index].ids, areNodes: areNodes, into: vector)
-        let cells = vector.cells
-        let missingCount = cells.rows.reduce(0) { $0 &+ Int(UInt64(bitPattern: cells.words[$1]) >> 63) }
-        return missingCount * 4 <= cells.count ? cells : nil
+        let parts = self.parts ?? Parts(frame)
+        self.parts = parts
+        let ids = frame.batch.columns[slot.index].ids
+        frame.transaction.readCodes(key, of: ids, areNodes: areNodes, into: parts.codes)
+        return parts
     }
 
     /// Forgets the execution.

@@ -74,13 +74,15 @@ extension ExpressionCompiler {
         case ("left", 2, 1): return .substring(first, start: { _, _ in .integer(0) }, length: constants[0])
         case ("right", 2, 1): return .right(first, length: constants[0])
         default:
-            if arguments.count == 1, let own = VectorExpression.Function(rawValue: name) {
-                return .function(own, first)
-            }
             let all = [first] + arguments.dropFirst().compactMap(form)
-            guard all.count == arguments.count, let function = Function.find(name, context.dialect),
-                [.number, .string, .scalar].contains(function.category) || name == "reverse"
-            else { return nil }
+            guard all.count == arguments.count, let function = Function.find(name, context.dialect) else { return nil }
+            if all.count == 1, let own = VectorExpression.Function.named[name] ?? function.ofFloat.map({ .float($0) }) {
+                return .function(own, function.body, first)
+            }
+            if name == "round", all.count == 2, case .literal(.integer(let places)) = arguments[1].kind, places >= 0 {
+                return .function(.round(places: places), nil, first)
+            }
+            guard [.number, .string, .scalar].contains(function.category) else { return nil }
             if case .many = function.body { return nil }
             return .call(function.body, all)
         }

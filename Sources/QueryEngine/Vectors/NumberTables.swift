@@ -1,3 +1,5 @@
+internal import CPrefetch
+
 /// Maps integers to numbers. Small integers, such as ages and the ids of most of a graph, index an array. Others are
 /// hashed.
 struct IntegerTable {
@@ -33,9 +35,23 @@ struct IntegerTable {
         if hashedCount > 0, lookUpCount.leadingZeroBitCount < before.leadingZeroBitCount { grow(including: -1) }
     }
 
+    /// Starts loading the entries of many keys, if there are too many entries for the cache.
+    @inline(__always)
+    func prefetch(count: Int, _ key: (Int) -> Int64) {
+        guard entries.count > 1 << 13 else { return }
+        entries.withUnsafeBufferPointer { entries in
+            for row in 0..<count { martlet_prefetch(entries.baseAddress?.advanced(by: home(of: key(row)))) }
+        }
+    }
+
+    @inline(__always)
+    private func home(of key: Int64) -> Int {
+        Int(truncatingIfNeeded: (UInt64(bitPattern: key) &* 0x9E37_79B9_7F4A_7C15) &>> shift)
+    }
+
     @inline(__always)
     private func place(of key: Int64) -> Int {
-        var place = Int(truncatingIfNeeded: (UInt64(bitPattern: key) &* 0x9E37_79B9_7F4A_7C15) &>> shift)
+        var place = home(of: key)
         while entries[place].key != key, entries[place].number >= 0 { place = (place &+ 1) & (entries.count &- 1) }
         return place
     }
@@ -91,6 +107,46 @@ extension ContiguousArray<Int32> {
             }
             return numbers.count
         }
+    }
+}
+
+/// Remembers the numbers of pairs in a grid with a place for each, as long as that is small.
+struct PairGrid {
+    /// -1 where nothing is known.
+    private var places: ContiguousArray<Int32> = []
+    /// A row of the grid has 2 to the power of this many places.
+    private var shift = 0
+    private var rowCount = 0
+    private static let placeCountMaximum = 1 << 16
+
+    /// Makes room for pairs of numbers below these counts. Returns false when the rows so far are too few to be worth it.
+    mutating func prepare(for counts: (Int, Int), rowCount moreCount: Int) -> Bool {
+        func bitCount(_ count: Int) -> Int { Int.bitWidth - max(0, count - 1).leadingZeroBitCount }
+        rowCount = min(rowCount + moreCount, Self.placeCountMaximum)
+        let (high, low) = (bitCount(counts.0), bitCount(counts.1))
+        guard rowCount >= 256, rowCount >> (high + low) > 0 else { return false }
+        if low != shift || places.count != 1 << (high + low) {
+            (places, shift) = (ContiguousArray(repeating: -1, count: 1 << (high + low)), low)
+        }
+        return true
+    }
+
+    /// Replaces first numbers by those of their pairs, from a row on. Returns the first row whose pair it does not know.
+    @inline(never)
+    func lookUp(_ numbers: UnsafeMutableBufferPointer<Int>, _ others: ContiguousArray<Int>, from first: Int) -> Int {
+        places.withUnsafeBufferPointer { places in
+            for row in Range(uncheckedBounds: (first, min(numbers.count, others.count))) {
+                // -1 on either side makes it negative.
+                let place = numbers[row] &<< shift | others[row]
+                guard UInt(bitPattern: place) < UInt(bitPattern: places.count), places[place] >= 0 else { return row }
+                numbers[row] = Int(places[place])
+            }
+            return numbers.count
+        }
+    }
+
+    mutating func remember(_ number: Int, for pair: (Int, Int)) {
+        if pair.0 | pair.1 >= 0 { places[pair.0 << shift | pair.1] = Int32(truncatingIfNeeded: number) }
     }
 }
 

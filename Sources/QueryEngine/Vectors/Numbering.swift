@@ -12,6 +12,7 @@ struct ValueNumbering {
     /// By their bits.
     private var floats = IntegerTable()
     private var texts = TextTable()
+    private var grid = PairGrid()
     private var others: [Value: Int] = [:]
     private var otherByteCount = 0
     /// The numbers of false, true and null.
@@ -53,6 +54,7 @@ struct ValueNumbering {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.words[row])
                 }
             case .float:
+                floats.prefetch(count: cells.count) { Self.bits(cells.float($0)) }
                 for row in cells.rows {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.float(row))
                 }
@@ -66,6 +68,7 @@ struct ValueNumbering {
     /// - Parameter keys: may be the memory of `numbers`.
     mutating func number(integers keys: UnsafePointer<Int64>, into numbers: UnsafeMutableBufferPointer<Int>) {
         integers.expect(numbers.count)
+        integers.prefetch(count: numbers.count) { keys[$0] }
         var row = 0
         while row < numbers.count {
             row = integers.find(keys, from: row, into: numbers)
@@ -129,18 +132,31 @@ struct ValueNumbering {
     }
 
     /// Replaces each of `numbers` by the number of the pair that it forms with the same row of `others`.
-    mutating func pair(_ numbers: inout ContiguousArray<Int>, _ others: ContiguousArray<Int>) {
+    ///
+    /// - Parameter counts: the numbers of each side are below these; nil where that is not known.
+    mutating func pair(_ numbers: inout ContiguousArray<Int>, _ others: ContiguousArray<Int>, _ counts: (Int?, Int)) {
         numbers.withUnsafeMutableBufferPointer { numbers in
-            for row in numbers.indices {
-                let (a, b) = (numbers[row], others[row])
-                // Pairs of small numbers become small integers (Szudzik 2006), which need no hashing. A closed table has
-                // no number for -1.
-                let larger = max(a, b)
-                numbers[row] = a | b < 0 ? -1 : larger &* larger &+ larger &+ a &- b
+            guard let firstCount = counts.0, grid.prepare(for: (firstCount, counts.1), rowCount: numbers.count) else {
+                for row in numbers.indices { numbers[row] = Self.key(numbers[row], others[row]) }
+                guard let start = UnsafeRawPointer(numbers.baseAddress) else { return }
+                return number(integers: start.assumingMemoryBound(to: Int64.self), into: numbers)
             }
-            guard let start = UnsafeRawPointer(numbers.baseAddress) else { return }
-            number(integers: start.assumingMemoryBound(to: Int64.self), into: numbers)
+            var row = grid.lookUp(numbers, others, from: 0)
+            while row < numbers.count {
+                let pair = (numbers[row], others[row])
+                numbers[row] = number(Int64(Self.key(pair.0, pair.1)))
+                grid.remember(numbers[row], for: pair)
+                row = grid.lookUp(numbers, others, from: row + 1)
+            }
         }
+    }
+
+    /// Pairs of small numbers become small integers (Szudzik 2006), which need no hashing. A closed table has no number
+    /// for -1.
+    @inline(__always)
+    private static func key(_ a: Int, _ b: Int) -> Int {
+        let larger = max(a, b)
+        return a | b < 0 ? -1 : larger &* larger &+ larger &+ a &- b
     }
 
     mutating func removeAll() {
@@ -148,6 +164,7 @@ struct ValueNumbering {
         if count == 0 { return }
         integers.removeAll()
         floats.removeAll()
+        grid = PairGrid()
         if !texts.isEmpty { texts = TextTable() }
         if !others.isEmpty { others = [:] }
         (count, otherByteCount, constants) = (0, 0, SIMD3(repeating: -1))

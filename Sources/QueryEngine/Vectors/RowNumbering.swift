@@ -52,14 +52,19 @@ struct RowNumbering {
             } else {
                 sources.append(
                     try Self.number(key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others))
-                tables[2 * index].pair(&numbers, others)
+                let counts = (
+                    groups != nil && index == 1 ? nil : tables[2 * index - 2].count, tables[2 * index - 1].count
+                )
+                tables[2 * index].pair(&numbers, others, counts)
             }
         }
         newRows.removeAll(keepingCapacity: true)
         guard count > next else { return }
-        for row in numbers.indices where numbers[row] == next {
+        let end = count
+        for (row, number) in numbers.enumerated() where number == next {
             newRows.append(row)
             next += 1
+            if next == end { break }
         }
         let byteCount = tables.indices.reduce(0) { addSaturating($0, tables[$1].byteCount) }
         defer { heldByteCount = byteCount }
@@ -92,10 +97,16 @@ struct RowNumbering {
             }
             return .slot(slot)
         }
-        let hasCodes = try memory.answer(key.vector, frame, into: &numbers) { row throws(GraphError) in
-            table.number(try key.evaluate(frame, row))
+        let hasCodes = try memory.answer(key.vector, frame, into: &numbers) { vectors, numbers throws(GraphError) in
+            _ = try compute(key, &table, frame, &vectors, into: &numbers)
         }
-        if hasCodes { return .codes(key.evaluate) }
+        return hasCodes ? .codes(key.evaluate) : try compute(key, &table, frame, &vectors, into: &numbers)
+    }
+
+    private static func compute(
+        _ key: Compiled, _ table: inout ValueNumbering, _ frame: Frame, _ vectors: inout VectorEvaluator,
+        into numbers: inout ContiguousArray<Int>
+    ) throws(GraphError) -> Source {
         if let vector = vectors.evaluate(key.vector, frame) {
             table.number(vector, into: &numbers)
             return .vector(vector)

@@ -47,11 +47,17 @@ extension Vector {
     struct Numbers {
         let cells: Cells
         let areFloats: Bool
+        /// False only when no row is null.
+        let hasNulls: Bool
+
+        func part(_ rows: Range<Int>) -> Numbers {
+            Numbers(cells: cells.part(rows), areFloats: areFloats, hasNulls: hasNulls)
+        }
 
         @inline(__always) subscript(row: Int) -> Double { areFloats ? cells.float(row) : Double(cells.words[row]) }
     }
 
-    var numbers: Numbers { Numbers(cells: cells, areFloats: kind == .float) }
+    var numbers: Numbers { Numbers(cells: cells, areFloats: kind == .float, hasNulls: hasNulls) }
 
     /// Whether floats can stand for the values without rounding.
     var isExactAsFloats: Bool {
@@ -83,13 +89,15 @@ extension Vector {
         return true
     }
 
-    /// The same with one number for all rows. Returns false unless both are integers, or both floats.
+    /// The same with one number for all rows. Returns false when it has no loop for their kinds.
     @inline(never)
     func compare(_ comparison: Expression.Comparison, _ a: Vector, with value: Value) -> Bool {
         let x = a.cells
         switch (a.kind, value) {
         case (.integer, .integer(let b)): compare(comparison, x.count, { x.words[$0] }, { _ in b })
         case (.float, .float(let b)): compare(comparison, x.count, { x.float($0) }, { _ in b })
+        case (.float, .integer(let b)) where b.magnitude <= 1 << 53:
+            compare(comparison, x.count, { x.float($0) }, { _ in Double(b) })
         default: return false
         }
         takeNulls(of: a)
@@ -170,7 +178,14 @@ extension Vector {
         case .modulo: integers { $0.remainderReportingOverflow(dividingBy: $1) }
         case .power, nil:
             let (p, q) = (a.numbers, b.numbers)
-            produce(floats: x.count) { Calculating.floats(operation, p[$0], q[$0]) }
+            // A loop for each of the cheap ones, so that it uses vector instructions.
+            switch operation {
+            case .add: produce(floats: x.count) { p[$0] + q[$0] }
+            case .subtract: produce(floats: x.count) { p[$0] - q[$0] }
+            case .multiply: produce(floats: x.count) { p[$0] * q[$0] }
+            case .divide: produce(floats: x.count) { p[$0] / q[$0] }
+            case .modulo, .power: produce(floats: x.count) { Calculating.floats(operation, p[$0], q[$0]) }
+            }
         }
         takeNulls(of: a)
         takeNulls(of: b)
@@ -182,13 +197,20 @@ extension Vector {
         switch function {
         case .size where a.kind == .text:
             produce(.integer, x.count) { Int64(x.text($0).reduce(0) { $0 &+ (UTF8.isContinuation($1) ? 0 : 1) }) }
-        case .tolower, .toupper: guard changeCase(a, toUpper: function == .toupper) else { return false }
+        case .tolower: guard changeCase(a, toUpper: false) else { return false }
+        case .toupper: guard changeCase(a, toUpper: true) else { return false }
         case .abs where a.kind == .float: produce(floats: x.count) { abs(x.float($0)) }
         case .abs where a.isExactAsFloats: produce(.integer, x.count) { abs(x.words[$0]) }
         case .tofloat where a.isNumeric: produce(floats: x.count) { numbers[$0] }
-        case .floor where a.isNumeric: produce(floats: x.count) { numbers[$0].rounded(.down) }
-        case .ceil where a.isNumeric: produce(floats: x.count) { numbers[$0].rounded(.up) }
-        case .sqrt where a.isNumeric: produce(floats: x.count) { numbers[$0].squareRoot() }
+        case .reverse: guard reverse(a) else { return false }
+        case .trim(let start, let end): guard trim(a, start: start, end: end) else { return false }
+        case .tostring where a.kind == .integer: write(integers: x)
+        case .sign where a.isNumeric:
+            produce(.integer, x.count) { (numbers[$0] > 0 ? 1 : 0) - (numbers[$0] < 0 ? 1 : 0) }
+        case .round(0) where a.isNumeric: produce(floats: x.count) { Function.rounded(numbers[$0], places: 0) }
+        case .round(let places) where a.isNumeric:
+            produce(floats: x.count) { Function.rounded(numbers[$0], places: places) }
+        case .float(let body) where a.isNumeric: produce(floats: x.count) { body(numbers[$0]) }
         case .tointeger where a.isNumeric && x.rows.allSatisfy({ abs(numbers[$0]) < 0x1p53 }):
             produce(.integer, x.count) { Int64(numbers[$0]) }
         default: return false

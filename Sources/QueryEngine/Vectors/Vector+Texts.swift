@@ -78,6 +78,48 @@ extension Vector {
         return true
     }
 
+    func trim(_ a: Vector, start: Bool, end: Bool) -> Bool {
+        guard a.kind == .text else { return false }
+        let x = a.cells
+        begin(.text, count: x.count)
+        for row in x.rows {
+            let text = x.text(row)
+            var (first, last) = (0, text.count)
+            while start, first < last, Converting.isBlank(text[first]) { first += 1 }
+            while end, first < last, Converting.isBlank(text[last - 1]) { last -= 1 }
+            cells.set(row, UnsafeRawBufferPointer(rebasing: text[first..<last]))
+            guard first < last, start && text[first] >= 0x80 || end && text[last - 1] >= 0x80 else { continue }
+            let trimmed = Converting.trim(String(decoding: text, as: UTF8.self), start: start, end: end)
+            guard set(row, .string(trimmed)) else { return false }
+        }
+        return true
+    }
+
+    func reverse(_ a: Vector) -> Bool {
+        let x = a.cells
+        guard a.kind == .text, x.rows.reduce(0, { $0 + x.lengths[$1] }) < Self.madeByteCountMaximum else {
+            return false
+        }
+        begin(.text, count: x.count)
+        for row in x.rows { x.text(row).copyReversed(to: makeText(row, byteCount: x.lengths[row])) }
+        return true
+    }
+
+    /// Gives each row the digits of an integer.
+    func write(integers: Cells) {
+        begin(.text, count: integers.count)
+        for row in integers.rows {
+            let room = makeText(row, byteCount: 20)
+            var (rest, start) = (integers.words[row].magnitude, room.count)
+            repeat {
+                start -= 1
+                (room[start], rest) = (UInt8(ascii: "0") + UInt8(rest % 10), rest / 10)
+            } while rest > 0
+            if integers.words[row] < 0 { (room[start - 1], start) = (UInt8(ascii: "-"), start - 1) }
+            cells.set(row, UnsafeRawBufferPointer(rebasing: room[start...]))
+        }
+    }
+
     /// Longer texts are made row by row, where the query's limit of memory counts them.
     private static let madeByteCountMaximum = 256 << 10
 
@@ -139,6 +181,19 @@ extension UnsafeRawBufferPointer {
             offset &+= 8
         }
         return mixed(hash ^ lastWord)
+    }
+
+    /// Writes the characters from the last to the first.
+    func copyReversed(to target: UnsafeMutableRawBufferPointer) {
+        var (end, written) = (count, 0)
+        while end >= 8, word(end &- 8) & 0x8080_8080_8080_8080 == 0 {
+            target.storeBytes(of: word(end &- 8).byteSwapped, toByteOffset: written, as: UInt64.self)
+            (end, written) = (end &- 8, written &+ 8)
+        }
+        for start in (0..<end).reversed() where !UTF8.isContinuation(self[start]) || start == 0 {
+            for index in start..<end { (target[written], written) = (self[index], written &+ 1) }
+            end = start
+        }
     }
 
     /// Negative, 0 or positive. The order of UTF-8 bytes is that of code points.

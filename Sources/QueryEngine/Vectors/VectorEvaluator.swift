@@ -105,7 +105,8 @@ struct VectorEvaluator {
         case .contained(let a, let list):
             guard let set = set(of: list, frame) else { return false }
             return one(a) { set.test($0, into: result) }
-        case .function(let function, let a): return one(a) { result.apply(function, $0) }
+        case .function(let function, let body, let a):
+            return one(a) { x in result.apply(function, x) || body.map { result.call($0, [x], frame) } ?? false }
         case .substring(let a, let start, let length):
             guard case .integer(let start)? = try? start(frame, 0), case .integer(let length)? = try? length(frame, 0)
             else { return false }

@@ -29,7 +29,8 @@ indirect enum VectorExpression: Sendable {
     case match(Expression.StringMatch, VectorExpression, Evaluator)
     /// IN, with a constant or a column as the list.
     case contained(VectorExpression, list: VectorExpression)
-    case function(Function, VectorExpression)
+    /// The body is called for each row where the function has no loop for the kind of the values.
+    case function(Function, FunctionBody?, VectorExpression)
     /// With a constant start and length.
     case substring(VectorExpression, start: Evaluator, length: Evaluator)
     /// With a constant length.
@@ -39,7 +40,22 @@ indirect enum VectorExpression: Sendable {
     /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
     case rowCount(Subplan, row: Slot)
 
-    enum Function: String, Sendable { case size, tolower, toupper, abs, tofloat, tointeger, floor, ceil, sqrt }
+    enum Function: Sendable {
+        case size, tolower, toupper, reverse, abs, sign, tofloat, tointeger, tostring
+        case trim(start: Bool, end: Bool)
+        case round(places: Int64)
+        /// Any other that makes a float of a number.
+        case float(@Sendable (Double) -> Double)
+
+        /// Those of one argument, by their names in lower case.
+        static let named: [String: Function] = [
+            "size": .size, "char_length": .size, "character_length": .size, "tolower": .tolower, "lower": .tolower,
+            "toupper": .toupper, "upper": .toupper, "reverse": .reverse, "abs": .abs, "sign": .sign,
+            "tofloat": .tofloat, "tointeger": .tointeger, "tostring": .tostring, "round": .round(places: 0),
+            "trim": .trim(start: true, end: true), "btrim": .trim(start: true, end: true),
+            "ltrim": .trim(start: true, end: false), "rtrim": .trim(start: false, end: true),
+        ]
+    }
 
     static func literal(_ value: Value) -> VectorExpression { .constant { _, _ in value } }
 
@@ -60,7 +76,7 @@ indirect enum VectorExpression: Sendable {
             case .property(let slot, let key):
                 found = found ?? (slot, key)
                 return found.map { $0 == (slot, key) } ?? false
-            case .not(let a), .isNull(let a), .match(_, let a, _), .function(_, let a), .substring(let a, _, _),
+            case .not(let a), .isNull(let a), .match(_, let a, _), .function(_, _, let a), .substring(let a, _, _),
                 .right(let a, _):
                 return readsNothingElse(a)
             case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
@@ -89,7 +105,7 @@ indirect enum VectorExpression: Sendable {
             case .coalesce(let a, let b): return .coalesce(new(a), new(b))
             case .match(let match, let a, let pattern): return .match(match, new(a), pattern)
             case .contained(let a, let list): return .contained(new(a), list: new(list))
-            case .function(let function, let a): return .function(function, new(a))
+            case .function(let function, let body, let a): return .function(function, body, new(a))
             case .substring(let a, let start, let length): return .substring(new(a), start: start, length: length)
             case .right(let a, let length): return .right(new(a), length: length)
             case .call(let body, let arguments): return .call(body, arguments.map(new))

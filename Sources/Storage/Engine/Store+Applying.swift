@@ -148,6 +148,9 @@ struct Application {
             ask(start)
             ask(end)
         case .addToManualIndex(_, let node, _, _): ask(node)
+        case .setNodeProperty(let node, _, _):
+            if stage == 0 { view.base.prefetchNode(node) }
+            overlay.prefetchVersion(node, stage: stage)
         default: break
         }
     }

@@ -66,7 +66,10 @@ final class StoreView: Sendable {
 
     func property(_ key: TokenID, ofNode id: UInt64, at transaction: UInt64) -> Value? {
         for index in 0..<layers.count where layers[index].nodes.mayHave(id) {
-            guard let version = layers[index].nodeVersion(id, at: transaction) else { continue }
+            // The marks are in the cache far more often than the versions.
+            guard layers[index].nodeMarks.changedOrReplaced(.property(key), around: id) &>> id & 1 != 0,
+                let version = layers[index].nodeVersion(id, at: transaction)
+            else { continue }
             if let value = version.properties.value(key) { return value.stored }
             if !version.isPartial { return nil }
         }

@@ -42,33 +42,34 @@ public struct IndexRange: Sendable {
         var prefix: [UInt8] = []
         for value in leading where !IndexKey.append(value, to: &prefix) { return .empty }
         var kind: UInt8?
-        func key(_ bound: Bound) -> [UInt8]? {
-            if case .float(let number) = bound.value, number.isNaN { return nil }
-            if case .point = bound.value { return nil }
-            if case .temporal(let temporal) = bound.value, temporal.content.sort == .duration { return nil }
-            var key = prefix
-            guard IndexKey.append(bound.value, to: &key) else { return nil }
-            let tag = key[prefix.count]
-            if let known = kind, known != tag { return nil }
-            kind = tag
+        /// The prefix, with room for most keys.
+        func begun() -> [UInt8] {
+            var key: [UInt8] = []
+            key.reserveCapacity(prefix.count + 32)
+            key += prefix
             return key
         }
-        var from = prefix
-        var to = prefix + [IndexKey.end]
-        if let lower {
-            guard let bound = key(lower) else { return .empty }
-            from = lower.isIncluded ? bound : bound + [IndexKey.end]
-        }
-        if let upper {
-            guard let bound = key(upper) else { return .empty }
-            to = upper.isIncluded ? bound + [IndexKey.end] : bound
-        }
-        if let kind {
-            if lower == nil { from = prefix + [kind] }
-            if upper == nil {
-                // NaN comes after all other numbers, and is not greater than any bound.
-                to = prefix + (kind == IndexKey.Tag.number ? [kind] + [UInt8](repeating: 0xFF, count: 8) : [kind + 1])
+        func append(_ bound: Bound, isBehind: Bool, to key: inout [UInt8]) -> Bool {
+            if case .float(let number) = bound.value, number.isNaN { return false }
+            if case .point = bound.value { return false }
+            if case .temporal(let temporal) = bound.value, temporal.content.sort == .duration { return false }
+            guard IndexKey.append(bound.value, to: &key), kind ?? key[prefix.count] == key[prefix.count] else {
+                return false
             }
+            kind = key[prefix.count]
+            if isBehind { key.append(IndexKey.end) }
+            return true
+        }
+        var (from, to) = (begun(), begun())
+        if let lower, !append(lower, isBehind: !lower.isIncluded, to: &from) { return .empty }
+        if let upper, !append(upper, isBehind: upper.isIncluded, to: &to) { return .empty }
+        if lower == nil, let kind { from.append(kind) }
+        if upper == nil, kind == IndexKey.Tag.number {
+            // NaN comes after all other numbers, and is not greater than any bound.
+            to.append(IndexKey.Tag.number)
+            to += repeatElement(0xFF, count: 8)
+        } else if upper == nil {
+            to.append(kind.map { $0 + 1 } ?? IndexKey.end)
         }
         return IndexRange(lower: from, upper: to)
     }

@@ -56,6 +56,26 @@ struct ChangeMarks: ~Copyable {
         group(aspect, id)?.pointee.changed.load(ordering: .acquiring) ?? 0
     }
 
+    /// The same with those that were created or deleted.
+    @inline(__always)
+    func changedOrReplaced(_ aspect: Aspect, around id: UInt64) -> UInt64 {
+        changed(aspect, around: id) | changed(.existence, around: id)
+    }
+
+    /// Calls `body` with the position of each id of a range that is ``changedOrReplaced(_:around:)``.
+    func forEachChanged(_ aspect: Aspect, in ids: Range<UInt64>, _ body: (Int) -> Void) {
+        let firsts = stride(from: ids.lowerBound & ~63, to: ids.upperBound, by: 64)
+        for first in firsts { table.prefetch(Self.key(aspect, first)) }
+        for first in firsts {
+            var bits = changedOrReplaced(aspect, around: first)
+            while bits != 0 {
+                let id = first + UInt64(bits.trailingZeroBitCount)
+                if ids.contains(id) { body(Int(id - ids.lowerBound)) }
+                bits &= bits - 1
+            }
+        }
+    }
+
     /// Brings the bits of the 64 ids around `id` from the state below the overlay to that of a snapshot.
     ///
     /// - Returns: the ids about which it cannot tell, because a later transaction has changed one of the 64.

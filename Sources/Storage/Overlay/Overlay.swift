@@ -162,15 +162,17 @@ final class Overlay: @unchecked Sendable {
     /// Calls `body` with the position of each entity of which the overlay may have changed a label or a property.
     @inline(__always)
     func forEachChanged(
-        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int) -> Void
+        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, _ range: Range<UInt64>?, areNodes: Bool,
+        _ body: (Int) -> Void
     ) {
         var (group, bits) = (UInt64.max, 0 as UInt64)
         @inline(__always) func visit(_ table: borrowing IDTable, _ marks: borrowing ChangeMarks) {
             if table.count == 0 { return }
+            if let range { return marks.forEachChanged(aspect, in: range, body) }
             table.forEachPossible(among: ids) { row in
                 let id = ids[row]
                 if id >> 6 != group {
-                    (group, bits) = (id >> 6, marks.changed(aspect, around: id) | marks.changed(.existence, around: id))
+                    (group, bits) = (id >> 6, marks.changedOrReplaced(aspect, around: id))
                 }
                 if bits &>> id & 1 != 0 { body(row) }
             }
@@ -191,7 +193,7 @@ final class Overlay: @unchecked Sendable {
     /// Whether a node exists; nil when this overlay does not know. It counts no references, because it is asked for
     /// both nodes of every new relationship.
     func nodeExists(_ id: UInt64, at transactionID: UInt64) -> Bool? {
-        guard let entry = node(id) else { return nil }
+        guard nodeMarks.changed(.existence, around: id) &>> id & 1 != 0, let entry = node(id) else { return nil }
         var address = entry.pointee.newestVersion.load(ordering: .acquiring)
         while address != 0, let pointer = UnsafeRawPointer(bitPattern: address) {
             // Safety: the overlay keeps every version until it goes, and the caller keeps the overlay.
@@ -217,14 +219,21 @@ final class Overlay: @unchecked Sendable {
         entry.pointee.incoming.prefetch()
     }
 
+    /// The same for the newest version of a node.
+    @inline(__always)
+    func prefetchVersion(_ id: UInt64, stage: Int) {
+        if stage < 2 { return prefetch(id, stage: stage) }
+        let address = node(id)?.pointee.newestVersion.load(ordering: .relaxed) ?? 0
+        martlet_prefetch(UnsafeRawPointer(bitPattern: address))
+    }
+
     /// Starts loading the newest versions of some nodes, stage by stage for all of them, so that they wait together.
     @inline(__always)
-    func prefetchVersions(_ ids: some Collection<UInt64>) {
-        for id in ids { nodes.prefetch(id) }
-        for id in ids { if let entry = node(id) { martlet_prefetch(entry) } }
+    func prefetchVersions(_ ids: some Collection<UInt64>, at transactionID: UInt64) {
+        if nodes.count == 0 { return }
+        for stage in 0..<3 { for id in ids { prefetchVersion(id, stage: stage) } }
         for id in ids {
-            let address = node(id)?.pointee.newestVersion.load(ordering: .relaxed) ?? 0
-            if let version = UnsafeRawPointer(bitPattern: address) { martlet_prefetch(version) }
+            nodeVersion(id, at: transactionID)?.properties.withUnsafeBytes { martlet_prefetch($0.baseAddress) }
         }
     }
 

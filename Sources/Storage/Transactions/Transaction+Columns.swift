@@ -28,14 +28,10 @@ extension Transaction {
     package func read(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) -> Bool {
         vector.begin(.null, count: ids.count)
         return ids.withUnsafeBufferPointer { ids in
-            guard ColumnGathering(base: base, key: key, isOfNodes: areNodes).read(ids, into: vector) else {
-                return false
-            }
             var (fits, changed) = (true, [Int]())
-            forEachChanged(.property(key), among: ids, areNodes: areNodes) { changed.append($0) }
-            if areNodes, changed.count > 1 {
-                for layer in view.layers { layer.prefetchVersions(changed.lazy.map { ids[$0] }) }
-            }
+            let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes)
+            guard gather(gathering, ids, into: vector, whereChanged: { changed.append($0) }) else { return false }
+            if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
             for row in changed {
                 let (node, link) = (NodeID(ids[row]), RelationshipID(ids[row]))
                 let value = areNodes ? property(key, ofNode: node) : property(key, ofRelationship: link)
@@ -45,6 +41,12 @@ extension Transaction {
             }
             return fits
         }
+    }
+
+    /// Starts loading what is needed to read or change some nodes one by one. A few dozen are a good number.
+    package func prefetch(nodes ids: ArraySlice<UInt64>) {
+        for id in ids { base.prefetchNode(id) }
+        for layer in view.layers { layer.prefetchVersions(ids, at: at) }
     }
 
     /// The highest code that ``readCodes(_:of:areNodes:into:)`` gives for a property, and a number that stays the same as
@@ -58,18 +60,39 @@ extension Transaction {
     package func readCodes(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) {
         vector.begin(.integer, count: ids.count)
         ids.withUnsafeBufferPointer { ids in
-            _ = ColumnGathering(base: base, key: key, isOfNodes: areNodes, readsCodes: true).read(ids, into: vector)
-            forEachChanged(.property(key), among: ids, areNodes: areNodes) { vector.cells.words[$0] = -1 }
+            let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes, readsCodes: true)
+            _ = gather(gathering, ids, into: vector) { vector.cells.words[$0] = -1 }
         }
+    }
+
+    /// Reads what the base has, and tells the rows whose values may be others by now. Returns false when the values do
+    /// not fit the vector.
+    private func gather(
+        _ gathering: ColumnGathering, _ ids: UnsafeBufferPointer<UInt64>, into vector: Vector,
+        whereChanged: (Int) -> Void
+    ) -> Bool {
+        let range = ids.asRange
+        if let range {
+            guard gathering.read(consecutive: range, into: vector) else { return false }
+        } else {
+            let counts = gathering.isOfNodes && ids.count >= DecodedColumns.batchRowCountMinimum
+            let decoded = counts ? decodedColumns.column(for: gathering, rowCount: ids.count) : nil
+            guard gathering.read(ids, decoded, into: vector) else { return false }
+        }
+        forEachChanged(.property(gathering.key), among: ids, range, areNodes: gathering.isOfNodes, whereChanged)
+        return true
     }
 
     /// Calls `body` with the position of each entity in which an aspect may differ from what the base has, maybe more than
     /// once.
+    ///
+    /// - Parameter range: the same ids, if the caller knows that they follow one another.
     func forEachChanged(
-        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int) -> Void
+        _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, _ range: Range<UInt64>? = nil,
+        areNodes: Bool, _ body: (Int) -> Void
     ) {
         if areNodes ? hasChangedNodes : hasChangedAdjacency {
-            for layer in view.layers { layer.forEachChanged(aspect, among: ids, areNodes: areNodes, body) }
+            for layer in view.layers { layer.forEachChanged(aspect, among: ids, range, areNodes: areNodes, body) }
         }
         if !isReadOnly, let drafts = areNodes ? writes?.nodes.groups : writes?.relationships.groups,
             !drafts.isEmpty

@@ -47,6 +47,7 @@ public final class Transaction {
     private var startMilliseconds: Int64 = 0
     /// What exists only in results.
     var virtual = VirtualEntities()
+    var decodedColumns = DecodedColumns()
     /// Reused for the keys of index look-ups.
     private var scratch: [UInt8] = []
 

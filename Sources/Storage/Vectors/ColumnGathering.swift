@@ -1,3 +1,4 @@
+internal import CPrefetch
 internal import GraphModel
 
 /// Reads one property of many entities from the segments of a base.
@@ -26,19 +27,32 @@ struct ColumnGathering {
     /// The columns of so many ranges are remembered during a call.
     private static let sourceCount = 64
 
-    /// Returns false when the values do not fit one vector.
-    func read(_ ids: UnsafeBufferPointer<UInt64>, into vector: Vector) -> Bool {
-        let shift = UInt64(isOfNodes ? base.manifest.nodeRangeBits : base.manifest.relationshipRangeBits)
+    private var shift: UInt64 { UInt64(isOfNodes ? base.manifest.nodeRangeBits : base.manifest.relationshipRangeBits) }
+
+    /// Reads ids that follow one another, block by block. Returns false when the values do not fit one vector.
+    func read(consecutive ids: Range<UInt64>, into vector: Vector) -> Bool {
+        let shift = shift
+        var id = ids.lowerBound
+        while id < ids.upperBound {
+            guard let source = source(id &>> shift, vector) else { return false }
+            let slot = Int(id & (1 &<< shift &- 1))
+            let count = min(1 &<< shift - slot, Int(ids.upperBound - id))
+            read(slot..<slot + count, source, into: vector, from: Int(id - ids.lowerBound))
+            id += UInt64(count)
+        }
+        return true
+    }
+
+    /// The same for ids in any order.
+    func read(_ ids: UnsafeBufferPointer<UInt64>, _ decoded: DecodedColumn?, into vector: Vector) -> Bool {
+        let shift = shift
         guard let first = ids.first, let last = ids.last else { return true }
-        if first &>> shift == last &>> shift, first <= last, last - first < min(3 * ids.count, 4096) {
+        if let decoded {
+            guard vector.accepts(decoded.kind) else { return false }
+        } else if first &>> shift == last &>> shift, first <= last, last - first < min(3 * ids.count, 4096) {
             guard let source = source(first &>> shift, vector) else { return false }
             let slot = Int(first & (1 &<< shift &- 1))
-            let slots = slot..<slot + Int(last - first) + 1
-            if !source.lacksCodes, Self.areConsecutive(ids) {
-                if readConsecutive(slots, source, into: vector) { return true }
-            } else if readNeighbouring(ids, slots, source, into: vector) {
-                return true
-            }
+            if readNeighbouring(ids, slot..<slot + Int(last - first) + 1, source, into: vector) { return true }
         }
         // Temporary memory of more than a kilobyte comes from the heap anyway.
         let sources = UnsafeMutablePointer<Source>.allocate(capacity: Self.sourceCount)
@@ -46,17 +60,21 @@ struct ColumnGathering {
         let rangeCount = isOfNodes ? base.nodeSegments.count : base.relationshipSegments.count
         let mask = min(Self.sourceCount, ids.count < 16 ? 8 : 2 << (64 - rangeCount.leadingZeroBitCount)) - 1
         sources.initialize(repeating: Source(), count: mask + 1)
-        return readScattered(ids, shift, sources, mask, into: vector)
+        return readScattered(ids, decoded, sources, mask, into: vector)
     }
 
     private func readScattered(
-        _ ids: UnsafeBufferPointer<UInt64>, _ shift: UInt64, _ sources: UnsafeMutablePointer<Source>, _ mask: Int,
-        into vector: Vector
+        _ ids: UnsafeBufferPointer<UInt64>, _ decoded: DecodedColumn?, _ sources: UnsafeMutablePointer<Source>,
+        _ mask: Int, into vector: Vector
     ) -> Bool {
-        let cells = vector.cells
+        let (cells, shift) = (vector.cells, shift)
         var row = 0
         while row < ids.count {
-            if vector.kind != .text { row = Self.readDense(ids, from: row, shift, sources, mask, into: cells.words) }
+            if let decoded {
+                row = decoded.read(ids, from: row, into: cells.words)
+            } else if vector.kind != .text {
+                row = Self.readDense(ids, from: row, shift, sources, mask, into: cells.words)
+            }
             if row == ids.count { break }
             defer { row += 1 }
             let id = ids[row]
@@ -78,6 +96,7 @@ struct ColumnGathering {
                 cells.set(row, cells.text(row &- 1))
             } else {
                 cells.set(row, column.pointee.text(at: index))
+                martlet_prefetch(cells.text(row).baseAddress)
             }
         }
         return true
@@ -120,27 +139,23 @@ struct ColumnGathering {
         return true
     }
 
-    /// Reads slots that follow one another, block by block. Returns false when the column does not allow that.
-    private func readConsecutive(_ slots: Range<Int>, _ source: Source, into vector: Vector) -> Bool {
-        guard let column = source.column, column.pointee.isDense else {
-            vector.setAllNull()
-            source.column?.pointee.readSparse(slots, adding: source.addend, into: vector)
-            return true
+    /// Reads slots of one range into the rows from `first` on.
+    private func read(_ slots: Range<Int>, _ source: Source, into vector: Vector, from first: Int) {
+        let cells = vector.cells.part(first..<first + slots.count)
+        if source.lacksCodes { return cells.words.update(repeating: -1, count: cells.count) }
+        let stored = slots.lowerBound..<max(slots.lowerBound, min(slots.upperBound, source.denseCount))
+        vector.setNull(first + stored.count..<first + slots.count)
+        guard let column = source.column else { return }
+        guard column.pointee.isDense else {
+            return column.pointee.readSparse(slots, adding: source.addend, vector.kind, into: cells)
         }
-        guard slots.upperBound <= source.denseCount else { return false }
-        source.values.read(slots, adding: source.addend, into: vector.cells.words)
-        if vector.kind == .text { column.pointee.findTexts(slots, vector.cells) }
-        if !column.pointee.hasAll(slots) {
-            for slot in slots where column.pointee.index(of: slot) == nil { vector.setNull(slot - slots.lowerBound) }
+        if stored.isEmpty { return }
+        source.values.read(stored, adding: source.addend, into: cells.words)
+        if vector.kind == .text { column.pointee.findTexts(stored, cells.part(0..<stored.count)) }
+        if column.pointee.hasAll(stored) { return }
+        for slot in stored where column.pointee.index(of: slot) == nil {
+            vector.setNull(first + slot - slots.lowerBound)
         }
-        return true
-    }
-
-    private static func areConsecutive(_ ids: UnsafeBufferPointer<UInt64>) -> Bool {
-        guard ids[ids.count - 1] &- ids[0] == UInt64(ids.count - 1) else { return false }
-        var differences: UInt64 = 0
-        for row in ids.indices { differences |= ids[row] ^ (ids[0] &+ UInt64(truncatingIfNeeded: row)) }
-        return differences == 0
     }
 
     /// nil when the range has values that do not fit the vector.
@@ -163,6 +178,16 @@ struct ColumnGathering {
             source.addend = readsCodes ? UInt64(column.firstCode) : column.kind == .integer ? 1 << 63 : 0
         }
         return source
+    }
+}
+
+extension UnsafeBufferPointer<UInt64> {
+    /// The ids as a range; nil unless they follow one another and may be stored.
+    var asRange: Range<UInt64>? {
+        guard let first, first < Manifest.idLimit, self[count - 1] &- first == UInt64(count - 1) else { return nil }
+        var differences: UInt64 = 0
+        for row in indices { differences |= self[row] ^ (first &+ UInt64(truncatingIfNeeded: row)) }
+        return differences == 0 ? first..<first + UInt64(count) : nil
     }
 }
 
@@ -194,13 +219,14 @@ extension ColumnSet.Column {
     }
 
     /// Goes through the few values that there are, instead of searching for each slot.
-    fileprivate func readSparse(_ wanted: Range<Int>, adding addend: UInt64, into vector: Vector) {
-        let cells = vector.cells
+    fileprivate func readSparse(
+        _ wanted: Range<Int>, adding addend: UInt64, _ kind: Vector.Kind, into cells: Vector.Cells
+    ) {
         for index in slots.lowerBound(of: UInt64(wanted.lowerBound), in: 0..<slots.count)..<slots.count {
             let row = Int(slots[index]) - wanted.lowerBound
             if row >= cells.count { return }
             cells.isNull[row] = false
-            if vector.kind == .text {
+            if kind == .text {
                 cells.set(row, text(at: index))
             } else {
                 cells.words[row] = Int64(bitPattern: values[index] &+ addend)

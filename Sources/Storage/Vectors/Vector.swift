@@ -19,9 +19,21 @@ package import GraphModel
         @usableFromInline package let words: UnsafeMutablePointer<Int64>
         /// For texts only. 0 for null.
         @usableFromInline package let lengths: UnsafeMutablePointer<Int>
-        package let isNull: UnsafeMutablePointer<Bool>
+        @usableFromInline package let isNull: UnsafeMutablePointer<Bool>
+
+        @inlinable init(
+            count: Int, words: UnsafeMutablePointer<Int64>, lengths: UnsafeMutablePointer<Int>,
+            isNull: UnsafeMutablePointer<Bool>
+        ) {
+            (self.count, self.words, self.lengths, self.isNull) = (count, words, lengths, isNull)
+        }
 
         @inlinable package var rows: Range<Int> { Range(uncheckedBounds: (0, count)) }
+
+        @inlinable package func part(_ rows: Range<Int>) -> Cells {
+            let first = rows.lowerBound
+            return Cells(count: rows.count, words: words + first, lengths: lengths + first, isNull: isNull + first)
+        }
 
         @inlinable package func float(_ row: Int) -> Double { Double(bitPattern: UInt64(bitPattern: words[row])) }
 
@@ -85,10 +97,12 @@ package import GraphModel
         hasNulls = true
     }
 
-    func setAllNull() {
-        cells.words.update(repeating: 0, count: cells.count)
-        cells.lengths.update(repeating: 0, count: cells.count)
-        cells.isNull.update(repeating: true, count: cells.count)
+    func setNull(_ rows: Range<Int>) {
+        if rows.isEmpty { return }
+        let part = cells.part(rows)
+        part.words.update(repeating: 0, count: part.count)
+        part.lengths.update(repeating: 0, count: part.count)
+        part.isNull.update(repeating: true, count: part.count)
         hasNulls = true
     }
 

@@ -1,3 +1,4 @@
+internal import CPrefetch
 internal import GraphModel
 internal import Storage
 
@@ -11,10 +12,10 @@ protocol Accumulation {
     mutating func add(_ value: Value) throws(GraphError)
     mutating func add(integer: Int64) throws(GraphError)
     mutating func add(float: Double)
-    /// Adds all integers or floats of a vector.
-    mutating func add(_ numbers: Vector) throws(GraphError)
-    /// Whether a text would change nothing, so that no value has to be made of it.
-    func ignores(_ text: UnsafeRawBufferPointer) -> Bool
+    /// Adds all integers or floats of some rows.
+    mutating func add(_ numbers: Vector.Numbers) throws(GraphError)
+    /// Adds a string by its UTF-8 bytes.
+    mutating func add(text: UnsafeRawBufferPointer) throws(GraphError)
     /// Adds what another one has made of later rows.
     mutating func absorb(_ other: Self) throws(GraphError)
     /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
@@ -47,9 +48,24 @@ extension Accumulation {
     }
 
     static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
-        guard let groups else { return try states[0].add(numbers) }
+        guard let groups else { return try states[0].add(numbers.numbers) }
+        if groups.hasLongRuns {
+            // Each row would have to wait for the one before it to store its result.
+            let (all, count) = (numbers.numbers, groups.count)
+            var start = 0
+            while start < count {
+                var end = start + 1
+                while end < count, groups[end] == groups[start] { end &+= 1 }
+                try states[groups[start]].add(all.part(start..<end))
+                start = end
+            }
+            return
+        }
         let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
         try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
+            if states.count > 8192, let first = states.baseAddress {
+                for group in groups { martlet_prefetch(first + group) }
+            }
             if areFloats {
                 for row in cells.rows where !cells.isNull[row] { states[groups[row]].add(float: cells.float(row)) }
             } else {
@@ -60,18 +76,18 @@ extension Accumulation {
         }
     }
 
-    func ignores(_ text: UnsafeRawBufferPointer) -> Bool { false }
+    mutating func add(text: UnsafeRawBufferPointer) throws(GraphError) {
+        try add(.string(String(decoding: text, as: UTF8.self)))
+    }
 
     static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
         let cells = texts.cells
-        for row in cells.rows where !cells.isNull[row] && !states[groups?[row] ?? 0].ignores(cells.text(row)) {
-            try states[groups?[row] ?? 0].add(texts.value(row))
-        }
+        for row in cells.rows where !cells.isNull[row] { try states[groups?[row] ?? 0].add(text: cells.text(row)) }
     }
 
-    mutating func add(_ numbers: Vector) throws(GraphError) {
+    mutating func add(_ numbers: Vector.Numbers) throws(GraphError) {
         let cells = numbers.cells
-        if numbers.kind == .float {
+        if numbers.areFloats {
             for row in cells.rows where !cells.isNull[row] { add(float: cells.float(row)) }
         } else {
             for row in cells.rows where !cells.isNull[row] { try add(integer: cells.words[row]) }
@@ -91,4 +107,9 @@ extension Accumulation {
     static func clear(_ states: inout States, keepingAtMost count: Int) {
         states.removeAll(keepingCapacity: states.count < count)
     }
+}
+
+extension ContiguousArray<Int> {
+    /// Whether most elements equal the one before, as far as the first ones tell.
+    fileprivate var hasLongRuns: Bool { count > 64 && (0..<64).count { self[$0] != self[$0 + 1] } < 10 }
 }

@@ -1,48 +1,98 @@
 internal import GraphModel
 internal import Storage
 
-struct Sum: Accumulation {
-    private var float = 0.0
-    private var durations: DurationSum?
-    /// The 96 bits of ``whole``. They hold the sum of four billion integers of any size, and two sums fit one cache line.
-    private var low: UInt64 = 0
-    private var high: Int32 = 0
-    private var hasFloat = false
-    private var hasWhole = false
+/// Most groups get only integers or only floats. Four such sums fit one cache line.
+enum Sum: Accumulation {
+    case empty
+    case whole(Int64)
+    case float(Double)
+    case wide(Wide)
 
-    /// Wider than its result, so that the order of the rows does not decide whether it fits.
-    private var whole: Int128 {
-        get { Int128(high) &<< 64 | Int128(low) }
-        set { (low, high) = (UInt64(truncatingIfNeeded: newValue), Int32(clamping: newValue >> 64)) }
+    /// A sum of values of several kinds, or of integers that exceed 64 bits on the way.
+    final class Wide {
+        /// Wider than its result, so that the order of the rows does not decide whether it fits.
+        fileprivate var whole: Int128?
+        fileprivate var float: Double?
+        fileprivate var durations: DurationSum?
+
+        fileprivate func add(whole more: Int128) { whole = (whole ?? 0) &+ more }
+        fileprivate func add(float more: Double) { float = (float ?? 0) + more }
     }
 
-    mutating func add(integer: Int64) { (whole, hasWhole) = (whole &+ Int128(integer), true) }
-    mutating func add(float number: Double) { (float, hasFloat) = (float + number, true) }
-    mutating func add(_ value: Value) throws(GraphError) { durations = try DurationSum(value, "sum").adding(durations) }
+    @inline(never)
+    private mutating func widened() -> Wide {
+        if case .wide(let wide) = self { return wide }
+        let wide = Wide()
+        if case .whole(let whole) = self { wide.whole = Int128(whole) }
+        if case .float(let float) = self { wide.float = float }
+        self = .wide(wide)
+        return wide
+    }
 
-    mutating func add(_ numbers: Vector) {
+    @inline(__always) mutating func add(integer: Int64) {
+        switch self {
+        case .empty: self = .whole(integer)
+        case .whole(let known) where !known.addingReportingOverflow(integer).overflow: self = .whole(known &+ integer)
+        default: widened().add(whole: Int128(integer))
+        }
+    }
+
+    @inline(__always) mutating func add(float: Double) {
+        switch self {
+        case .empty: self = .float(0 + float)
+        case .float(let known): self = .float(known + float)
+        default: widened().add(float: float)
+        }
+    }
+
+    mutating func add(_ value: Value) throws(GraphError) {
+        let wide = widened()
+        wide.durations = try DurationSum(value, "sum").adding(wide.durations)
+    }
+
+    mutating func add(_ numbers: Vector.Numbers) {
         // Null is 0 in a vector.
         let cells = numbers.cells
         guard cells.rows.contains(where: { !cells.isNull[$0] }) else { return }
-        if numbers.kind == .float {
-            (float, hasFloat) = (cells.rows.reduce(float) { $0 + cells.float($1) }, true)
+        if numbers.areFloats {
+            add(float: 0)
+            func total(_ start: Double) -> Double { cells.rows.reduce(start) { $0 + cells.float($1) } }
+            if case .float(let known) = self { return self = .float(total(known)) }
+            let wide = widened()
+            wide.float = wide.float.map(total)
         } else {
-            (whole, hasWhole) = (cells.rows.reduce(whole) { $0 &+ Int128(cells.words[$1]) }, true)
+            let sum = cells.rows.reduce(0) { $0 &+ Int128(cells.words[$1]) }
+            if let integer = Int64(exactly: sum) { add(integer: integer) } else { widened().add(whole: sum) }
         }
     }
 
     mutating func absorb(_ other: Sum) {
-        (whole, hasWhole) = (whole + other.whole, hasWhole || other.hasWhole)
-        if other.hasFloat { add(float: other.float) }
-        if let more = other.durations { durations = more.adding(durations) }
+        switch other {
+        case .empty: break
+        case .whole(let whole): add(integer: whole)
+        case .float(let float): add(float: float)
+        case .wide(let other):
+            let wide = widened()
+            if let whole = other.whole { wide.add(whole: whole) }
+            if let float = other.float { wide.add(float: float) }
+            if let more = other.durations { wide.durations = more.adding(wide.durations) }
+        }
     }
 
     func result(_ parameter: Value?) throws(GraphError) -> Value {
-        if let durations { return try durations.result("sum", hasNumbers: hasWhole || hasFloat) }
-        guard let whole = Int64(exactly: whole) else {
-            throw GraphError(.arithmeticError, "sum() does not fit a 64-bit integer")
+        switch self {
+        case .empty: return .integer(0)
+        case .whole(let whole): return .integer(whole)
+        case .float(let float): return .float(float)
+        case .wide(let wide):
+            if let durations = wide.durations {
+                return try durations.result("sum", hasNumbers: wide.whole != nil || wide.float != nil)
+            }
+            guard let whole = Int64(exactly: wide.whole ?? 0) else {
+                throw GraphError(.arithmeticError, "sum() does not fit a 64-bit integer")
+            }
+            return wide.float.map { .float($0 + Double(whole)) } ?? .integer(whole)
         }
-        return hasFloat ? .float(float + Double(whole)) : .integer(whole)
     }
 }
 
@@ -55,10 +105,10 @@ struct Average: Accumulation {
     mutating func add(float: Double) { (sum, count) = (sum + float, count &+ 1) }
     mutating func add(_ value: Value) throws(GraphError) { durations = try DurationSum(value, "avg").adding(durations) }
 
-    mutating func add(_ numbers: Vector) {
+    mutating func add(_ numbers: Vector.Numbers) {
         // Null is 0 in a vector.
-        let (cells, floats) = (numbers.cells, numbers.numbers)
-        sum = cells.rows.reduce(sum) { $0 + floats[$1] }
+        let cells = numbers.cells
+        sum = cells.rows.reduce(sum) { $0 + numbers[$1] }
         count += numbers.hasNulls ? cells.rows.count { !cells.isNull[$0] } : cells.count
     }
 
@@ -128,20 +178,22 @@ struct Extreme: Accumulation {
         if best.isNull || value.order(best, by: unit).signum() == (wantsLarger ? 1 : -1) { best = value }
     }
 
-    mutating func add(_ numbers: Vector) {
+    mutating func add(_ numbers: Vector.Numbers) {
         let cells = numbers.cells
-        if numbers.kind == .float {
+        if numbers.areFloats {
             forEachBetter(cells, cells.float) { $0.add(float: $1) }
         } else {
             forEachBetter(cells, { cells.words[$0] }) { $0.add(integer: $1) }
         }
     }
 
-    func ignores(_ text: UnsafeRawBufferPointer) -> Bool {
-        guard unit == .codePoint, case .string(let known) = best else { return false }
-        var bytes = known.text
-        let order = bytes.withUTF8 { text.order(UnsafeRawBufferPointer($0)) }
-        return wantsLarger ? order <= 0 : order >= 0
+    mutating func add(text: UnsafeRawBufferPointer) {
+        if unit == .codePoint, case .string(let known) = best {
+            var bytes = known.text
+            let order = bytes.withUTF8 { text.order(UnsafeRawBufferPointer($0)) }
+            if wantsLarger ? order <= 0 : order >= 0 { return }
+        }
+        add(.string(String(decoding: text, as: UTF8.self)))
     }
 
     /// Calls `add` with each number that may be better than the last one that it got.
@@ -167,10 +219,47 @@ struct Extreme: Accumulation {
 struct Collected: Accumulation {
     static var keepsValues: Bool { true }
     private var values: [Value] = []
+    /// Texts that follow `values`, each behind its length. They become values group by group. So the strings of a list lie
+    /// side by side in memory, and reading or freeing the list does not miss the cache for each.
+    private var texts: ContiguousArray<UInt8> = []
 
-    mutating func add(integer: Int64) { values.append(.integer(integer)) }
-    mutating func add(float: Double) { values.append(.float(float)) }
-    mutating func add(_ value: Value) { values.append(value) }
-    mutating func absorb(_ other: Collected) { values += other.values }
-    func result(_ parameter: Value?) throws(GraphError) -> Value { try Frame.limitedInDepth(.list(values)) }
+    mutating func add(integer: Int64) { add(.integer(integer)) }
+    mutating func add(float: Double) { add(.float(float)) }
+
+    mutating func add(_ value: Value) {
+        if !texts.isEmpty { makeValuesOfTexts() }
+        values.append(value)
+    }
+
+    mutating func add(text: UnsafeRawBufferPointer) {
+        // A short list is not worth a second array.
+        guard values.count >= 8, let length = UInt8(exactly: text.count) else {
+            return add(.string(String(decoding: text, as: UTF8.self)))
+        }
+        texts.append(length)
+        texts.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
+    }
+
+    private mutating func makeValuesOfTexts() {
+        texts.withUnsafeBytes { bytes in
+            var start = 0
+            while start < bytes.count {
+                let text = UnsafeRawBufferPointer(rebasing: bytes[(start + 1)...].prefix(Int(bytes[start])))
+                values.append(.string(String(decoding: text, as: UTF8.self)))
+                start += 1 + text.count
+            }
+        }
+        texts = []
+    }
+
+    mutating func absorb(_ other: Collected) {
+        if !other.values.isEmpty { makeValuesOfTexts() }
+        values += other.values
+        texts += other.texts
+    }
+
+    mutating func result(_ parameter: Value?) throws(GraphError) -> Value {
+        makeValuesOfTexts()
+        return try Frame.limitedInDepth(.list(values))
+    }
 }

@@ -7,6 +7,18 @@ struct AggregatePlan: OperatorPlan {
     let aggregates: [Step.Aggregate]
 
     func make(_ frame: Frame, next: Operator) -> Operator { AggregateOperator(frame, next: next, self) }
+
+    /// Whether columns of values are read only by arguments that read nothing else and can be computed from ``Runs``.
+    fileprivate var takesRuns: Bool {
+        func readsOnlyIDs(_ expression: Compiled?) -> Bool { expression?.slots.allSatisfy(\.isID) ?? true }
+        return keys.allSatisfy { readsOnlyIDs($0.expression) }
+            && aggregates.allSatisfy { aggregate in
+                guard readsOnlyIDs(aggregate.parameter) else { return false }
+                guard let argument = aggregate.argument, !readsOnlyIDs(argument) else { return true }
+                return !aggregate.isDistinct && aggregate.function != .count && !argument.isRandom
+                    && !argument.slots.contains(where: \.isID)
+            }
+    }
 }
 
 private final class AggregateOperator: BatchingOperator, Gathering {
@@ -16,8 +28,12 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     /// A row for each group, with the keys of its first row.
     private let groups: Batch
     private var vectors = VectorEvaluator()
+    private let plan: AggregatePlan
+
+    override var takesRuns: Bool { plan.takesRuns }
 
     init(_ frame: Frame, next: Operator, _ plan: AggregatePlan) {
+        self.plan = plan
         keys = plan.keys.map(\.expression)
         aggregators = plan.aggregates.map {
             (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame.textUnit), $0.slot)

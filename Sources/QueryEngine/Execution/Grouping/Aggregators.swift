@@ -26,7 +26,7 @@ class Aggregator {
                 return DistinctIDCounter(slot)
             }
             return Counter(aggregate, isGrouped)
-        case .sum: return make(Sum())
+        case .sum: return make(Sum.empty)
         case .avg: return make(Average())
         case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: unit))
         case .collect: return make(Collected())
@@ -63,6 +63,11 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         if aggregate.isDistinct {
             try seen.number([argument], within: groups, frame, &vectors)
             for row in seen.newRows { try add(seen.value(ofKey: 0, row, frame), groups?[row] ?? 0, frame) }
+        } else if let runs = frame.batch.runs, runs.has(argument) {
+            if let vector = runs.evaluate(argument, frame) { return try add(vector, groups, frame) }
+            try runs.forEachValue(argument, frame) { row, value throws(GraphError) in
+                try add(value, groups?[row] ?? 0, frame)
+            }
         } else if let vector = vectors.evaluate(argument.vector, frame) {
             try add(vector, groups, frame)
         } else {

@@ -44,6 +44,8 @@ struct Function: Sendable {
     /// One sentence for documentation.
     let summary: String
     let body: Body
+    /// The same without values, if it makes a float of one number.
+    var ofFloat: (@Sendable (Double) -> Double)?
 
     /// The types that each parameter accepts. Those of the last one also count for all further arguments.
     var parameterTypes: [TypeSet] { parameters.map(\.types) }

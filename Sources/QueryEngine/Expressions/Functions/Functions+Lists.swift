@@ -45,12 +45,8 @@ extension Function {
         var text = text
         return text.withUTF8 { bytes in
             String(unsafeUninitializedCapacity: bytes.count) { result in
-                var (end, count) = (bytes.count, 0)
-                for start in bytes.indices.reversed() where !UTF8.isContinuation(bytes[start]) {
-                    for index in start..<end { (result[count], count) = (bytes[index], count + 1) }
-                    end = start
-                }
-                return count
+                UnsafeRawBufferPointer(bytes).copyReversed(to: UnsafeMutableRawBufferPointer(result))
+                return bytes.count
             }
         }
     }

@@ -25,9 +25,11 @@ extension Function {
     private static func float(
         _ name: String, _ summary: String, _ body: @escaping @Sendable (Double) -> Double
     ) -> Function {
-        Function(
+        var function = Function(
             name, .number, ["number": .number], .float, summary,
             .unary { value throws(GraphError) in .float(body(try number(name, value))) })
+        function.ofFloat = body
+        return function
     }
 
     private static func constant(_ name: String, _ number: Double, _ summary: String) -> Function {
@@ -105,10 +107,7 @@ extension Function {
         guard precision >= 0 else {
             throw GraphError(.argumentError, "the precision of round() cannot be negative, like \(precision)")
         }
-        guard values.count > 2 else {
-            return .float(
-                precision == 0 ? halfUp(number) : DecimalRounding.halfUp.round(number, Int(min(precision, 400))))
-        }
+        guard values.count > 2 else { return .float(rounded(number, places: precision)) }
         let name = try text("round", values[2])
         guard let mode = DecimalRounding(rawValue: name.uppercased()) else {
             let modes = DecimalRounding.allCases.map(\.rawValue).joined(separator: ", ")
@@ -117,10 +116,22 @@ extension Function {
         return .float(mode.round(number, Int(min(precision, 400))))
     }
 
+    /// `round` without a mode.
+    ///
+    /// - Parameter places: not negative.
+    @inline(__always)
+    static func rounded(_ number: Double, places: Int64) -> Double {
+        places == 0 ? halfUp(number) : DecimalRounding.halfUp.round(number, Int(min(places, 400)))
+    }
+
     /// Rounds halves up, as Java does. It does not add 0.5 first, because that sum might itself be rounded.
+    @inline(__always)
     private static func halfUp(_ number: Double) -> Double {
-        let floor = number.rounded(.down)
-        return number - floor >= 0.5 ? floor + 1 : floor
+        guard number.magnitude < 0x1p52, number != 0 else { return number }
+        // With integers, because `rounded` calls the C library and a branch would be guessed wrong half of the time.
+        var floor = Int64(number)
+        floor &-= Double(floor) > number ? 1 : 0
+        return Double(floor &+ (number - Double(floor) >= 0.5 ? 1 : 0))
     }
 }
 
@@ -137,6 +148,9 @@ private enum DecimalRounding: String, CaseIterable {
     /// - Parameter places: the number of digits behind the point; not negative.
     func round(_ number: Double, _ places: Int) -> Double {
         guard number.isFinite else { return number }
+        if self == .halfUp || self == .halfDown || self == .halfEven, let nearest = Self.nearest(number, places) {
+            return nearest
+        }
         var (digits, exponent) = Self.digits(number)
         // The number is 0.d₁d₂d₃… × 10^exponent. This many of its digits stay.
         let kept = exponent + places
@@ -173,6 +187,19 @@ private enum DecimalRounding: String, CaseIterable {
         }
         let text = (number < 0 ? "-0." : "0.") + digits.map { String($0) }.joined() + "e\(exponent)"
         return Double(digits.isEmpty ? "0" : text) ?? number
+    }
+
+    private static let powersOfTen: [Double] = (0...15).map { pow(10, Double($0)) }
+
+    /// The nearest number with so many places, found without digits; nil unless the number is far from a tie.
+    private static func nearest(_ number: Double, _ places: Int) -> Double? {
+        guard places < powersOfTen.count, number != 0 else { return nil }
+        // Below 2^40 the product is off by less than 0.001. The quotient of two exact numbers is the float that their
+        // digits would give.
+        let scaled = number * powersOfTen[places]
+        guard scaled.magnitude < 0x1p40 else { return nil }
+        let whole = Double(Int64(scaled + (scaled < 0 ? -0.5 : 0.5)))
+        return (scaled - whole).magnitude < 0.49 ? whole / powersOfTen[places] : nil
     }
 
     /// The fewest decimal digits that stand for this number, with the exponent. The point comes before the first digit,

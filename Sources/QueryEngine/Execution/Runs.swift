@@ -1,0 +1,75 @@
+internal import GraphModel
+internal import Storage
+
+/// The columns of values that an expansion carries, with one row for all relationships of a node instead of one for each.
+/// In `WITH a, score MATCH (a)-->(b) RETURN b, sum(score / 2)` the score is then copied and divided once for each `a`.
+final class Runs {
+    private let slots: [Slot]
+    private let rows: Batch
+    /// For each of `rows`, how many rows of the whole batch it stands for.
+    private var lengths: ContiguousArray<Int> = []
+    private var vectors = VectorEvaluator()
+    private let repeated = Vector()
+
+    init(_ slots: [Slot], _ frame: Frame) {
+        self.slots = slots
+        rows = Batch(slotCount: frame.slotCount)
+    }
+
+    /// Adds rows of a batch, from `first` on, each as often as `counts` says.
+    func append(from first: Int, of batch: Batch, counts: ContiguousArray<Int>) {
+        for (index, count) in counts.enumerated() where count > 0 {
+            rows.append(first + index, of: batch, slots)
+            lengths.append(count)
+        }
+        rows.rowCount = lengths.count
+    }
+
+    func removeAll() {
+        rows.clear(slots)
+        rows.rowCount = 0
+        lengths.removeAll(keepingCapacity: true)
+    }
+
+    /// Forgets the execution.
+    func reset() {
+        removeAll()
+        vectors.reset()
+    }
+
+    /// Whether an expression reads these columns.
+    func has(_ expression: Compiled) -> Bool { slots.contains(where: expression.slots.contains) }
+
+    /// The numbers that an expression gives for all rows of the whole batch; nil when it gives other values.
+    func evaluate(_ expression: Compiled, _ frame: Frame) -> Vector? {
+        let whole = frame.batch
+        defer { frame.batch = whole }
+        frame.batch = rows
+        vectors.begin()
+        guard let values = vectors.evaluate(expression.vector, frame), values.isNumeric else { return nil }
+        repeated.begin(values.kind, count: whole.rowCount)
+        let (source, target) = (values.cells, repeated.cells)
+        var start = 0
+        for (run, length) in lengths.enumerated() {
+            (target.words + start).update(repeating: source.words[run], count: length)
+            if source.isNull[run] { for row in start..<start + length { repeated.setNull(row) } }
+            start += length
+        }
+        return repeated
+    }
+
+    /// Calls `body` with each row of the whole batch and the value of an expression for it.
+    func forEachValue(
+        _ expression: Compiled, _ frame: Frame, _ body: (Int, Value) throws(GraphError) -> Void
+    ) throws(GraphError) {
+        let whole = frame.batch
+        defer { frame.batch = whole }
+        var start = 0
+        for (run, length) in lengths.enumerated() {
+            frame.batch = rows
+            let value = try expression.evaluate(frame, run)
+            for row in start..<start + length { try body(row, value) }
+            start += length
+        }
+    }
+}
