@@ -147,16 +147,20 @@ import Testing
         }
     }
 
-    @Test func cancelledQueryEnds() async throws {
+    @Test func cancelledQueryEnds() throws {
         let graph = try Graph()
         let control = ExecutionControl()
         let prepared = try graph.engine.prepare(Self.endless, dialect: .cypher9, over: graph.store.beginRead())
-        let store = graph.store
-        let running = Task { try Graph.run(prepared, store.beginRead(), [:], control).lines }
-        try await Task.sleep(for: .milliseconds(20))
-        control.cancel()
+        // A thread of its own, because other tests may keep all threads of Swift's pool busy.
+        let cancelling = DedicatedThread(name: "cancelling") {
+            pauseThread(nanoseconds: 20_000_000)
+            control.cancel()
+        }
+        defer { cancelling.join() }
+        #expect { try Graph.run(prepared, graph.store.beginRead(), [:], control) } throws: {
+            ($0 as? GraphError)?.code == .executionLimit
+        }
         #expect(control.isCancelled)
-        await #expect { try await running.value } throws: { ($0 as? GraphError)?.code == .executionLimit }
     }
 
     @Test func rowsStreamAndTheReceiverMayStop() throws {

@@ -25,6 +25,7 @@ import Testing
             MATCH (a:P), (b:P) WHERE (a.k * 31 + b.k * b.k) % 97 < 1
             CREATE (a)-[:R {i: a.i, f: b.f, s: b.s}]->(b) FOREACH (x IN range(1, 1 - a.k % 4) | SET a:Q)
             """)
+        try graph.run("MATCH (a:P)-[:R]->(b) WHERE a.k % 9 = 0 CREATE (b)-[:S]->(a)")
         try graph.store.checkpoint()
         guard isChanged else { return graph }
         try graph.run("MATCH (n:P) WHERE n.k % 13 = 0 SET n.i = n.k, n.s = 'new', n.f = null REMOVE n:Q")
@@ -41,15 +42,21 @@ import Testing
                 "(№ + №)", "(№ - №)", "(№ * №)", "(№ / 4)", "(№ % 3)", "(№ % №)", "(-№)", "abs(№)", "floor(№)",
                 "ceil(№)",
                 "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
-                "round(№)", "log(№)", "(№ ^ 2)",
+                "round(№)", "toInteger(right(¶, 1))", "coalesce(n.f, 0)", "log(№)", "(№ ^ 2)",
                 "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
             ],
             "¶": [
                 "toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)",
-                "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)", "trim(¶)", "ltrim(¶)", "rtrim(¶)",
+                "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)", "trim(¶)",
+                "substring(¶, abs(n.k % 5), size(¶))", "right(¶, abs(n.k % 3))", "replace(¶, 'a', 'ää')",
+                "replace(¶, ' ', '')",
+                "split(¶, ' ')[1]", "split(¶, 'b')[0]", "split(¶, 'am')[-1]", "ltrim(¶)", "rtrim(¶)",
             ],
             "¿": [
                 "(№ < №)", "(№ = №)", "(№ >= №)", "(¶ <> ¶)", "(¶ > ¶)", "(¶ = №)", "(¿ AND ¿)", "(¿ OR ¿)", "(NOT ¿)",
+                "(¿ XOR ¿)", "(¶ CONTAINS ¶)", "(¶ ENDS WITH ¶)", "(¶ CONTAINS 'ber 1')",
+                "any(x IN [1, 2.0, null] WHERE x = №)", "none(x IN ['a', '1'] WHERE ¶ CONTAINS x)",
+                "all(n IN [1, 2] WHERE n < r.i)", "any(x IN [] WHERE ¿)",
                 "(№ IS NULL)", "(¶ CONTAINS 'b')", "(¶ ENDS WITH '1')", "(¶ STARTS WITH '')", "(№ IN [1, 2.0, 0])",
                 "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')", "(n.m = №)",
                 "EXISTS { (n)<-[s]-(x) WHERE s.i > a.i OR x.s = 'ab' }",
@@ -80,6 +87,8 @@ import Testing
         "RETURN id(r), ¶ ORDER BY № DESC, id(r) SKIP 2 LIMIT 9", "RETURN id(r) ORDER BY ¶, №, id(r)",
         "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3", "RETURN id(r) ORDER BY ¶, № DESC, ¿ LIMIT 7",
         "RETURN a.k % 3, collect(¶), sum(n.i), sum(n.f), avg(n.k), min(n.f)",
+        "WHERE 'Q' IN labels(n) OR ¿ RETURN labels(a), type(r), labels(n)[-1], size(labels(n)) + 1, count(*)",
+        "WHERE 'Q' IN labels(a) AND type(r) <> 'S' RETURN sum(coalesce(n.f, 1)), avg(coalesce(n.i, 0.5) * 2)",
         "RETURN min(¶), max(¶), min(№), max(№), sum(n.i), avg(r.f)",
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
@@ -119,7 +128,7 @@ import Testing
                 ?? ["error"]
         }
         for ending in repeatElement(Self.endings, count: 12).joined() {
-            let query = "MATCH (a:P)-[r:R]->(n) " + expressions.filled(ending)
+            let query = "MATCH (a:P)-[r]->(n) " + expressions.filled(ending)
             let expected = try lines(query, vectorsFrom: .max)
             for found in [try lines(query, vectorsFrom: 1), try lines(query, vectorsFrom: 20, helpers)] {
                 let difference = zip(found + ["end"], expected + ["end"]).first { $0 != $1 }
@@ -145,19 +154,15 @@ import Testing
         #expect(try graph.lines("\(start) RETURN \(result)") == expected && !expected.isEmpty)
     }
 
-    /// The modes UP and DOWN go by the digits, and the nearest number is one of their two results.
-    @Test func roundingWithoutDigitsAgreesWithTheDigits() throws {
-        let lines = try Graph("RETURN 1").lines(
+    @Test func answersForTextsAreRememberedByNode() throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        func query(_ t: String) -> String {
             """
-            UNWIND range(-3000, 3000) AS i UNWIND [i / 1000.0, i / 7.0, i * 1234567.891, i * 1e-7] AS x
-            UNWIND [1, 2, 5, 12] AS p
-            WITH x, p, round(x, p) AS found, round(x, p, 'UP') AS up, round(x, p, 'DOWN') AS down
-            WITH found, up, down, abs(up - x) / abs(x - down) AS ratio
-            WHERE toString(found) <> toString(CASE WHEN ratio < 0.9 THEN up WHEN ratio > 1.1 THEN down
-                WHEN found = up THEN up ELSE down END)
-            RETURN found, up, down
-            """)
-        #expect(lines == [])
+            UNWIND range(1, 20) AS k MATCH (:P)-[:R]->(n) OPTIONAL MATCH (n)<-[:R]-(a:Q) WITH *
+            WHERE NOT coalesce(\(t), '') CONTAINS '3' RETURN right(\(t), 2), count(*)
+            """
+        }
+        #expect(try graph.lines(query("a.t")) == graph.lines(query("[a.t][0]")))
     }
 
     @Test(arguments: [

@@ -4,6 +4,9 @@ internal import Storage
 /// Remembers what an expression gives for each string that the segments keep only once, where the expression reads
 /// nothing but that property. `p.country = 'FI'` or `toLower(p.country)` then is computed once for each country in each
 /// segment, and the other rows only look their code up.
+///
+/// Other strings of nodes have no codes. Once there have been more rows than nodes, the id serves as the code. Labels and
+/// types have codes too, for `labels(n)` and `type(r)`.
 struct CodeMemory {
     /// What it needs once it is used.
     private final class Parts {
@@ -21,9 +24,19 @@ struct CodeMemory {
     /// Replaces the numbers by an answer for each row of the frame's batch. A negative answer is not remembered.
     typealias Computation = (inout VectorEvaluator, inout ContiguousArray<Int>) throws(GraphError) -> Void
 
+    /// What the codes stand for.
+    private enum Meaning: Equatable {
+        case strings(generation: UInt32)
+        case nodes(TransactionID)
+        case kinds(TransactionID)
+    }
+
+    /// With more nodes the answers would take too much memory.
+    private static let nodeCountMaximum = 1 << 21
+
     /// By code; -1 where nothing is known yet. During a call, -2 and less stand for the rows of ``Parts/unknown``.
     private var answers: ContiguousArray<Int32> = []
-    private var generation: UInt32 = 0
+    private var meaning: Meaning?
     private var parts: Parts?
     private var rowCount = 0
     /// After a batch in which many rows had no code, it waits until `rowCount` reaches this.
@@ -39,16 +52,16 @@ struct CodeMemory {
     ) throws(GraphError) -> Bool {
         rowCount += frame.batch.rowCount
         guard rowCount >= max(frame.batchRowCount, pauseEnd), frame.batch.rowCount >= frame.vectorRowCountMinimum,
-            let (slot, key) = expression?.onlyProperty, let parts = readCodes(slot, key, frame)
+            let (slot, key) = expression?.onlyInput, let parts = readCodes(slot, key, frame)
         else { return false }
         let (batch, codes, hitCount) = (frame.batch, parts.codes.cells, frame.hitCount)
-        defer { (frame.batch, frame.hitCount) = (batch, hitCount &+ codes.count) }
+        defer { (frame.batch, frame.hitCount) = (batch, hitCount &+ (key == nil ? 0 : codes.count)) }
         numbers.overwrite(count: codes.count) { lookUp(codes, batch.columns[slot.index].ids, slot, parts, into: $0) }
         if parts.waiting.isEmpty { return true }
         frame.batch = parts.unknown
         parts.vectors.begin()
         do throws(GraphError) { try compute(&parts.vectors, &parts.computed) } catch {
-            answers = []
+            meaning = nil
             throw error
         }
         var missingCount = 0
@@ -83,18 +96,41 @@ struct CodeMemory {
         parts.waiting = waiting
     }
 
-    private mutating func readCodes(_ slot: Slot, _ name: Int, _ frame: Frame) -> Parts? {
-        let (key, areNodes) = (frame.token(name), slot.holding == .node)
-        let (count, generation) = frame.transaction.codes(key, ofNodes: areNodes)
-        // The first row with a code costs as much as several rows of a vector.
-        guard count > 0, rowCount >= count else { return nil }
-        if answers.isEmpty || generation != self.generation {
-            (answers, self.generation) = (ContiguousArray(repeating: -1, count: count + 1), generation)
+    private mutating func readCodes(_ slot: Slot, _ name: Int?, _ frame: Frame) -> Parts? {
+        let (transaction, ids, areNodes) = (
+            frame.transaction, frame.batch.columns[slot.index].ids, slot.holding == .node
+        )
+        guard let key = name.map(frame.token) else {
+            let count = transaction.kindCount(ofNodes: areNodes)
+            guard transaction.isReadOnly, rowCount >= count else { return nil }
+            let parts = begin(.kinds(transaction.snapshotTransactionID), count, frame)
+            transaction.readKinds(of: ids, areNodes: areNodes, into: parts.codes)
+            return parts
         }
+        let (count, generation) = transaction.codes(key, ofNodes: areNodes)
+        // The first row with a code costs as much as several rows of a vector.
+        if count > 0, rowCount >= count {
+            let parts = begin(.strings(generation: generation), count + 1, frame)
+            transaction.readCodes(key, of: ids, areNodes: areNodes, into: parts.codes)
+            return parts
+        }
+        let end = Int(transaction.nodeIDEnd)
+        guard count == 0, areNodes, transaction.isReadOnly, end <= Self.nodeCountMaximum, rowCount > 2 * end,
+            let first = ids.first
+        else { return nil }
+        // Numbers are read as fast as answers.
+        if meaning == nil {
+            guard first != noID, case .string? = transaction.property(key, ofNode: NodeID(first)) else { return nil }
+        }
+        let parts = begin(.nodes(transaction.snapshotTransactionID), end, frame)
+        parts.codes.produce(.integer, ids.count) { ids[$0] < end ? Int64(truncatingIfNeeded: ids[$0]) : -1 }
+        return parts
+    }
+
+    private mutating func begin(_ meaning: Meaning, _ codeCount: Int, _ frame: Frame) -> Parts {
+        if meaning != self.meaning { (answers, self.meaning) = (.init(repeating: -1, count: codeCount), meaning) }
         let parts = self.parts ?? Parts(frame)
         self.parts = parts
-        let ids = frame.batch.columns[slot.index].ids
-        frame.transaction.readCodes(key, of: ids, areNodes: areNodes, into: parts.codes)
         return parts
     }
 

@@ -33,13 +33,30 @@ extension ExpressionCompiler {
         case .not(let a): return form(a).map(VectorExpression.not)
         case .and(let a, let b): return both(a, b).map(VectorExpression.and)
         case .or(let a, let b): return both(a, b).map(VectorExpression.or)
+        case .xor(let a, let b): return both(a, b).map(VectorExpression.xor)
+        case .quantifier(let quantifier, let variable, let list, let condition):
+            guard quantifier != .single, locals.isEmpty, let list = constant(list) else { return nil }
+            var inner = self
+            let local = inner.bind(variable)
+            return inner.form(condition).map {
+                let found = VectorExpression.quantified(isAny: quantifier != .all, $0, local: local, list: list)
+                return quantifier == .none ? .not(found) : found
+            }
+        case .subscripted(let list, let index):
+            if case .ofKind(let slot)? = form(list), constant(index) != nil { return .ofKind(slot) }
+            guard case .function("split", _, let arguments) = list.kind, substitution(list) == nil,
+                let delimiter = constant(arguments[1]), let index = constant(index)
+            else { return nil }
+            return form(arguments[0]).map { .function(.part(index, splitBy: delimiter), nil, $0) }
         case .isNull(let a): return (entity(a).map(VectorExpression.column) ?? form(a)).map(VectorExpression.isNull)
-        case .stringMatch(let match, let a, let b):
-            guard case (let text, .constant(let pattern))? = both(a, b) else { return nil }
-            return .match(match, text, pattern)
-        case .in(let a, let b): return both(a, b).flatMap { $1.isGiven ? .contained($0, list: $1) : nil }
+        case .stringMatch(let match, let a, let b): return both(a, b).map { .match(match, $0, pattern: $1) }
+        case .in(let a, let b):
+            guard let (element, list) = both(a, b) else { return nil }
+            if case (.constant, .ofKind) = (element, list) { return list }
+            return list.isGiven ? .contained(element, list: list) : nil
         case .conditional(let subject, let branches, let otherwise): return form(subject, branches, otherwise)
         case .function(let name, _, let arguments): return form(name, arguments)
+        case .subquery where !locals.isEmpty, .pattern where !locals.isEmpty: return nil
         case .subquery(.count, _): return degree(expression) ?? rowCounts[expression.offset]
         case .subquery(.exists, _), .pattern:
             return degree(expression)
@@ -65,17 +82,20 @@ extension ExpressionCompiler {
 
     private func form(_ name: String, _ arguments: [Expression]) -> VectorExpression? {
         if name == "id" { return entity(arguments[0]).map(VectorExpression.column) }
-        guard let first = arguments.first.flatMap(form) else { return nil }
-        let constants = arguments.dropFirst().compactMap(constant)
-        switch (name, arguments.count, constants.count) {
-        case ("coalesce", 2, _): return form(arguments[1]).map { .coalesce(first, $0) }
-        case ("substring", 2, 1): return .substring(first, start: constants[0]) { _, _ in .integer(.max) }
-        case ("substring", 3, 2): return .substring(first, start: constants[0], length: constants[1])
-        case ("left", 2, 1): return .substring(first, start: { _, _ in .integer(0) }, length: constants[0])
-        case ("right", 2, 1): return .right(first, length: constants[0])
+        if name == "labels" || name == "type" { return entity(arguments[0]).map(VectorExpression.ofKind) }
+        let (all, constants) = (arguments.compactMap(form), arguments.dropFirst().compactMap(constant))
+        guard let first = all.first, all.count == arguments.count else { return nil }
+        if case .ofKind = first, all.count == 1, ["head", "last", "size"].contains(name) { return first }
+        switch (name, all.count) {
+        case ("coalesce", 2): return .coalesce(first, all[1])
+        case ("substring", 2): return .substring(first, start: all[1], length: .literal(.integer(.max)))
+        case ("substring", 3): return .substring(first, start: all[1], length: all[2])
+        case ("left", 2): return .substring(first, start: .literal(.integer(0)), length: all[1])
+        case ("right", 2): return .right(first, length: all[1])
+        case ("replace", 3) where constants.count == 2:
+            return .function(.replace(constants[0], by: constants[1]), nil, first)
         default:
-            let all = [first] + arguments.dropFirst().compactMap(form)
-            guard all.count == arguments.count, let function = Function.find(name, context.dialect) else { return nil }
+            guard let function = Function.find(name, context.dialect) else { return nil }
             if all.count == 1, let own = VectorExpression.Function.named[name] ?? function.ofFloat.map({ .float($0) }) {
                 return .function(own, function.body, first)
             }
@@ -122,6 +142,9 @@ extension ExpressionCompiler {
         if case .parameter(let name) = expression.kind {
             let index = context.references.parameter(name)
             return { frame, _ in frame.parameters[index] }
+        }
+        if case .variable(let name) = expression.kind, let index = local(name) {
+            return { frame, _ in frame.locals[index] }
         }
         guard let value = Self.constants([expression])?.first else { return nil }
         return { _, _ in value }

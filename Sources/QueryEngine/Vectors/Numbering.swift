@@ -53,7 +53,7 @@ struct ValueNumbering {
                 for row in cells.rows {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.words[row])
                 }
-            case .float:
+            case .float, .mixed:
                 floats.prefetch(count: cells.count) { Self.bits(cells.float($0)) }
                 for row in cells.rows {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.float(row))

@@ -2,7 +2,7 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-// Operations on numbers and truth values. Each replaces the values of its vector, and returns false when the operands
+// Comparisons and logic. Each replaces the values of its vector, and returns false when the operands
 // have to be taken one by one.
 extension Vector {
     func fill(with value: Value, count: Int) -> Bool {
@@ -30,7 +30,7 @@ extension Vector {
     func produce(truths count: Int, _ test: (Int) -> Bool) { produce(.boolean, count) { test($0) ? 1 : 0 } }
 
     @inline(__always)
-    private func produce(floats count: Int, _ float: (Int) -> Double) {
+    func produce(floats count: Int, _ float: (Int) -> Double) {
         produce(.float, count) { Int64(bitPattern: float($0).bitPattern) }
     }
 
@@ -41,7 +41,9 @@ extension Vector {
         for row in other.rows where other.isNull[row] { setNull(row) }
     }
 
+    /// Whether all values are integers, or all are floats.
     var isNumeric: Bool { kind == .integer || kind == .float }
+    var hasOnlyNumbers: Bool { isNumeric || kind == .mixed }
 
     /// Reads integers or floats as floats.
     struct Numbers {
@@ -57,12 +59,13 @@ extension Vector {
         @inline(__always) subscript(row: Int) -> Double { areFloats ? cells.float(row) : Double(cells.words[row]) }
     }
 
-    var numbers: Numbers { Numbers(cells: cells, areFloats: kind == .float, hasNulls: hasNulls) }
+    var numbers: Numbers { Numbers(cells: cells, areFloats: kind != .integer, hasNulls: hasNulls) }
 
     /// Whether floats can stand for the values without rounding.
     var isExactAsFloats: Bool {
         let cells = cells
-        return kind == .float || kind == .integer && cells.rows.allSatisfy { cells.words[$0].magnitude <= 1 << 53 }
+        return kind == .float || kind == .mixed
+            || kind == .integer && cells.rows.allSatisfy { cells.words[$0].magnitude <= 1 << 53 }
     }
 
     // MARK: Comparisons
@@ -140,6 +143,15 @@ extension Vector {
         return true
     }
 
+    func connectExclusively(_ a: Vector, _ b: Vector) -> Bool {
+        guard a.kind == .boolean, b.kind == .boolean else { return false }
+        let (x, y) = (a.cells, b.cells)
+        produce(.boolean, x.count) { x.words[$0] ^ y.words[$0] }
+        takeNulls(of: a)
+        takeNulls(of: b)
+        return true
+    }
+
     func findNulls(_ a: Vector) -> Bool {
         let x = a.cells
         produce(truths: x.count) { x.isNull[$0] }
@@ -149,95 +161,19 @@ extension Vector {
     @inline(__always)
     func choose(_ a: Vector, _ b: Vector, takesFirst: (Int) -> Bool) -> Bool {
         let (x, y) = (a.cells, b.cells)
-        produce(a.kind, x.count) { takesFirst($0) ? x.words[$0] : y.words[$0] }
-        guard accepts(b.kind) else { return false }
-        if kind == .text { for row in x.rows { cells.lengths[row] = (takesFirst(row) ? x : y).lengths[row] } }
+        if a.kind != b.kind, a.hasOnlyNumbers, b.hasOnlyNumbers {
+            guard a.isExactAsFloats, b.isExactAsFloats else { return false }
+            let (p, q, wholes) = (a.numbers, b.numbers, (a.wholes, b.wholes))
+            produce(.mixed, x.count) { Int64(bitPattern: (takesFirst($0) ? p : q)[$0].bitPattern) }
+            for row in x.rows { cells.lengths[row] = (takesFirst(row) ? wholes.0 : wholes.1)[row] }
+        } else {
+            produce(a.kind, x.count) { takesFirst($0) ? x.words[$0] : y.words[$0] }
+            guard accepts(b.kind) else { return false }
+            if kind == .text || kind == .mixed {
+                for row in x.rows { cells.lengths[row] = (takesFirst(row) ? x : y).lengths[row] }
+            }
+        }
         if a.hasNulls || b.hasNulls { for row in x.rows where (takesFirst(row) ? x : y).isNull[row] { setNull(row) } }
-        return true
-    }
-
-    // MARK: Numbers
-
-    func calculate(_ operation: Expression.Arithmetic, _ a: Vector, _ b: Vector) -> Bool {
-        if operation == .add, a.kind == .text, b.kind == .text { return join(a, b) }
-        guard a.isNumeric, b.isNumeric else { return false }
-        let (x, y) = (a.cells, b.cells)
-        var fails = false
-        @inline(__always) func integers(_ body: (Int64, Int64) -> (partialValue: Int64, overflow: Bool)) {
-            produce(.integer, x.count) { row in
-                let result = body(x.words[row], y.words[row])
-                if result.overflow, !y.isNull[row] { fails = true }
-                return result.partialValue
-            }
-        }
-        switch a.kind == .integer && b.kind == .integer ? operation : nil {
-        case .add: integers { $0.addingReportingOverflow($1) }
-        case .subtract: integers { $0.subtractingReportingOverflow($1) }
-        case .multiply: integers { $0.multipliedReportingOverflow(by: $1) }
-        case .divide: integers { $0.dividedReportingOverflow(by: $1) }
-        case .modulo: integers { $0.remainderReportingOverflow(dividingBy: $1) }
-        case .power, nil:
-            let (p, q) = (a.numbers, b.numbers)
-            // A loop for each of the cheap ones, so that it uses vector instructions.
-            switch operation {
-            case .add: produce(floats: x.count) { p[$0] + q[$0] }
-            case .subtract: produce(floats: x.count) { p[$0] - q[$0] }
-            case .multiply: produce(floats: x.count) { p[$0] * q[$0] }
-            case .divide: produce(floats: x.count) { p[$0] / q[$0] }
-            case .modulo, .power: produce(floats: x.count) { Calculating.floats(operation, p[$0], q[$0]) }
-            }
-        }
-        takeNulls(of: a)
-        takeNulls(of: b)
-        return !fails
-    }
-
-    func apply(_ function: VectorExpression.Function, _ a: Vector) -> Bool {
-        let (x, numbers) = (a.cells, a.numbers)
-        switch function {
-        case .size where a.kind == .text:
-            produce(.integer, x.count) { Int64(x.text($0).reduce(0) { $0 &+ (UTF8.isContinuation($1) ? 0 : 1) }) }
-        case .tolower: guard changeCase(a, toUpper: false) else { return false }
-        case .toupper: guard changeCase(a, toUpper: true) else { return false }
-        case .abs where a.kind == .float: produce(floats: x.count) { abs(x.float($0)) }
-        case .abs where a.isExactAsFloats: produce(.integer, x.count) { abs(x.words[$0]) }
-        case .tofloat where a.isNumeric: produce(floats: x.count) { numbers[$0] }
-        case .reverse: guard reverse(a) else { return false }
-        case .trim(let start, let end): guard trim(a, start: start, end: end) else { return false }
-        case .tostring where a.kind == .integer: write(integers: x)
-        case .sign where a.isNumeric:
-            produce(.integer, x.count) { (numbers[$0] > 0 ? 1 : 0) - (numbers[$0] < 0 ? 1 : 0) }
-        case .round(0) where a.isNumeric: produce(floats: x.count) { Function.rounded(numbers[$0], places: 0) }
-        case .round(let places) where a.isNumeric:
-            produce(floats: x.count) { Function.rounded(numbers[$0], places: places) }
-        case .float(let body) where a.isNumeric: produce(floats: x.count) { body(numbers[$0]) }
-        case .tointeger where a.isNumeric && x.rows.allSatisfy({ abs(numbers[$0]) < 0x1p53 }):
-            produce(.integer, x.count) { Int64(numbers[$0]) }
-        default: return false
-        }
-        takeNulls(of: a)
-        return true
-    }
-
-    /// Calls a function with the values of each row.
-    func call(_ body: FunctionBody, _ arguments: [Vector], _ frame: Frame) -> Bool {
-        let first = arguments[0]
-        begin(.null, count: first.cells.count)
-        var values: [Value] = []
-        for row in cells.rows {
-            let result: Value?
-            switch body {
-            case .one(let one): result = try? one(frame, first.value(row))
-            case .either(let one, _) where arguments.count == 1: result = try? one(frame, first.value(row))
-            case .two(let two): result = try? two(frame, first.value(row), arguments[1].value(row))
-            case .either(_, let more), .values(let more):
-                if row == 0 { values = arguments.map { _ in .null } }
-                for index in arguments.indices { values[index] = arguments[index].value(row) }
-                result = try? more(frame, values)
-            case .many: result = nil
-            }
-            guard let result, set(row, result) else { return false }
-        }
         return true
     }
 

@@ -1,59 +1,70 @@
 internal import Cypher
-internal import FileSystem
 internal import GraphModel
 internal import Storage
 
 // Operations on texts, which work on their UTF-8 bytes.
 extension Vector {
-    func match(_ match: Expression.StringMatch, _ a: Vector, _ pattern: StringValue, _ frame: Frame) -> Bool {
-        guard a.kind == .text else { return false }
-        let x = a.cells
-        var (text, isDone) = (pattern.text, true)
-        text.withUTF8 { utf8 in
-            let part = UnsafeRawBufferPointer(utf8)
-            switch match {
-            case .startsWith: produce(truths: x.count) { x.text($0).has(part, at: 0) }
-            case .endsWith: produce(truths: x.count) { x.text($0).has(part, at: x.lengths[$0] - part.count) }
-            case .contains: produce(truths: x.count) { x.text($0).hasAnywhere(part) }
-            case .regularExpression:
-                isDone = (try? self.match(x, frame.patterns.expression(pattern), frame.control)) != nil
-            }
+    /// STARTS WITH, ENDS WITH and CONTAINS.
+    func match(_ match: Expression.StringMatch, _ a: Vector, _ b: Vector) -> Bool {
+        guard a.kind == .text, b.kind == .text else { return false }
+        let (x, y) = (a.cells, b.cells)
+        switch match {
+        case .startsWith: produce(truths: x.count) { x.text($0).has(y.text($0), at: 0) }
+        case .endsWith: produce(truths: x.count) { x.text($0).has(y.text($0), at: x.lengths[$0] - y.lengths[$0]) }
+        case .contains:
+            produce(truths: x.count) { y.lengths[$0] == 0 || x.text($0).offset(of: y.text($0), from: 0) != nil }
+        case .regularExpression: return false
         }
-        if isDone { takeNulls(of: a) }
-        return isDone
+        takeNulls(of: a)
+        takeNulls(of: b)
+        return true
     }
 
-    private func match(_ texts: Cells, _ expression: RegularExpression, _ control: ExecutionControl) throws(GraphError)
-    {
-        begin(.boolean, count: texts.count)
-        for row in texts.rows { cells.words[row] = try expression.matchesAll(of: texts.text(row), control) ? 1 : 0 }
+    func match(_ a: Vector, regularExpression pattern: StringValue, _ frame: Frame) -> Bool {
+        guard a.kind == .text, let expression = try? frame.patterns.expression(pattern) else { return false }
+        let x = a.cells
+        begin(.boolean, count: x.count)
+        for row in x.rows {
+            guard let isMatch = try? expression.matchesAll(of: x.text(row), frame.control) else { return false }
+            cells.words[row] = isMatch ? 1 : 0
+        }
+        takeNulls(of: a)
+        return true
+    }
+
+    /// Whether all values are integers that are not negative.
+    private var hasOnlyCounts: Bool {
+        let cells = cells
+        return kind == .integer && !hasNulls && cells.rows.reduce(0) { $0 | cells.words[$1] } >= 0
     }
 
     /// - Parameters:
     ///   - start: in characters.
     ///   - length: likewise.
-    func cut(_ a: Vector, from start: Int, length: Int) -> Bool {
-        guard a.kind == .text, start >= 0, length >= 0 else { return false }
-        let x = a.cells
+    func cut(_ a: Vector, from start: Vector, length: Vector) -> Bool {
+        guard a.kind == .text, start.hasOnlyCounts, length.hasOnlyCounts else { return false }
+        let (x, starts, lengths) = (a.cells, start.cells.words, length.cells.words)
         begin(.text, count: x.count)
         for row in x.rows {
             let text = x.text(row)
-            let first = text.offset(ofCharacter: start, from: 0)
+            let first = text.offset(ofCharacter: Int(starts[row]), from: 0)
             cells.set(
-                row, UnsafeRawBufferPointer(rebasing: text[first..<text.offset(ofCharacter: length, from: first)]))
+                row,
+                UnsafeRawBufferPointer(rebasing: text[first..<text.offset(ofCharacter: Int(lengths[row]), from: first)])
+            )
         }
         takeNulls(of: a)
         return true
     }
 
     /// - Parameter length: in characters.
-    func cut(_ a: Vector, last length: Int) -> Bool {
-        guard a.kind == .text, length >= 0 else { return false }
+    func cut(_ a: Vector, last length: Vector) -> Bool {
+        guard a.kind == .text, length.hasOnlyCounts else { return false }
         let x = a.cells
         begin(.text, count: x.count)
         for row in x.rows {
             let text = x.text(row)
-            var (start, left) = (text.count, length)
+            var (start, left) = (text.count, length.cells.words[row])
             while start > 0, left > 0 {
                 start -= 1
                 if !UTF8.isContinuation(text[start]) { left -= 1 }
@@ -120,6 +131,68 @@ extension Vector {
         }
     }
 
+    /// Gives each row the integer of a text. Returns false unless all have 1 to 18 digits and nothing else.
+    func read(digits texts: Cells) -> Bool {
+        begin(.integer, count: texts.count)
+        for row in texts.rows where !texts.isNull[row] {
+            let text = texts.text(row)
+            guard 1...18 ~= text.count, text.allSatisfy({ $0 &- UInt8(ascii: "0") < 10 }) else { return false }
+            cells.words[row] = text.reduce(0) { $0 &* 10 &+ Int64($1 & 15) }
+        }
+        return true
+    }
+
+    /// `split(text, delimiter)[index]`, for a delimiter that is not empty and an index that is not negative.
+    func part(_ index: Int, of a: Vector, splitBy delimiter: UnsafeRawBufferPointer) -> Bool {
+        guard a.kind == .text, index >= 0, !delimiter.isEmpty else { return false }
+        let x = a.cells
+        begin(.text, count: x.count)
+        for row in x.rows {
+            let text = x.text(row)
+            var (start, end, number) = (0, text.offset(of: delimiter, from: 0), 0)
+            while number < index, let found = end {
+                (start, number) = (found + delimiter.count, number + 1)
+                end = text.offset(of: delimiter, from: start)
+            }
+            cells.set(row, UnsafeRawBufferPointer(rebasing: text[start..<(end ?? text.count)]))
+            if number < index { setNull(row) }
+        }
+        takeNulls(of: a)
+        return true
+    }
+
+    func replace(_ search: UnsafeRawBufferPointer, in a: Vector, by replacement: UnsafeRawBufferPointer) -> Bool {
+        guard a.kind == .text, !search.isEmpty else { return false }
+        let x = a.cells
+        begin(.text, count: x.count)
+        var (made, places) = (0, ContiguousArray<Int>())
+        for row in x.rows {
+            let text = x.text(row)
+            places.removeAll(keepingCapacity: true)
+            while let found = text.offset(of: search, from: places.last.map { $0 + search.count } ?? 0) {
+                places.append(found)
+            }
+            cells.set(row, text)
+            if places.isEmpty { continue }
+            let byteCount = text.count + places.count * (replacement.count - search.count)
+            made += byteCount
+            guard made < Self.madeByteCountMaximum else { return false }
+            var (target, start) = (makeText(row, byteCount: byteCount)[...], 0)
+            func write(_ bytes: Slice<UnsafeRawBufferPointer>) {
+                UnsafeMutableRawBufferPointer(rebasing: target).copyMemory(from: .init(rebasing: bytes))
+                target = target.dropFirst(bytes.count)
+            }
+            for place in places {
+                write(text[start..<place])
+                write(replacement[...])
+                start = place + search.count
+            }
+            write(text[start...])
+        }
+        takeNulls(of: a)
+        return true
+    }
+
     /// Longer texts are made row by row, where the query's limit of memory counts them.
     private static let madeByteCountMaximum = 256 << 10
 
@@ -142,103 +215,5 @@ extension Vector {
             guard set(row, .string(toUpper ? text.uppercased() : text.lowercased())) else { return false }
         }
         return true
-    }
-}
-
-// Most texts are short. For them a call of the C library takes longer than these loops.
-extension UnsafeRawBufferPointer {
-    @inline(__always) private func word(_ offset: Int) -> UInt64 {
-        loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-    }
-
-    /// The last eight bytes, or all of a shorter text, in some order.
-    @inline(__always) private var lastWord: UInt64 {
-        if count >= 8 { return word(count &- 8) }
-        if count >= 4 {
-            let high = UInt64(loadUnaligned(fromByteOffset: count &- 4, as: UInt32.self))
-            return high << 32 | UInt64(loadUnaligned(as: UInt32.self))
-        }
-        return isEmpty ? 0 : UInt64(self[0]) << 16 | UInt64(self[count >> 1]) << 8 | UInt64(self[count &- 1])
-    }
-
-    @inline(__always)
-    func hasSameBytes(as other: Self) -> Bool {
-        guard count == other.count, lastWord == other.lastWord else { return false }
-        var offset = 0
-        while offset &+ 8 < count, word(offset) == other.word(offset) { offset &+= 8 }
-        return offset &+ 8 >= count
-    }
-
-    @inline(__always)
-    func hash(seed: UInt64) -> UInt64 {
-        func mixed(_ value: UInt64) -> UInt64 {
-            let product = value.multipliedFullWidth(by: 0xA076_1D64_78BD_642F)
-            return product.high ^ product.low
-        }
-        var (hash, offset) = (seed &* UInt64(truncatingIfNeeded: count), 0)
-        while offset &+ 8 < count {
-            hash = mixed(hash ^ word(offset))
-            offset &+= 8
-        }
-        return mixed(hash ^ lastWord)
-    }
-
-    /// Writes the characters from the last to the first.
-    func copyReversed(to target: UnsafeMutableRawBufferPointer) {
-        var (end, written) = (count, 0)
-        while end >= 8, word(end &- 8) & 0x8080_8080_8080_8080 == 0 {
-            target.storeBytes(of: word(end &- 8).byteSwapped, toByteOffset: written, as: UInt64.self)
-            (end, written) = (end &- 8, written &+ 8)
-        }
-        for start in (0..<end).reversed() where !UTF8.isContinuation(self[start]) || start == 0 {
-            for index in start..<end { (target[written], written) = (self[index], written &+ 1) }
-            end = start
-        }
-    }
-
-    /// Negative, 0 or positive. The order of UTF-8 bytes is that of code points.
-    func order(_ other: Self) -> Int {
-        let common = Swift.min(count, other.count)
-        var start = 0
-        while start &+ 8 <= common {
-            let (a, b) = (word(start).bigEndian, other.word(start).bigEndian)
-            if a != b { return a < b ? -1 : 1 }
-            start &+= 8
-        }
-        for index in start..<common where self[index] != other[index] {
-            return Int(self[index]) - Int(other[index])
-        }
-        return count - other.count
-    }
-
-    @inline(__always)
-    fileprivate func has(_ part: Self, at offset: Int) -> Bool {
-        offset >= 0 && offset &+ part.count <= count
-            && Self(start: baseAddress?.advanced(by: offset), count: part.count).hasSameBytes(as: part)
-    }
-
-    @inline(__always)
-    fileprivate func hasAnywhere(_ part: Self) -> Bool {
-        guard count <= 48, let first = part.first, let last = part.last else {
-            return firstOffset(of: part, in: self) != nil
-        }
-        var offset = count &- part.count
-        while offset >= 0 {
-            if (self[offset] ^ first) | (self[offset &+ part.count &- 1] ^ last) == 0, has(part, at: offset) {
-                return true
-            }
-            offset &-= 1
-        }
-        return false
-    }
-
-    /// Where the text goes on after so many characters, or its end.
-    fileprivate func offset(ofCharacter number: Int, from start: Int) -> Int {
-        var left = number
-        for offset in start..<count where !UTF8.isContinuation(self[offset]) {
-            if left == 0 { return offset }
-            left -= 1
-        }
-        return count
     }
 }

@@ -44,14 +44,18 @@ struct VectorEvaluator {
         if case .property(let slot, let key) = expression {
             for known in properties where known.slot == slot && known.key == key { return known.vector }
         }
-        if usedCount == vectors.count { vectors.append(Vector()) }
-        let result = vectors[usedCount]
-        usedCount += 1
+        let result = nextVector()
         guard fill(result, expression, frame) else { return nil }
         // Cypher 1.8 has rules of its own for null.
         if result.hasNulls, frame.missingPropertyIsError { return nil }
         if case .property(let slot, let key) = expression { properties.append((slot, key, result)) }
         return result
+    }
+
+    private mutating func nextVector() -> Vector {
+        if usedCount == vectors.count { vectors.append(Vector()) }
+        usedCount += 1
+        return vectors[usedCount - 1]
     }
 
     private mutating func fill(_ result: Vector, _ expression: VectorExpression, _ frame: Frame) -> Bool {
@@ -75,6 +79,7 @@ struct VectorEvaluator {
         case .label(let slot, let name):
             frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
             return true
+        case .ofKind: return false
         case .degree(let slot, let number, let labels):
             frame.connections[number].degrees(frame, of: frame.batch.columns[slot.index].ids, labels, into: result)
             return true
@@ -94,26 +99,38 @@ struct VectorEvaluator {
         case .not(let a): return one(a, result.negate)
         case .and(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 0) }
         case .or(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 1) }
+        case .xor(let a, let b): return two(a, b, result.connectExclusively)
+        case .quantified(let isAny, let condition, let local, let list):
+            // Each element takes vectors of its own.
+            guard case .list(let list)? = try? list(frame, 0), list.elements.count <= 16 else { return false }
+            var truths = compute(.literal(.boolean(!isAny)), frame)
+            for element in list.elements {
+                frame.locals[local] = element
+                guard let before = truths, let own = compute(condition, frame) else { return false }
+                truths = nextVector()
+                guard truths?.connect(before, own, decidedBy: isAny ? 1 : 0) ?? false else { return false }
+            }
+            return truths.map { result.connect($0, $0, decidedBy: 0) } ?? false
         case .isNull(let a): return one(a, result.findNulls)
         case .choice(let condition, let a, let b):
             guard let test = compute(condition, frame), test.kind == .boolean else { return false }
             return two(a, b) { x, y in result.choose(x, y) { test.cells.words[$0] != 0 } }
         case .coalesce(let a, let b): return two(a, b) { x, y in result.choose(x, y) { !x.cells.isNull[$0] } }
-        case .match(let match, let a, let evaluate):
-            guard case .string(let pattern)? = try? evaluate(frame, 0) else { return false }
-            return one(a) { result.match(match, $0, pattern, frame) }
+        case .match(.regularExpression, let a, let pattern):
+            guard case .constant(let evaluate) = pattern, case .string(let pattern)? = try? evaluate(frame, 0) else {
+                return false
+            }
+            return one(a) { result.match($0, regularExpression: pattern, frame) }
+        case .match(let match, let a, let pattern): return two(a, pattern) { result.match(match, $0, $1) }
         case .contained(let a, let list):
             guard let set = set(of: list, frame) else { return false }
             return one(a) { set.test($0, into: result) }
         case .function(let function, let body, let a):
-            return one(a) { x in result.apply(function, x) || body.map { result.call($0, [x], frame) } ?? false }
+            return one(a) { x in result.apply(function, x, frame) || body.map { result.call($0, [x], frame) } ?? false }
         case .substring(let a, let start, let length):
-            guard case .integer(let start)? = try? start(frame, 0), case .integer(let length)? = try? length(frame, 0)
-            else { return false }
-            return one(a) { result.cut($0, from: Int(start), length: Int(length)) }
-        case .right(let a, let length):
-            guard case .integer(let length)? = try? length(frame, 0) else { return false }
-            return one(a) { result.cut($0, last: Int(length)) }
+            guard let texts = compute(a, frame) else { return false }
+            return two(start, length) { result.cut(texts, from: $0, length: $1) }
+        case .right(let a, let length): return two(a, length) { result.cut($0, last: $1) }
         case .call(let body, let arguments):
             let vectors = arguments.compactMap { compute($0, frame) }
             return vectors.count == arguments.count && result.call(body, vectors, frame)

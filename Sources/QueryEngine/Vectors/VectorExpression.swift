@@ -12,6 +12,9 @@ indirect enum VectorExpression: Sendable {
     case column(Slot)
     case property(Slot, key: Int)
     case label(Slot, name: Int)
+    /// A function of nothing but the labels of a node, or the type of a relationship. It has no vector, but a
+    /// ``CodeMemory`` can remember it.
+    case ofKind(Slot)
     /// The number of a node's relationships to nodes with these labels.
     case degree(Slot, connection: Int, labels: [Int])
     /// 1 where a relationship leads from the one node to the other, else 0.
@@ -21,20 +24,21 @@ indirect enum VectorExpression: Sendable {
     case not(VectorExpression)
     case and(VectorExpression, VectorExpression)
     case or(VectorExpression, VectorExpression)
+    case xor(VectorExpression, VectorExpression)
+    /// Whether a condition is true for any element of a constant list, or for all. It finds the element in a local variable
+    /// of the frame.
+    case quantified(isAny: Bool, VectorExpression, local: Int, list: Evaluator)
     case isNull(VectorExpression)
     /// The second where the first is true, else the third.
     case choice(VectorExpression, VectorExpression, VectorExpression)
     case coalesce(VectorExpression, VectorExpression)
-    /// With a constant pattern.
-    case match(Expression.StringMatch, VectorExpression, Evaluator)
+    case match(Expression.StringMatch, VectorExpression, pattern: VectorExpression)
     /// IN, with a constant or a column as the list.
     case contained(VectorExpression, list: VectorExpression)
     /// The body is called for each row where the function has no loop for the kind of the values.
     case function(Function, FunctionBody?, VectorExpression)
-    /// With a constant start and length.
-    case substring(VectorExpression, start: Evaluator, length: Evaluator)
-    /// With a constant length.
-    case right(VectorExpression, length: Evaluator)
+    case substring(VectorExpression, start: VectorExpression, length: VectorExpression)
+    case right(VectorExpression, length: VectorExpression)
     /// Any other function of plain values. It is called for each row.
     case call(FunctionBody, [VectorExpression])
     /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
@@ -44,6 +48,10 @@ indirect enum VectorExpression: Sendable {
         case size, tolower, toupper, reverse, abs, sign, tofloat, tointeger, tostring
         case trim(start: Bool, end: Bool)
         case round(places: Int64)
+        /// With a constant search text and replacement.
+        case replace(Evaluator, by: Evaluator)
+        /// One of the parts that `split` makes, with a constant delimiter and index.
+        case part(Evaluator, splitBy: Evaluator)
         /// Any other that makes a float of a number.
         case float(@Sendable (Double) -> Double)
 
@@ -65,24 +73,27 @@ indirect enum VectorExpression: Sendable {
         return (slot, key)
     }
 
-    /// The property that it reads, if that is all in which rows differ for it.
-    var onlyProperty: (slot: Slot, key: Int)? {
-        var found: (slot: Slot, key: Int)?
+    /// The property that it reads, if that is all in which rows differ for it. The key is nil for labels or a type.
+    var onlyInput: (slot: Slot, key: Int?)? {
+        var found: (slot: Slot, key: Int?)?
+        func isOnly(_ slot: Slot, _ key: Int?) -> Bool {
+            found = found ?? (slot, key)
+            return found?.slot == slot && found?.key == key
+        }
         func readsNothingElse(_ expression: VectorExpression) -> Bool {
             switch expression {
-            case .constant: return true
-            case .column, .label, .degree, .connected, .rowCount: return false
-            case .call(_, let arguments): return arguments.allSatisfy(readsNothingElse)
-            case .property(let slot, let key):
-                found = found ?? (slot, key)
-                return found.map { $0 == (slot, key) } ?? false
-            case .not(let a), .isNull(let a), .match(_, let a, _), .function(_, _, let a), .substring(let a, _, _),
-                .right(let a, _):
-                return readsNothingElse(a)
+            case .constant: true
+            case .column, .label, .degree, .connected, .rowCount: false
+            case .call(_, let arguments): arguments.allSatisfy(readsNothingElse)
+            case .property(let slot, let key): isOnly(slot, key)
+            case .ofKind(let slot): isOnly(slot, nil)
+            case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): readsNothingElse(a)
             case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
-                .coalesce(let a, let b), .contained(let a, let b):
-                return readsNothingElse(a) && readsNothingElse(b)
-            case .choice(let a, let b, let c): return readsNothingElse(a) && readsNothingElse(b) && readsNothingElse(c)
+                .xor(let a, let b), .coalesce(let a, let b), .contained(let a, let b), .match(_, let a, let b),
+                .right(let a, let b):
+                readsNothingElse(a) && readsNothingElse(b)
+            case .choice(let a, let b, let c), .substring(let a, let b, let c):
+                readsNothingElse(a) && readsNothingElse(b) && readsNothingElse(c)
             }
         }
         return readsNothingElse(self) ? found : nil
@@ -93,21 +104,25 @@ indirect enum VectorExpression: Sendable {
         var hasSubquery = false
         func new(_ expression: VectorExpression) -> VectorExpression {
             switch expression {
-            case .constant, .property, .label, .degree, .connected: return expression
+            case .constant, .property, .label, .ofKind, .degree, .connected: return expression
             case .column(let slot): return replacement(slot) ?? expression
             case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
             case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))
             case .not(let a): return .not(new(a))
             case .and(let a, let b): return .and(new(a), new(b))
             case .or(let a, let b): return .or(new(a), new(b))
+            case .xor(let a, let b): return .xor(new(a), new(b))
+            case .quantified(let isAny, let a, let local, let list):
+                return .quantified(isAny: isAny, new(a), local: local, list: list)
             case .isNull(let a): return .isNull(new(a))
             case .choice(let a, let b, let c): return .choice(new(a), new(b), new(c))
             case .coalesce(let a, let b): return .coalesce(new(a), new(b))
-            case .match(let match, let a, let pattern): return .match(match, new(a), pattern)
+            case .match(let match, let a, let pattern): return .match(match, new(a), pattern: new(pattern))
             case .contained(let a, let list): return .contained(new(a), list: new(list))
             case .function(let function, let body, let a): return .function(function, body, new(a))
-            case .substring(let a, let start, let length): return .substring(new(a), start: start, length: length)
-            case .right(let a, let length): return .right(new(a), length: length)
+            case .substring(let a, let start, let length):
+                return .substring(new(a), start: new(start), length: new(length))
+            case .right(let a, let length): return .right(new(a), length: new(length))
             case .call(let body, let arguments): return .call(body, arguments.map(new))
             case .rowCount:
                 hasSubquery = true

@@ -42,6 +42,12 @@ final class RelationshipSegment: @unchecked Sendable {
         return value == 0 ? nil : TokenID(truncatingIfNeeded: value - 1)
     }
 
+    /// How many slots, from this one on, are known to have its type without reading them; at least 1.
+    func countOfSameType(from slot: Int) -> Int {
+        types.onlyValue(ofBlockAt: slot) == nil
+            ? 1 : min(slotCount, (slot | (BlockIntegers.blockLength - 1)) + 1) - slot
+    }
+
     /// A bit for each relationship of a type, or of any type, at its id modulo 64.
     ///
     /// - Parameter ids: of slots, and within 64 ids that share their higher bits.

@@ -65,6 +65,39 @@ extension Transaction {
         }
     }
 
+    /// So many label sets of each segment have a code.
+    private static let labelSetCountMaximum = 32
+
+    /// One more than the highest code that ``readKinds(of:areNodes:into:)`` gives.
+    package func kindCount(ofNodes: Bool) -> Int {
+        ofNodes ? base.nodeSegments.count * Self.labelSetCountMaximum : state.tokens.count(.relationshipType)
+    }
+
+    /// Reads a code for the labels of many nodes, or for the type of many relationships. Entities with the same code have
+    /// the same labels or type, within one snapshot. The code -1 says nothing. Only for read transactions.
+    package func readKinds(of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) {
+        vector.begin(.integer, count: ids.count)
+        let words = vector.cells.words
+        for (row, id) in ids.enumerated() where areNodes {
+            words[row] = -1
+            guard let (range, set) = base.labelSet(ofNode: id), set < Self.labelSetCountMaximum else { continue }
+            if hasChangedNodes, view.mayHaveChanged(id) { continue }
+            words[row] = Int64(range * Self.labelSetCountMaximum + Int(set))
+        }
+        // A relationship keeps its type. So the base knows it, unless the relationship is newer.
+        var known = (ids: 0..<0 as Range<UInt64>, code: -1 as Int64)
+        for (row, id) in ids.enumerated() where !areNodes {
+            if known.ids.contains(id) {
+                words[row] = known.code
+            } else if let (segment, slot) = base.relationship(id), let type = segment.type(slot) {
+                words[row] = Int64(type)
+                known = (id..<id + UInt64(segment.countOfSameType(from: slot)), Int64(type))
+            } else {
+                words[row] = id < Manifest.idLimit ? view.relationship(id, at: at).map { Int64($0.type) } ?? -1 : -1
+            }
+        }
+    }
+
     /// Reads what the base has, and tells the rows whose values may be others by now. Returns false when the values do
     /// not fit the vector.
     private func gather(

@@ -9,6 +9,8 @@ package import GraphModel
         /// All rows are null.
         case null
         case boolean, integer, float, text
+        /// Integers and floats. All are kept as floats, which are exact. The length is 1 for an integer and 0 for a float.
+        case mixed
     }
 
     /// The memory of a vector. Loops work on this: it needs no reference counting and no checks.
@@ -17,7 +19,7 @@ package import GraphModel
         @usableFromInline package let count: Int
         /// An integer, 0 or 1, the bits of a float, or the address of a text. 0 for null.
         @usableFromInline package let words: UnsafeMutablePointer<Int64>
-        /// For texts only. 0 for null.
+        /// For texts and mixed numbers only. 0 for null.
         @usableFromInline package let lengths: UnsafeMutablePointer<Int>
         @usableFromInline package let isNull: UnsafeMutablePointer<Bool>
 
@@ -163,6 +165,7 @@ package import GraphModel
         case .boolean: return .boolean(cells.words[row] != 0)
         case .integer: return .integer(cells.words[row])
         case .float: return .float(cells.float(row))
+        case .mixed: return cells.lengths[row] == 1 ? .integer(Int64(cells.float(row))) : .float(cells.float(row))
         case .text: return .string(String(decoding: cells.text(row), as: UTF8.self))
         }
     }

@@ -48,6 +48,7 @@ extension Accumulation {
     }
 
     static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
+        if numbers.kind == .mixed { return try add(mixed: numbers.cells, groups, to: &states) }
         guard let groups else { return try states[0].add(numbers.numbers) }
         if groups.hasLongRuns {
             // Each row would have to wait for the one before it to store its result.
@@ -72,6 +73,16 @@ extension Accumulation {
                 for row in cells.rows where !cells.isNull[row] {
                     try states[groups[row]].add(integer: cells.words[row])
                 }
+            }
+        }
+    }
+
+    private static func add(mixed cells: Vector.Cells, _ groups: Groups, to states: inout States) throws(GraphError) {
+        for row in cells.rows where !cells.isNull[row] {
+            if cells.lengths[row] == 1 {
+                try states[groups?[row] ?? 0].add(integer: Int64(cells.float(row)))
+            } else {
+                states[groups?[row] ?? 0].add(float: cells.float(row))
             }
         }
     }

@@ -87,7 +87,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
             try hold(cells.rows.reduce(0) { $0 + 48 + cells.lengths[$1] }, frame)
             return try State.add(texts: vector, groups, to: &states)
         }
-        guard vector.isNumeric else {
+        guard vector.hasOnlyNumbers else {
             for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
             return
         }

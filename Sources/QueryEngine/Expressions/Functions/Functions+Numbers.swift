@@ -147,10 +147,8 @@ private enum DecimalRounding: String, CaseIterable {
 
     /// - Parameter places: the number of digits behind the point; not negative.
     func round(_ number: Double, _ places: Int) -> Double {
-        guard number.isFinite else { return number }
-        if self == .halfUp || self == .halfDown || self == .halfEven, let nearest = Self.nearest(number, places) {
-            return nearest
-        }
+        guard number.isFinite, number != 0 else { return number }
+        if let nearest = nearest(number, places) { return nearest }
         var (digits, exponent) = Self.digits(number)
         // The number is 0.d₁d₂d₃… × 10^exponent. This many of its digits stay.
         let kept = exponent + places
@@ -191,15 +189,19 @@ private enum DecimalRounding: String, CaseIterable {
 
     private static let powersOfTen: [Double] = (0...15).map { pow(10, Double($0)) }
 
-    /// The nearest number with so many places, found without digits; nil unless the number is far from a tie.
-    private static func nearest(_ number: Double, _ places: Int) -> Double? {
-        guard places < powersOfTen.count, number != 0 else { return nil }
-        // Below 2^40 the product is off by less than 0.001. The quotient of two exact numbers is the float that their
-        // digits would give.
-        let scaled = number * powersOfTen[places]
-        guard scaled.magnitude < 0x1p40 else { return nil }
-        let whole = Double(Int64(scaled + (scaled < 0 ? -0.5 : 0.5)))
-        return (scaled - whole).magnitude < 0.49 ? whole / powersOfTen[places] : nil
+    /// The result of the modes that take the nearest number, found without digits; nil for other modes and long numbers.
+    private func nearest(_ number: Double, _ places: Int) -> Double? {
+        guard self == .halfUp || self == .halfDown || self == .halfEven, places < Self.powersOfTen.count
+        else { return nil }
+        let (magnitude, scale) = (number.magnitude, Self.powersOfTen[places])
+        guard magnitude * scale < 0x1p40 else { return nil }
+        // The quotient of two exact numbers is the float that their digits would give. So the number is written as the
+        // tie exactly if it equals this one.
+        let below = Int64(magnitude * scale)
+        let tie = (Double(below) + 0.5) / scale
+        let isAway = magnitude != tie ? magnitude > tie : self == .halfUp || self == .halfEven && below % 2 == 1
+        let whole = below + (isAway ? 1 : 0)
+        return Double(number < 0 ? -whole : whole) / scale
     }
 
     /// The fewest decimal digits that stand for this number, with the exponent. The point comes before the first digit,
