@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Synchronization
 
 /// Plain arrays of those node properties that a transaction reads very often and in no order, as it does at the far end
 /// of all relationships. One load then replaces the search for segment, block and bits.
@@ -14,9 +15,6 @@ struct DecodedColumns {
     }
 
     private var entries: ContiguousArray<Entry> = []
-    private var byteCount = 0
-    /// For all columns of a transaction together.
-    private static let byteCountMaximum = 32 << 20
     /// Smaller batches are not counted, so that short queries pay nothing.
     static let batchRowCountMinimum = 128
 
@@ -29,28 +27,36 @@ struct DecodedColumns {
         // It is tried only once.
         if entries[index].rowCount > slotCount { return entries[index].column }
         entries[index].rowCount += rowCount
-        if entries[index].rowCount > slotCount, slotCount * 8 <= Self.byteCountMaximum - byteCount {
-            entries[index].column = DecodedColumn(gathering)
-            byteCount += entries[index].column?.byteCount ?? 0
+        if entries[index].rowCount > slotCount {
+            entries[index].column = DecodedColumn(gathering, slotCount: slotCount)
         }
         return entries[index].column
     }
 }
 
 /// The words that a vector gets for one property, by the id of the node.
-struct DecodedColumn {
-    let kind: Vector.Kind
+final class DecodedColumn {
+    private(set) var kind: Vector.Kind
     /// Only one of the two is used. The least number of its type means that the segment must be asked.
     private var narrow: ContiguousArray<Int32> = []
     private var wide: ContiguousArray<Int64> = []
 
-    var byteCount: Int { narrow.count * 4 + wide.count * 8 }
+    /// What it has added to ``usedByteCount``.
+    private let byteCount: Int
+    /// For all columns of the process together, because no limit of a query counts them.
+    private static let usedByteCount = Atomic(0)
+    private static let byteCountMaximum = 128 << 20
 
-    /// nil unless the values are all integers, all floats or all booleans.
-    fileprivate init?(_ gathering: ColumnGathering) {
+    deinit { Self.usedByteCount.subtract(byteCount, ordering: .relaxed) }
+
+    /// nil when there is no room, and unless the values are all integers, all floats or all booleans.
+    fileprivate init?(_ gathering: ColumnGathering, slotCount: Int) {
+        (kind, byteCount) = (gathering.readsCodes ? .integer : .null, slotCount * 8)
+        guard Self.usedByteCount.add(byteCount, ordering: .relaxed).newValue <= Self.byteCountMaximum else {
+            return nil
+        }
         let (vector, length) = (Vector(), 1 << Int(gathering.base.manifest.nodeRangeBits))
-        var kind = gathering.readsCodes ? Vector.Kind.integer : .null
-        wide.reserveCapacity(gathering.base.nodeSegments.count * length)
+        wide.reserveCapacity(slotCount)
         for range in 0..<UInt64(gathering.base.nodeSegments.count) {
             vector.begin(kind, count: length)
             let ids = range * UInt64(length)..<(range + 1) * UInt64(length)
@@ -60,7 +66,6 @@ struct DecodedColumn {
             wide.append(contentsOf: UnsafeBufferPointer(start: cells.words, count: length))
             kind = vector.kind
         }
-        self.kind = kind
         guard wide.allSatisfy({ $0 == .min || $0.magnitude <= Int32.max }) else { return }
         narrow = ContiguousArray(unsafeUninitializedCapacity: wide.count) { [wide] narrow, count in
             for index in wide.indices { narrow[index] = Int32(clamping: wide[index]) }
