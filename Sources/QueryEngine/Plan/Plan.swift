@@ -10,6 +10,8 @@ struct Plan: Sendable {
         /// The property tells all nodes with the label apart.
         case identifies(key: String, label: String)
         case allNodesHave(label: String)
+        /// An index of the property has all nodes with the label, so none of them lacks it.
+        case allAreIndexed(key: String, label: String)
 
         func holds(in transaction: Transaction) -> Bool {
             switch self {
@@ -17,6 +19,10 @@ struct Plan: Sendable {
                 guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
                 else { return false }
                 return transaction.identifies(key, nodesWithLabels: [label])
+            case .allAreIndexed(let key, let label):
+                guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
+                else { return false }
+                return transaction.indexHasAllNodes(label: label, key: key)
             case .allNodesHave(let label):
                 return transaction.token(.label, label).map(transaction.nodeCount(label:)) == transaction.nodeCount()
             }

@@ -21,4 +21,10 @@ extension Transaction {
         }
         return false
     }
+
+    /// Whether an index of one property is known to have every node of its label. Never in a write transaction.
+    package func indexHasAllNodes(label: TokenID, key: TokenID) -> Bool {
+        guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index) else { return false }
+        return index.exactEntryCount(at: at) == nodeCount(label: label)
+    }
 }
