@@ -67,10 +67,7 @@ final class DecodedColumn {
             kind = vector.kind
         }
         guard wide.allSatisfy({ $0 == .min || $0.magnitude <= Int32.max }) else { return }
-        narrow = ContiguousArray(unsafeUninitializedCapacity: wide.count) { [wide] narrow, count in
-            for index in wide.indices { narrow[index] = Int32(clamping: wide[index]) }
-            count = wide.count
-        }
+        narrow = ContiguousArray(wide.lazy.map { Int32(clamping: $0) })
         wide = []
     }
 
