@@ -38,7 +38,8 @@ private final class SortOperator: BatchingOperator, Gathering {
     /// The number of sorted rows that are needed, including those that SKIP leaves out; nil for all.
     private var wanted: Int?
     private var isWantedKnown = false
-    /// Set when so many rows have come from an index in their final order, and no others are needed.
+    /// Set when so many rows have come from an index in their final order, and no others are needed. It saves
+    /// the sort where they took several batches, as they do behind a large SKIP.
     private var sortedCount: Int?
     /// Memory of the rows, in bytes, as far as the frame has counted it.
     private var heldByteCount = 0
