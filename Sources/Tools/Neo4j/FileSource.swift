@@ -6,6 +6,7 @@ internal import Storage
 /// A Neo4j database in files. Its nodes and relationships keep their ids.
 struct FileSource: Neo4jSource {
     let name: String
+    private let path: String
     private let files: Neo4jStore
     private let options: Neo4jImportTool.Options
     private let progress: ProgressDisplay
@@ -20,10 +21,23 @@ struct FileSource: Neo4jSource {
             zonedTime: Temporal.dateTime(seconds:nanoseconds:inZone:),
             onUnpacking: { progress.update(stage: "unpacking", part: $0, rowCount: nil) })
         name = "\(files.directory ?? path) (\(files.formatName))"
-        (self.options, self.progress) = (options, progress)
+        (self.path, self.options, self.progress) = (path, options, progress)
     }
 
     func copyGraph(into importer: BulkImporter) throws(GraphError) -> BulkImporter.Statistics {
+        do throws(GraphError) { return try copyEntities(into: importer) } catch { throw withSource(error) }
+    }
+
+    func copyRest(into store: ImportedStore) throws(GraphError) {
+        do throws(GraphError) { try copySchemaAndIndexes(into: store) } catch { throw withSource(error) }
+    }
+
+    /// The new store does not know where a value that it refuses came from.
+    private func withSource(_ error: GraphError) -> GraphError {
+        error.message.contains(path) ? error : GraphError(error.code, "while importing \(path): \(error.message)")
+    }
+
+    private func copyEntities(into importer: BulkImporter) throws(GraphError) -> BulkImporter.Statistics {
         var labels = Translation(files.labels, .label, importer)
         var types = Translation(files.types, .relationshipType, importer)
         var keys = Translation(files.propertyKeys, .propertyKey, importer)
@@ -77,7 +91,7 @@ struct FileSource: Neo4jSource {
         }
     }
 
-    func copyRest(into store: ImportedStore) throws(GraphError) {
+    private func copySchemaAndIndexes(into store: ImportedStore) throws(GraphError) {
         if let count = files.replayedTransactionCount {
             store.notes.append("the store was not shut down: \(count) transactions of its log were replayed")
         }

@@ -23,14 +23,15 @@ struct NamedIndexCopy {
         for (number, index) in indexes.enumerated() {
             progress.update(stage: "named indexes", part: Double(number) / Double(indexes.count), rowCount: nil)
             guard try create(index), !index.isAutomatic else { continue }
-            try record(
-                index.kind, index.name, entryCount: try readable(index) { () throws(GraphError) in try copy(index) })
+            try fill(index.kind, index.name) { () throws(GraphError) in
+                try readable(index) { () throws(GraphError) in try copy(index) }
+            }
         }
         for (kind, given) in [(SchemaRule.EntityKind.node, settings?.nodes), (.relationship, settings?.relationships)] {
             let old = indexes.first { $0.isAutomatic && $0.kind == kind }
             let automatic = given == nil ? try old.flatMap(settings(of:)) : given
             guard let automatic, old != nil || !automatic.keys.isEmpty else { continue }
-            try record(kind, kind.autoIndexName, entryCount: build(automatic, kind))
+            try fill(kind, kind.autoIndexName) { () throws(GraphError) in try build(automatic, kind) }
         }
     }
 
@@ -129,9 +130,17 @@ struct NamedIndexCopy {
         return count
     }
 
-    private func record(_ kind: SchemaRule.EntityKind, _ name: String, entryCount: Int?) throws(GraphError) {
-        try store.commit()
-        store.namedIndexes.append(.init(name: name, isOfNodes: kind == .node, entryCount: entryCount ?? 0))
+    /// - Parameter addEntries: returns their number.
+    private func fill(
+        _ kind: SchemaRule.EntityKind, _ name: String, _ addEntries: () throws(GraphError) -> Int?
+    ) throws(GraphError) {
+        do throws(GraphError) {
+            let entryCount = try addEntries() ?? 0
+            try store.commit()
+            store.namedIndexes.append(.init(name: name, isOfNodes: kind == .node, entryCount: entryCount))
+        } catch  where error.code == .argumentError {
+            throw GraphError(error.code, "the index \(name): \(error.message)")
+        }
     }
 }
 

@@ -162,3 +162,13 @@ def test_refusals_say_the_way_out(tmp_path):
     assert "--from-bolt" in Import(tmp_path, "--neo4j", store).error
     (store / "block.x1.db").touch()
     assert "block format" in Import(tmp_path, "--neo4j", store).error
+
+
+@pytest.mark.parametrize("index", ["node/node_auto_index", "relationship/relationship_auto_index"])
+def test_what_the_new_store_refuses_is_reported_with_its_source(index, tmp_path):
+    store, _ = made_with_18("types", tmp_path)
+    names = store / "index/lucene" / index / "_1.fnm"
+    # A field without a name is well-formed for Lucene, but no property here can have that key.
+    names.write_bytes(names.read_bytes().replace(b"\4name", b"\0").replace(b"\5since", b"\0"))
+    error = Import(tmp_path, "--neo4j", store).error
+    assert str(store) in error and index.split("/")[1] in error and "key cannot be empty" in error
