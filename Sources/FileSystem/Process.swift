@@ -141,6 +141,10 @@ public func processEnvironment() -> [String: String] {
 /// some milliseconds for each 100 MiB.
 public func returnFreeMemory() { martlet_return_free_memory() }
 
+/// Lets the process keep some dozen MiB of freed memory for each thread. Work that makes and frees large buffers then does
+/// not wait for the operating system to provide their pages again.
+package func reuseLargeBlocks() { martlet_reuse_large_blocks() }
+
 /// Raises the number of files and connections that this process may have open to what the system allows, at most about
 /// a million. Processes often start with a limit of 1024.
 ///

@@ -1,6 +1,7 @@
 import FileSystem
 import GraphModel
 import Storage
+import TestSupport
 import Testing
 
 /// What becomes of rows that are wrong, and of files that go together.
@@ -19,6 +20,41 @@ import Testing
             outcome.bad == [
                 "in/n.csv:2: the closing quote is missing", "in/r.csv:2: there is text behind a closing quote",
             ])
+    }
+
+    /// Series of rows without quotes are split in another way than single rows.
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func plainRowsBetweenOthersKeepTheirFieldsAndLines(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
+        let (separator, header) = seed % 2 == 0 ? (",", "id:ID,t,n:int") : ("\t", "id:ID\tt\tn:int")
+        var (lines, texts, bad) = ([header], [String?](), [String]())
+        for id in 0..<6000 {
+            let text = String(repeating: "ä", count: Int.random(in: 0..<(id % 900 == 7 ? 3000 : 9), using: &generator))
+            // Some ids begin like the header, and are as long as its first field.
+            var fields = ["i\(id)", text, "\(id)"]
+            switch id < 50 ? -1 : Int.random(in: 0..<(seed < 3 ? 20 : 900), using: &generator) {
+            case 0: lines.append(header)
+            case 1: lines.append(["", " ", separator + separator][id % 3])
+            case 2: fields[1] = "\"\(text)\""
+            case 3 where id % 9 == 0:
+                lines.append(["x\(id)", "", "1", "more"].joined(separator: separator))
+                bad.append("in/n.csv:\(lines.count): 4 fields, the header has 3")
+            default: break
+            }
+            texts.append(fields[1].isEmpty ? nil : text)
+            lines.append(fields.joined(separator: separator))
+        }
+        let disk = CrashableFileSystem()
+        try ImportTests.write(disk, "n.csv", lines.joined(separator: seed % 3 == 0 ? "\r\n" : "\n"))
+        let outcome = try ImportTests.load(disk, nodes: [.init(path: "in/n.csv")], Self.smallBlocks)
+        #expect(outcome.bad == bad && outcome.statistics.nodeCount == texts.count, "seed \(seed)")
+        let wrong = try ImportTests.read(disk) { transaction in
+            texts.indices.first { id in
+                ImportTests.property(transaction, UInt64(id), "t") != texts[id].map { .string($0) }
+                    || ImportTests.property(transaction, UInt64(id), "n") != .integer(Int64(id))
+            }
+        }
+        #expect(wrong == nil, "seed \(seed)")
     }
 
     /// Blanks around a label count in quotes only, whatever the row before has.

@@ -6,4 +6,10 @@
 /// Gives memory that was freed back to the operating system.
 static inline void martlet_return_free_memory(void) { malloc_trim(0); }
 
+/// Lets the heap keep freed blocks of up to 16 MiB for later use. The library comes to such limits by itself, but late.
+static inline void martlet_reuse_large_blocks(void) {
+    mallopt(M_MMAP_THRESHOLD, 16 << 20);
+    mallopt(M_TRIM_THRESHOLD, 32 << 20);
+}
+
 #endif

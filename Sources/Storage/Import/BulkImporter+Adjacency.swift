@@ -116,6 +116,8 @@ extension BulkImporter {
             let first = index * rangeLength
             let count = min(rangeLength, nodeCount - first)
             var builder = NodeSegmentBuilder(firstID: UInt64(firstNode + first), expectedCount: count)
+            builder.outgoing.reserve(entryCount: outgoing.starts[first + count] - outgoing.starts[first])
+            builder.incoming.reserve(entryCount: incoming.starts[first + count] - incoming.starts[first])
             var node = first
             let rows = try ImportedRows.bytes(part, plan.rowFile)
             do throws(MalformedBytes) {

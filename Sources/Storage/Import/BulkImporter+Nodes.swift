@@ -83,11 +83,15 @@ extension BulkImporter {
             for (column, key) in group.properties {
                 let field = batch.field(row, column, bytes)
                 if field.isMissing { continue }
-                if try append(field, group.columns[column], key, to: &scratch) {
-                    if key == last { throw BadField(twice: group.columns[column].name) }
-                    last = key
-                    propertyCount += 1
+                if let number = group.plainNumbers[column]?.value(field.bytes) {
+                    scratch.write(key)
+                    ValueCodec.encode(number, into: &scratch)
+                } else if try !append(field, group.columns[column], key, to: &scratch) {
+                    continue
                 }
+                if key == last { throw BadField(twice: group.columns[column].name) }
+                last = key
+                propertyCount += 1
             }
         } catch { return try requireRowsOnly(error, row, batch, group) }
         var set = lastLabels.set

@@ -203,17 +203,13 @@ extension BulkImporter {
         var counts = self.counts
         defer { self.counts = counts }
         var types = RelationshipTypeCache()
-        var nodes: ContiguousArray<(start: UInt32?, end: UInt32?)> = []
+        let lookUp = { @Sendable (batch: CSVBatch) in batch.ends((roles.start, starts), (roles.end, ends)) }
+        group.reader.prepareBatches { $0.ends = lookUp($0) }
         try forEachBatch(group, stage: "relationships", rowCount: { stage.count }) {
             batch, firstRow throws(GraphError) in
             var malformed = batch.malformed[...]
+            let nodes = batch.ends.isEmpty ? lookUp(batch) : batch.ends
             try batch.withBytes { bytes throws(GraphError) in
-                // In a short loop of their own, the look-ups wait for memory at the same time.
-                nodes.removeAll(keepingCapacity: true)
-                for row in 0..<batch.rowCount {
-                    let (start, end) = (batch.field(row, roles.start, bytes), batch.field(row, roles.end, bytes))
-                    nodes.append((starts.find(start.name), ends.find(end.name)))
-                }
                 for row in firstRow..<batch.rowCount {
                     if let next = malformed.first, next.row <= row {
                         malformed.removeFirst()
@@ -288,6 +284,23 @@ extension BulkImporter {
         }
         do throws(FileError) { try stage.add(type, start, end, &counts) } catch { throw GraphError(error) }
         return nil
+    }
+}
+
+extension CSVBatch {
+    /// The nodes that two columns name. In a short loop of their own, the look-ups wait for memory at the same time.
+    fileprivate func ends(
+        _ start: (column: Int, ids: ImportIDMap), _ end: (column: Int, ids: ImportIDMap)
+    ) -> ContiguousArray<(start: UInt32?, end: UInt32?)> {
+        ContiguousArray(unsafeUninitializedCapacity: rowCount) { nodes, count in
+            withBytes { bytes in
+                for row in 0..<rowCount {
+                    let names = (field(row, start.column, bytes).name, field(row, end.column, bytes).name)
+                    nodes.initializeElement(at: row, to: (start.ids.find(names.0), end.ids.find(names.1)))
+                }
+            }
+            count = rowCount
+        }
     }
 }
 

@@ -13,6 +13,8 @@ struct CSVBatch: Sendable {
     var malformed: [Malformed] = []
     /// How many bytes of all files of the stage had been read when this batch was made.
     var consumedByteCount: UInt64 = 0
+    /// In a file of relationships, the nodes that each row names; empty until they have been looked up.
+    var ends: ContiguousArray<(start: UInt32?, end: UInt32?)> = []
 
     struct Malformed: Sendable {
         let row: Int

@@ -74,11 +74,23 @@ struct CSVTokenizer {
     mutating func rows(of bytes: inout [UInt8], file: Int, isAtEnd: Bool) -> CSVBatch {
         var batch = CSVBatch(file: file, bytes: [])
         batch.fields.reserveCapacity(min(bytes.count / 4, 1 << 18))
+        batch.lines.reserveCapacity(min(bytes.count / 16, 1 << 16))
+        batch.rowFields.reserveCapacity(min(bytes.count / 16, 1 << 16))
         var escaped: [Int] = []
         var consumed = 0
         bytes.withUnsafeMutableBufferPointer { buffer in
-            var index = 0
+            var (index, plainStart) = (0, 0)
             while index < buffer.count {
+                if index >= plainStart, !awaitsHeader, !skipsBlanks {
+                    let plain = PlainRows(
+                        separator: separator, quote: quote, headerStart: (firstHeaderByteCount, header.first?.first))
+                    let (count, end) = plain.split(UnsafeBufferPointer(buffer), from: index, into: &batch)
+                    batch.lines += line..<line + UInt64(count)
+                    (line, index) = (line + UInt64(count), end)
+                    // Where most rows have quotes, it is not tried for each.
+                    if count < 4 { plainStart = index + 4096 }
+                    continue
+                }
                 let firstField = batch.fields.count
                 var lines: UInt64 = 1
                 var problem: Problem?

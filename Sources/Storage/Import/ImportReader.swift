@@ -23,6 +23,7 @@ final class ImportReader: Sendable {
         var isAtEnd = false
         var isStopped = false
         var notes: [String] = []
+        var prepare: (@Sendable (inout CSVBatch) -> Void)?
     }
     private enum Next {
         case rows(CSVBatch)
@@ -63,6 +64,11 @@ final class ImportReader: Sendable {
         case .failure(let error): throw error
         case .end, nil: return nil
         }
+    }
+
+    /// Lets the reading thread do some of the importer's work. Batches that it has read already stay as they are.
+    func prepareBatches(by prepare: @escaping @Sendable (inout CSVBatch) -> Void) {
+        state.withLock { $0.prepare = prepare }
     }
 
     /// Messages for the user about the way in which the files were read so far.
@@ -195,6 +201,7 @@ final class ImportReader: Sendable {
             var batch = tokenizer.rows(of: &bytes, file: file, isAtEnd: isAtEnd)
             batch.consumedByteCount = earlier + text.consumedByteCount
             if batch.rowCount == 0 { continue }
+            state.withLock { $0.prepare }?(&batch)
             let isWanted: Bool? = state.wait { state -> Bool? in
                 if state.isStopped { return false }
                 if state.batches.count >= waitingBatchCountMaximum { return nil }

@@ -22,6 +22,12 @@ struct AdjacencyBuilder {
         groupStarts.reserveCapacity(slotCount + 1)
     }
 
+    /// Makes room for the relationships of all nodes at once.
+    mutating func reserve(entryCount: Int) {
+        neighbours.reserveCapacity(entryCount)
+        relationshipIDs.reserveCapacity(entryCount)
+    }
+
     /// Adds a relationship to the current node. They must come in the order of types, and within a type in the order of
     /// ids.
     @inline(__always)

@@ -66,6 +66,7 @@ package enum ImportTool {
     private static func importerOptions(_ options: Options) throws(GraphError) -> BulkImporter.Options {
         var result = try options.files.options()
         result.memoryByteCountMaximum = try memory(options.memory)
+        if result.memoryByteCountMaximum >= 1 << 30 { reuseLargeBlocks() }
         result.badRowCountMaximum = options.badRowCountMaximum
         result.badRowShareMaximum = options.badRowShareMaximum
         return result
