@@ -94,13 +94,26 @@ extension Parser {
         return name.lowercased()
     }
 
+    /// Whether `all(x IN list WHERE …)` comes next. In `count(ALL (x IN list))` the word is the opposite of DISTINCT.
+    private var isQuantifierNext: Bool {
+        guard isNext(.all), isBinding(2) else { return false }
+        var (count, depth) = (2, 1)
+        while depth > 0, !isNext(Token.Kind.end, count) {
+            if depth == 1, isNext(.where, count), !isNext(.dot, count - 1) { return true }
+            if [.openParenthesis, .openBracket, .openBrace].contains(ahead(count).kind) { depth += 1 }
+            if [.closeParenthesis, .closeBracket, .closeBrace].contains(ahead(count).kind) { depth -= 1 }
+            count += 1
+        }
+        return false
+    }
+
     private mutating func call(_ function: String, _ offset: Int) throws(GraphError) -> Expression {
         if function == "count", accept(.star) {
             try expect(.closeParenthesis)
             return Expression(.countAll, at: offset)
         }
         let isDistinct = accept(.distinct)
-        if !isDistinct { _ = function != "all" && Expression.aggregateNames.contains(function) && accept(.all) }
+        if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = accept(.all) }
         var arguments: [Expression] = []
         if !isNext(.closeParenthesis) {
             arguments = try list { parser throws(GraphError) in try parser.expression() }
