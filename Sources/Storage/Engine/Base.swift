@@ -266,6 +266,12 @@ final class Base: @unchecked Sendable {
         return (range, labelSets[slot])
     }
 
+    /// The same numbers for all nodes of the range that has this node, and the id of the first of them. 0 stands for no node.
+    func labelSets(aroundNode id: UInt64) -> (range: Int, firstID: UInt64, sets: UnsafeBufferPointer<UInt16>)? {
+        guard let (range, slot) = place(ofNode: id), let sets = labelSets[range] else { return nil }
+        return (range, id - UInt64(slot), UnsafeBufferPointer(start: sets, count: adjacencies[range * 2].slotCount))
+    }
+
     func labelSet(_ labelSet: UInt16, range: Int, contains label: TokenID) -> Bool {
         nodeSegments[range]?.labelSet(labelSet, contains: label) ?? false
     }

@@ -98,6 +98,34 @@ struct IndexMerge {
         return upper?.withUnsafeBytes { IndexKey.order(key, $0) < 0 } ?? true
     }
 
+    /// A number of entries, and the last of them.
+    typealias Skipped = (count: Int, last: (key: UnsafeRawBufferPointer, id: UInt64))
+
+    /// Counts off at most `count` entries; nil for none. The merge cannot be used afterwards.
+    mutating func skip(_ count: Int, keepsTiesTogether: Bool, isOver: () -> Bool) -> Skipped? {
+        if let run, let place, count < run.entryCount, sources.allSatisfy({ $0.node == nil }),
+            var first = run.place(at: run.position(of: place) + (isDescending ? -count : count)),
+            isInRange(run.key(first))
+        {
+            if keepsTiesTogether {
+                let key = run.key(first)
+                first = (isDescending ? run.last(before: key, id: .max) : run.first(from: key, id: 0)) ?? first
+            }
+            let count = (run.position(of: first) - run.position(of: place)) * (isDescending ? -1 : 1)
+            guard count > 0, let last = isDescending ? run.next(first) : run.previous(first) else { return nil }
+            return (count, (run.key(last), run.id(last)))
+        }
+        var skipped: Skipped?
+        var last = next()
+        for number in stride(from: 1, through: count, by: 1) {
+            guard let entry = last, number & 0xFFF != 0 || !isOver() else { break }
+            last = next()
+            if keepsTiesTogether, let last, IndexKey.areEqual(last.key, entry.key) { continue }
+            skipped = (number, entry)
+        }
+        return skipped
+    }
+
     /// Appends up to `limit` ids, several at once where possible. Returns the last entry taken; nil at the end of the
     /// range.
     mutating func take(

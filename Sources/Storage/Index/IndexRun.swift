@@ -195,6 +195,26 @@ final class IndexRun: @unchecked Sendable {
         return end(chunkCount - 1)
     }
 
+    /// The number of entries before a place.
+    func position(of place: Place) -> Int { (0..<place.chunk).reduce(place.entry) { $0 + chunks[$1].entryCount } }
+
+    /// The place that has so many entries before it; nil when there is none.
+    func place(at position: Int) -> Place? {
+        var (number, entry) = (0, position)
+        while number < chunkCount, entry >= chunks[number].entryCount {
+            (number, entry) = (number + 1, entry - chunks[number].entryCount)
+        }
+        guard number < chunkCount, entry >= 0 else { return nil }
+        let chunk = self[number]
+        var (low, high) = (0, chunk.keyCount)
+        while low < high {
+            let middle = (low + high) / 2
+            if chunk.entries(middle).upperBound <= entry { low = middle + 1 } else { high = middle }
+        }
+        let entries = chunk.entries(low)
+        return entries.contains(entry) ? Place(chunk: number, key: low, entry: entry, entries: entries) : nil
+    }
+
     @inline(__always)
     func next(_ place: Place) -> Place? {
         var place = place

@@ -222,6 +222,27 @@ extension Transaction {
         return true
     }
 
+    /// Passes over at most `count` entries at the beginning of a range. Returns nil when it has passed none. Throws like
+    /// ``scan(_:_:order:cursor:limit:into:)``.
+    ///
+    /// - Parameters:
+    ///   - keepsTiesTogether: whether it passes either all entries with a key or none.
+    ///   - isOver: called now and then. Once it returns true, the method returns what it has.
+    /// - Returns: the cursor with which a scan goes on, the number of entries, and the entity of the last one.
+    /// - Complexity: O(log n) when the index has no changes since the last checkpoint further on, else O(`count`).
+    package func skip(
+        _ id: SchemaRuleID, _ range: IndexRange, order: IndexOrder, count: Int, keepsTiesTogether: Bool,
+        isOver: () -> Bool
+    ) throws(GraphError) -> (cursor: IndexCursor, count: Int, lastID: UInt64)? {
+        var merge = merge(try readable(id), range, order)
+        let skipped = merge.skip(count, keepsTiesTogether: keepsTiesTogether, isOver: isOver)
+        try requireIntact()
+        guard let (count, last) = skipped else { return nil }
+        var cursor = IndexCursor()
+        cursor.last = (Array(last.key), last.id)
+        return (cursor, count, last.id)
+    }
+
     func merge(
         _ index: IndexView, _ range: IndexRange, _ order: IndexOrder, after cursor: (key: [UInt8], id: UInt64)? = nil
     ) -> IndexMerge {

@@ -93,6 +93,13 @@ struct BlockIntegers {
         return start &+ Self.load(bits + offset(block), place, width(block))
     }
 
+    /// Where the bits of a value begin.
+    @inline(__always)
+    func address(of index: Int) -> UnsafeRawPointer {
+        let block = index >> Self.blockShift
+        return bits + offset(block) + ((index & (Self.blockLength - 1)) &* width(block)) >> 3
+    }
+
     /// The value that all in the block of an index have; nil when they differ.
     func onlyValue(ofBlockAt index: Int) -> UInt64? {
         let block = index >> Self.blockShift

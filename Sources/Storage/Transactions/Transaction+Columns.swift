@@ -78,15 +78,10 @@ extension Transaction {
     package func readKinds(of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) {
         vector.begin(.integer, count: ids.count)
         let words = vector.cells.words
-        for (row, id) in ids.enumerated() where areNodes {
-            words[row] = -1
-            guard let (range, set) = base.labelSet(ofNode: id), set < Self.labelSetCountMaximum else { continue }
-            if hasChangedNodes, view.mayHaveChanged(id) { continue }
-            words[row] = Int64(range * Self.labelSetCountMaximum + Int(set))
-        }
+        if areNodes { return readLabelCodes(of: ids, into: words) }
         // A relationship keeps its type. So the base knows it, unless the relationship is newer.
         var known = (ids: 0..<0 as Range<UInt64>, code: -1 as Int64)
-        for (row, id) in ids.enumerated() where !areNodes {
+        for (row, id) in ids.enumerated() {
             if known.ids.contains(id) {
                 words[row] = known.code
             } else if let (segment, slot) = base.relationship(id), let type = segment.type(slot) {
@@ -96,6 +91,23 @@ extension Transaction {
                 words[row] = id < Manifest.idLimit ? view.relationship(id, at: at).map { Int64($0.type) } ?? -1 : -1
             }
         }
+    }
+
+    private func readLabelCodes(of ids: ContiguousArray<UInt64>, into words: UnsafeMutablePointer<Int64>) {
+        var row = 0
+        while row < ids.count {
+            guard let (range, first, sets) = base.labelSets(aroundNode: ids[row]) else {
+                (words[row], row) = (-1, row + 1)
+                continue
+            }
+            while row < ids.count, ids[row] &- first < UInt64(sets.count) {
+                let set = Int(sets[Int(truncatingIfNeeded: ids[row] &- first)])
+                let hasCode = set > 0 && set < Self.labelSetCountMaximum
+                (words[row], row) = (hasCode ? Int64(range &* Self.labelSetCountMaximum &+ set) : -1, row &+ 1)
+            }
+        }
+        guard hasChangedNodes else { return }
+        for (row, id) in ids.enumerated() where words[row] >= 0 && view.mayHaveChanged(id) { words[row] = -1 }
     }
 
     /// Reads what the base has, and tells the rows whose values may be others by now. Returns false when the values do

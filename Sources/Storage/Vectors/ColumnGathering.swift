@@ -26,6 +26,8 @@ struct ColumnGathering {
 
     /// The columns of so many ranges are remembered during a call.
     private static let sourceCount = 64
+    /// A column of more entities is unlikely to be in the processor's cache.
+    private static let cachedSlotCount = 1 << 18
 
     private var shift: UInt64 { UInt64(isOfNodes ? base.manifest.nodeRangeBits : base.manifest.relationshipRangeBits) }
 
@@ -68,12 +70,14 @@ struct ColumnGathering {
         _ mask: Int, into vector: Vector
     ) -> Bool {
         let (cells, shift) = (vector.cells, shift)
+        let rangeCount = isOfNodes ? base.nodeSegments.count : base.relationshipSegments.count
+        let isLarge = rangeCount << shift > Self.cachedSlotCount
         var row = 0
         while row < ids.count {
             if let decoded {
                 row = decoded.read(ids, from: row, into: cells.words)
             } else if vector.kind != .text {
-                row = Self.readDense(ids, from: row, shift, sources, mask, into: cells.words)
+                row = Self.readDense(ids, from: row, shift, sources, mask, isLarge, into: cells.words)
             }
             if row == ids.count { break }
             defer { row += 1 }
@@ -103,13 +107,20 @@ struct ColumnGathering {
     }
 
     /// Reads numbers from a row on, as long as they are in dense columns that are known. Returns the row at which it stopped.
+    ///
+    /// - Parameter prefetches: whether it asks for the values of later rows meanwhile.
     @inline(never)
     private static func readDense(
         _ ids: UnsafeBufferPointer<UInt64>, from first: Int, _ shift: UInt64, _ sources: UnsafePointer<Source>,
-        _ mask: Int, into words: UnsafeMutablePointer<Int64>
+        _ mask: Int, _ prefetches: Bool, into words: UnsafeMutablePointer<Int64>
     ) -> Int {
         let slotMask = 1 &<< shift &- 1 as UInt64
         for row in Range(uncheckedBounds: (first, ids.count)) {
+            if prefetches, row &+ 24 < ids.count {
+                let (range, slot) = (ids[row &+ 24] &>> shift, Int(truncatingIfNeeded: ids[row &+ 24] & slotMask))
+                let source = sources + Int(truncatingIfNeeded: range) & mask
+                if slot < source.pointee.denseCount { martlet_prefetch(source.pointee.values.address(of: slot)) }
+            }
             let (range, slot) = (ids[row] &>> shift, Int(truncatingIfNeeded: ids[row] & slotMask))
             let source = sources + Int(truncatingIfNeeded: range) & mask
             guard source.pointee.range == range, slot < source.pointee.denseCount,
