@@ -58,7 +58,9 @@ import Testing
                 "any(x IN [1, 2.0, null] WHERE x = №)", "none(x IN ['a', '1'] WHERE ¶ CONTAINS x)",
                 "all(n IN [1, 2] WHERE n < r.i)", "any(x IN [] WHERE ¿)",
                 "(№ IS NULL)", "(¶ CONTAINS 'b')", "(¶ ENDS WITH '1')", "(¶ STARTS WITH '')", "(№ IN [1, 2.0, 0])",
-                "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')", "(n.m = №)",
+                "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')",
+                "(¶ =~ '.*ber 1+(0|2)?.')",
+                "(¶ =~ '.?(ä|A)?b(😀a)*')", "(¶ =~ '.*(?:ab|me n)+.*')", "(¶ =~ '(?s).*ä.*')", "(n.m = №)",
                 "EXISTS { (n)<-[s]-(x) WHERE s.i > a.i OR x.s = 'ab' }",
             ],
         ]
@@ -129,7 +131,7 @@ import Testing
         }
         for ending in repeatElement(Self.endings, count: 12).joined() {
             let query = "MATCH (a:P)-[r]->(n) " + expressions.filled(ending)
-            let expected = try lines(query, vectorsFrom: .max)
+            let expected = try #require(try? lines(query, vectorsFrom: .max), "seed \(seed): \(query)")
             for found in [try lines(query, vectorsFrom: 1), try lines(query, vectorsFrom: 20, helpers)] {
                 let difference = zip(found + ["end"], expected + ["end"]).first { $0 != $1 }
                 #expect(difference == nil, "seed \(seed): \(query)")
@@ -138,6 +140,54 @@ import Testing
         let threads = helpers.threads.withLock { $0 }
         for thread in threads { thread.join() }
         #expect(threads.count > 20)
+    }
+
+    /// `[x][0]` makes the whole list or map for each row.
+    @Test(arguments: [
+        "RETURN § AS k, count(*)", "RETURN a.s, § AS k, n.b, sum(n.i)", "WITH § AS k RETURN k, count(k)",
+        "RETURN DISTINCT n.b, § AS k", "RETURN a.s, collect(§)", "RETURN collect(DISTINCT §)",
+        "RETURN a.b, count(DISTINCT §)", "UNWIND § AS x RETURN a.k, x", "WITH a.i AS i, § AS k RETURN i, collect(k)",
+    ])
+    func listsAndMapsAreReadByTheirParts(ending: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        var options = QueryEngine.Options()
+        (options.helpAfterNanoseconds, options.batchRowCount) = (0, 40)
+        let helpers = Helpers()
+        defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
+        func lines(_ value: String) throws -> [String] {
+            let transaction = graph.store.beginRead()
+            let query = "MATCH (a:P) OPTIONAL MATCH (a)-[r]->(n:Q) " + ending.replacing("§", with: value)
+            let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
+            return try Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers)).lines
+        }
+        let values = [
+            "[a.s, a.i]", "[a.m]", "[n, a.odd, r]", "{x: a.f, y: [a.b, 1], n: n}", "{x: a.i, y: a.s, x: a.b}",
+            "n {.s, .no, i: a.i / 2}", "n {.*}", "[head([n, 1]), labels(a)]", "{k: 1}",
+        ]
+        for value in values { #expect(try lines(value) == lines("[\(value)][0]"), "\(value)") }
+    }
+
+    @Test(arguments: [
+        "MATCH p = (a:Q)-->(b)<-[:R]-(c)", "MATCH p = (a:Q)-[:R*0..2]->(b)-[:S]-(c)", "MATCH p = (a:Q)",
+        "MATCH p = shortestPath((a:P {k: 4})-[*]->(b:Q)) WHERE a <> b", "MATCH p = (a:Q) (()-[:R]->()){1,2} (b)",
+        "MATCH (a:Q) OPTIONAL MATCH p = (a)-[:S]->()", "MATCH p = ANY SHORTEST (a:P {k: 4})-[:R]->+(b:Q)",
+    ])
+    func lengthOfAPathIsCountedFromItsParts(match: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        for ending in ["RETURN §, count(*)", "RETURN DISTINCT a.k, [p IN ['ab'] | length(p) + 1], § ORDER BY a.k"] {
+            let query = { (length: String) in "\(match) \(ending.replacing("§", with: length))" }
+            #expect(try graph.sorted(query("length(p)")) == graph.sorted(query("size(relationships(p))")))
+        }
+        let plan = try graph.lines("EXPLAIN \(match) RETURN length(p)").joined()
+        #expect(plan.contains("ProjectPath") == match.contains("OPTIONAL"))
+    }
+
+    @Test func allInAnAggregateIsAQuantifierOrTheOppositeOfDistinct() throws {
+        let query = """
+            UNWIND [1, 2] AS k RETURN collect(all(x IN [1] WHERE x < k)), collect(ALL (k IN [x IN [1] WHERE true])),
+                count(ALL all(x IN [] WHERE true))
+            """
+        #expect(try Graph().lines(query) == ["[false, true] | [true, false] | 2"])
     }
 
     /// The filter in the second query makes the expansion repeat the values.

@@ -25,6 +25,8 @@ public struct Clause: Sendable {
     public let kind: Kind
     /// Byte offset in the source.
     public let offset: Int
+
+    package init(kind: Kind, offset: Int) { (self.kind, self.offset) = (kind, offset) }
 }
 
 /// One starting point of a START clause, such as `n=node(1, 2)`.

@@ -132,12 +132,28 @@ final class Batch {
         for slot in slots {
             let source = other.columns[slot.index]
             if slot.isID {
-                columns[slot.index].ids.append(count: rows.count) { source.ids[rows[rows.startIndex + $0]] }
+                columns[slot.index].ids.appendIDs(count: rows.count) { source.ids[rows[rows.startIndex + $0]] }
             } else {
                 columns[slot.index].values.append(count: rows.count) { source.values[rows[rows.startIndex + $0]] }
             }
         }
         rowCount += rows.count
+    }
+
+    /// The same, with null for each -1. The caller must increase `rowCount`.
+    func append(orNull rows: ArraySlice<Int>, of other: Batch, _ slots: [Slot]) {
+        rows.withUnsafeBufferPointer { rows in
+            for slot in slots {
+                let source = other.columns[slot.index]
+                if slot.isID {
+                    columns[slot.index].ids.appendIDs(count: rows.count) { rows[$0] < 0 ? noID : source.ids[rows[$0]] }
+                } else {
+                    columns[slot.index].values.append(count: rows.count) {
+                        rows[$0] < 0 ? .null : source.values[rows[$0]]
+                    }
+                }
+            }
+        }
     }
 
     /// Appends all rows of another batch.
@@ -202,6 +218,17 @@ extension ContiguousArray {
             for (target, source) in selection.enumerated() { elements[target] = elements[source] }
         }
         removeLast(count - selection.count)
+    }
+}
+
+extension ContiguousArray<UInt64> {
+    /// Appends an id for each number below `count`, without a test of the array for each.
+    @inline(__always)
+    fileprivate mutating func appendIDs(count: Int, _ id: (Int) -> UInt64) {
+        let start = self.count
+        overwrite(count: start + count) { ids in
+            for index in 0..<count { ids[start &+ index] = id(index) }
+        }
     }
 }
 

@@ -75,6 +75,8 @@ final class Frame {
     /// Whether the index seek at the beginning of the plan finds its rows in the order that ORDER BY wants. Not when the
     /// index has been dropped since the query was planned.
     var isInIndexOrder = false
+    /// How many of the rows that SKIP leaves out that seek has passed over.
+    var skippedInIndexCount = 0
     /// For the slot of a hash join, whether its equalities are true for all rows that it has made so far.
     var isJoinExact: [Slot: Bool] = [:]
     var statistics = QueryStatistics()

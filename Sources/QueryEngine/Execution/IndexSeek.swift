@@ -44,7 +44,7 @@ private final class IndexSeekOperator: BatchingOperator {
         if token == noToken { return true }
         index = findIndex(token)
         if index == nil { try frame.control.checkFound(nil) }
-        if plan.seek.order != nil { frame.isInIndexOrder = index != nil }
+        if plan.seek.order != nil { (frame.isInIndexOrder, frame.skippedInIndexCount) = (index != nil, 0) }
         if let index, let values = exactValues(of: batch) { return try seek(values, in: index, batch) }
         prepareTest(batch)
         for row in 0..<batch.rowCount {
@@ -168,8 +168,10 @@ private final class IndexSeekOperator: BatchingOperator {
         var hasMore = true
         let order = plan.seek.order
         let limitMaximum = max(frame.batchRowCount, 64)
+        if isExact { try skip(range, in: index, &cursor) }
         // One row more than is wanted shows whether the next one has another value.
-        var limit = order == nil ? limitMaximum : min(wantedRowCount(), limitMaximum - 1) + 1
+        var limit =
+            order == nil ? limitMaximum : min(wantedRowCount() - frame.skippedInIndexCount, limitMaximum - 1) + 1
         while hasMore {
             found.removeAll(keepingCapacity: true)
             hasMore = try frame.transaction.scan(
@@ -180,6 +182,21 @@ private final class IndexSeekOperator: BatchingOperator {
             limit = min(2 * limit, limitMaximum)
         }
         return true
+    }
+
+    /// Moves the cursor past the rows that SKIP leaves out, as far as the index can tell which these are.
+    private func skip(_ range: IndexRange, in index: SchemaRuleID, _ cursor: inout IndexCursor) throws(GraphError) {
+        guard let (number, keepsTiesTogether) = plan.seek.skipped, let order = plan.seek.order,
+            let count = try? frame.rowCount(number.evaluate, "SKIP")
+        else { return }
+        let skipped = try frame.transaction.skip(
+            index, range, order: order, count: count, keepsTiesTogether: keepsTiesTogether
+        ) { frame.control.isOver }
+        try frame.checkControl()
+        guard let skipped, let last = frame.transaction.property(tokens[0], ofNode: NodeID(skipped.lastID)),
+            last.isOrderedAlikeInIndexes
+        else { return }
+        (cursor, frame.skippedInIndexCount) = (skipped.cursor, skipped.count)
     }
 
     /// What SKIP and LIMIT take together. Their own operators report wrong values.

@@ -31,7 +31,8 @@ private final class OptionalOperator: BatchingOperator {
     /// Copies of the rows, because operators inside may change the batch that they get.
     private let outside: Batch
     private var nextRow = 0
-    private var lastMatched = -1
+    /// For each row that is about to be passed on, its row outside, and its row inside or -1.
+    private var sources: (outside: ContiguousArray<Int>, inside: ContiguousArray<Int>) = ([], [])
 
     init(_ frame: Frame, next: Operator, _ plan: OptionalPlan) {
         self.plan = plan
@@ -58,36 +59,46 @@ private final class OptionalOperator: BatchingOperator {
         outside.rowCount = 0
         outside.append(all: batch, plan.carried)
         nextRow = 0
-        lastMatched = -1
         let count = batch.rowCount
         guard let head, try head.push(argument) else { return false }
         try head.finish()
-        return try fillGap(before: count)
+        addGap(before: count)
+        return try emit(from: argument)
     }
 
     /// Takes rows that the inner part has found.
     fileprivate func take(_ batch: Batch, _ row: Slot) throws(GraphError) -> Bool {
-        for index in 0..<batch.rowCount {
-            let number = Int(batch.columns[row.index].ids[index])
-            if try !fillGap(before: number) { return false }
-            lastMatched = number
+        for (index, id) in batch.columns[row.index].ids.prefix(batch.rowCount).enumerated() {
+            let number = Int(id)
+            if nextRow < number { addGap(before: number) }
+            sources.outside.append(number)
+            sources.inside.append(index)
             nextRow = number + 1
-            output.append(number, of: outside, carried)
-            output.append(index, of: batch, produced)
-            output.rowCount += 1
-            if try !flushIfFull() { return false }
         }
-        return true
+        return try emit(from: batch)
     }
 
-    /// Passes on the rows before `row` that have found nothing, with nulls.
-    private func fillGap(before row: Int) throws(GraphError) -> Bool {
-        while nextRow < row {
-            output.append(nextRow, of: outside, carried)
-            output.appendNull(produced)
-            output.rowCount += 1
-            nextRow += 1
+    /// Notes the rows before `row` that have found nothing.
+    private func addGap(before row: Int) {
+        guard nextRow < row else { return }
+        sources.outside += nextRow..<row
+        sources.inside += repeatElement(-1, count: row - nextRow)
+        nextRow = row
+    }
+
+    /// Passes on the rows that are noted.
+    private func emit(from batch: Batch) throws(GraphError) -> Bool {
+        defer {
+            sources.outside.removeAll(keepingCapacity: true)
+            sources.inside.removeAll(keepingCapacity: true)
+        }
+        var start = 0
+        while start < sources.inside.count {
+            let part = start..<min(sources.inside.count, start + max(1, frame.batchRowCount - output.rowCount))
+            output.append(orNull: sources.inside[part], of: batch, produced)
+            output.append(sources.outside[part], of: outside, carried)
             if try !flushIfFull() { return false }
+            start = part.upperBound
         }
         return true
     }

@@ -166,8 +166,14 @@ private final class PathOperator: Operator {
     private func path(_ batch: Batch, _ row: Int) -> Value {
         let first = batch.columns[plan.shape.nodes[0].index].ids[row]
         if first == noID { return .null }
-        var nodes = [NodeID(first)]
-        var relationships: [RelationshipID] = []
+        let capacity = plan.shape.relationships.reduce(0) { count, slot in
+            guard !slot.isID, case .list(let list) = batch.columns[slot.index].values[row] else { return count + 1 }
+            return count + list.elements.count
+        }
+        var (nodes, relationships) = ([NodeID](), [RelationshipID]())
+        nodes.reserveCapacity(capacity + 1)
+        relationships.reserveCapacity(capacity)
+        nodes.append(NodeID(first))
         for (index, slot) in plan.shape.relationships.enumerated() {
             if slot.isID {
                 let relationship = batch.columns[slot.index].ids[row]

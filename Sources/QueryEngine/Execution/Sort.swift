@@ -2,7 +2,7 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-/// Sorts all rows. With a limit it keeps only those that can still be among the first.
+/// Sorts all rows. With a limit it keeps only those that can still be among the first, and leaves out those of SKIP.
 struct SortPlan: OperatorPlan {
     let keys: [Step.SortKey]
     let skip: Evaluator?
@@ -37,9 +37,10 @@ private final class SortOperator: BatchingOperator, Gathering {
     private var keys: SortKeys
     /// The number of sorted rows that are needed, including those that SKIP leaves out; nil for all.
     private var wanted: Int?
+    private var skippedCount = 0
     private var isWantedKnown = false
     /// Set when so many rows have come from an index in their final order, and no others are needed. It saves
-    /// the sort where they took several batches, as they do behind a large SKIP.
+    /// the sort where they took several batches, as they do behind a filter.
     private var sortedCount: Int?
     /// Memory of the rows, in bytes, as far as the frame has counted it.
     private var heldByteCount = 0
@@ -72,16 +73,9 @@ private final class SortOperator: BatchingOperator, Gathering {
     }
 
     private func take(_ batch: Batch) throws(GraphError) -> Bool {
-        if !isWantedKnown {
-            if let limit = plan.limit {
-                let skipped = if let skip = plan.skip { try frame.rowCount(skip, "SKIP") } else { 0 }
-                wanted = try frame.rowCount(limit, "LIMIT").addingReportingOverflow(skipped).partialValue
-                if let count = wanted, count < 0 || count > 1 << 40 { wanted = nil }
-            }
-            isWantedKnown = true
-        }
+        try readCounts()
         if let wanted, isSorted(batch, first: wanted) {
-            batch.keep(0..<wanted, carried)
+            batch.keep(skippedCount..<wanted, carried)
             _ = try pass(batch)
             return false
         }
@@ -93,10 +87,17 @@ private final class SortOperator: BatchingOperator, Gathering {
             sortedCount = plan.keys.count == 1 ? wanted : nil
             return false
         }
-        if let wanted, rows.rowCount > max(3 * wanted, (plan.keys[0].isIndexOrder ? 16 : 1) * frame.batchRowCount / 4) {
-            try keepFirst()
-        }
+        if let wanted, rows.rowCount > max(2 * wanted, frame.batchRowCount / 4) { try keepFirst() }
         return true
+    }
+
+    /// Evaluates SKIP and LIMIT, once for each execution.
+    private func readCounts() throws(GraphError) {
+        guard !isWantedKnown, let limit = plan.limit else { return }
+        skippedCount = if let skip = plan.skip { try frame.rowCount(skip, "SKIP") } else { 0 }
+        if plan.keys[0].isIndexOrder { skippedCount -= min(skippedCount, frame.skippedInIndexCount) }
+        let count = addSaturating(try frame.rowCount(limit, "LIMIT"), skippedCount)
+        (wanted, isWantedKnown) = (count > 1 << 40 ? nil : count, true)
     }
 
     /// Whether an index has delivered all wanted rows in its first batch, and in their final order.
@@ -109,7 +110,7 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     /// The numbers of the needed rows, in order. Throws when the query must end.
     private func order(sorts: Bool = true) throws(GraphError) -> ContiguousArray<Int> {
-        let order = keys.order(first: wanted, sorts: sorts) { frame.control.isOver }
+        let order = keys.order(first: wanted, sortedFrom: sorts ? skippedCount : .max) { frame.control.isOver }
         try frame.checkControl()
         return order
     }
@@ -132,8 +133,7 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     private func keepFirst() throws(GraphError) {
         let first = try order(sorts: false)
-        // With an index the first row that is too late ends the search, so it has to be seen.
-        if !plan.keys[0].isIndexOrder, let last = first.last { lateTests = tests(after: last) }
+        if let last = first.last { lateTests = tests(after: last) }
         // The rows stay in the order in which they came, which decides between equal ones.
         var isKept = ContiguousArray(repeating: false, count: rows.rowCount)
         for row in first { isKept[row] = true }
@@ -148,17 +148,25 @@ private final class SortOperator: BatchingOperator, Gathering {
         let known = zip(plan.keys.prefix(3), plan.deferred?.firstKeys ?? plan.keys.map { .column($0.slot) })
         let parts = known.prefix { !$0.0.slot.isID }.map {
             key, own -> (late: VectorExpression, same: VectorExpression) in
-            let bound = VectorExpression.literal(rows.value(key.slot, last))
+            let value = rows.value(key.slot, last)
+            // Null comes last.
+            if value.isNull { return (key.isDescending ? .not(.isNull(own)) : .literal(.boolean(false)), .isNull(own)) }
+            let bound = VectorExpression.literal(value)
             return (.compare(key.isDescending ? .less : .greater, own, bound), .compare(.equal, own, bound))
         }
-        guard parts.count > 1, let end = parts.last else { return parts.map(\.late) }
-        return [parts[0].late, parts.dropLast().reversed().reduce(end.late) { .or($1.late, .and($1.same, $0)) }]
+        let isIndexOrder = plan.keys[0].isIndexOrder
+        guard parts.count > 1, let end = parts.last else { return isIndexOrder ? [] : parts.map(\.late) }
+        let rest = parts.dropFirst().dropLast().reversed().reduce(end.late) { .or($1.late, .and($1.same, $0)) }
+        let tie = VectorExpression.and(parts[0].same, rest)
+        // With an index the first row that is too late by the first key ends the search, so it has to be seen.
+        return isIndexOrder ? [tie] : [parts[0].late, .or(parts[0].late, tie)]
     }
 
     override func finish() throws(GraphError) {
+        try readCounts()
         if rows.rowCount == 0 { return try super.finish() }
         let order = if let count = sortedCount.take() { ContiguousArray(0..<count) } else { try order() }
-        for start in stride(from: 0, to: order.count, by: frame.batchRowCount) {
+        for start in stride(from: skippedCount, to: order.count, by: frame.batchRowCount) {
             output.append(order[start...].prefix(frame.batchRowCount), of: rows, carried)
             if try !flush() { break }
         }
@@ -171,7 +179,7 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     override func reset() {
         isWantedKnown = false
-        (wanted, sortedCount) = (nil, nil)
+        (wanted, sortedCount, skippedCount) = (nil, nil, 0)
         heldByteCount = 0
         rows.trim()
         lateTests = []

@@ -144,9 +144,9 @@ struct SortKeys {
     /// The numbers of all rows in order, or only of the first ones. Equal rows keep their order.
     ///
     /// - Parameters:
-    ///   - sorts: with false only the last of the first rows is in its place, and the others come before it in any order.
+    ///   - start: the rows before this place come in any order. The last of the first rows is always in its place.
     ///   - isOver: called now and then. Once it returns true, the method returns soon, and the order is meaningless.
-    func order(first wanted: Int?, sorts: Bool = true, isOver: () -> Bool) -> ContiguousArray<Int> {
+    func order(first wanted: Int?, sortedFrom start: Int, isOver: () -> Bool) -> ContiguousArray<Int> {
         let wanted = min(wanted ?? rowCount, rowCount)
         if wanted == 0 { return [] }
         // Key after key. The rows have the first rank with them, and look the others up only where that is the same.
@@ -162,7 +162,7 @@ struct SortKeys {
         var rows: ContiguousArray<(rank: Int128, row: Int)> = []
         rows.append(count: count) { (arePaired ? ranks[$0] &<< 64 | (ranks[count + $0] &+ 1 << 63) : ranks[$0], $0) }
         rows.withUnsafeMutableBufferPointer { rows in
-            rows.sort(sorts ? 0..<wanted : wanted - 1..<wanted, isOver: isOver) { a, b in
+            rows.sort(min(start, wanted - 1)..<wanted, isOver: isOver) { a, b in
                 if a.rank != b.rank { return a.rank < b.rank }
                 for index in 1..<rankedCount where ranks[index &* count &+ a.row] != ranks[index &* count &+ b.row] {
                     return ranks[index &* count &+ a.row] < ranks[index &* count &+ b.row]
@@ -200,6 +200,8 @@ extension Value {
             var text = string.text
             // Characters from U+E000 on begin with these bytes: see `IndexBounds`.
             return text.withUTF8 { $0.reduce(0, Swift.max) < 0xEE }
+        case .temporal(let temporal): return temporal.content.sort != .duration
+        case .boolean: return true
         default: return false
         }
     }

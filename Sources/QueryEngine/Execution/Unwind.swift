@@ -45,6 +45,49 @@ private final class UnwindOperator: BatchingOperator {
     }
 }
 
+/// UNWIND of a list that the query writes out: makes a row for each of its parts. The list itself is never made.
+struct UnwindPartsPlan: OperatorPlan {
+    let list: Composite
+    let slot: Slot
+    let carried: [Slot]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { UnwindPartsOperator(frame, next: next, self) }
+}
+
+private final class UnwindPartsOperator: BatchingOperator {
+    private let plan: UnwindPartsPlan
+    private var vectors = VectorEvaluator()
+
+    init(_ frame: Frame, next: Operator, _ plan: UnwindPartsPlan) {
+        self.plan = plan
+        super.init(frame, next: next, carried: plan.carried, produced: [plan.slot])
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        let count = plan.list.parts.count
+        var values: ContiguousArray<Value> = []
+        values.reserveCapacity(batch.rowCount * count)
+        frame.batch = batch
+        vectors.begin()
+        try plan.list.forEachPart(frame, &vectors) { values.append($1) }
+        var row = 0
+        while row < batch.rowCount {
+            let rowCount = min(batch.rowCount - row, max(1, (frame.batchRowCount - output.rowCount) / count))
+            output.columns[plan.slot.index].values += values[row * count..<(row + rowCount) * count]
+            output.append(from: row, of: batch, carried, counts: ContiguousArray(repeating: count, count: rowCount))
+            output.rowCount += rowCount * count
+            if try !flushIfFull() { return false }
+            row += rowCount
+        }
+        return true
+    }
+
+    override func reset() {
+        vectors.reset()
+        super.reset()
+    }
+}
+
 /// UNWIND of `range()`: makes a row for each number. The numbers are never kept as a list.
 struct UnwindRangePlan: OperatorPlan {
     let bounds: [Evaluator]

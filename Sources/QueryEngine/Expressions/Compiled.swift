@@ -33,6 +33,14 @@ struct Compiled: Sendable {
     var vector: VectorExpression?
     /// Whether the same row can give another value the next time.
     var isRandom = false
+    /// Its parts, if it is a list or a map that the query writes out.
+    var composite: Composite?
+
+    /// Whether it has a form for vectors, or consists of columns and of parts that have one.
+    var isReadByVectors: Bool {
+        guard let composite else { return vector != nil }
+        return composite.parts.allSatisfy { if case .slot = $0.shape { true } else { $0.vector != nil } }
+    }
 
     /// The content of a slot.
     static func reading(_ slot: Slot) -> Compiled {

@@ -37,6 +37,9 @@ final class PlanContext {
         self.transaction = transaction
     }
 
+    /// Whether the query may be planned in other words than its own: see `Rewording.swift`.
+    var rewords: Bool { dialect == .cypher9 && options.mergesRows }
+
     /// The address at which the thread's stack is used up.
     private let stackFloor = ThreadStack.floor
     private var clauseCount = 0
@@ -103,14 +106,15 @@ struct ExpressionCompiler {
         self.scope = scope
     }
 
-    mutating func compile(_ expression: Expression) throws(GraphError) -> Compiled {
+    /// - Parameter asWhole: true leaves ``Compiled/composite`` empty.
+    mutating func compile(_ expression: Expression, asWhole: Bool = false) throws(GraphError) -> Compiled {
         slots = []
         let randomCallCount = context.randomCallCount
-        let evaluate = try evaluator(expression)
+        let composite = asWhole ? nil : try composite(expression)
+        let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
-            vector: vector(expression),
-            isRandom: context.randomCallCount > randomCallCount)
+            vector: vector(expression), isRandom: context.randomCallCount > randomCallCount, composite: composite)
     }
 
     mutating func compilePredicate(_ expression: Expression) throws(GraphError) -> CompiledPredicate {
@@ -157,6 +161,7 @@ struct ExpressionCompiler {
         case .subscripted(let list, let index): return try subscripted(list, index)
         case .slice(let list, let from, let to): return try slice(list, from, to)
         case .function(let name, let distinct, let arguments):
+            if let subquery = reworded(expression) { return try evaluator(subquery) }
             return try function(name, distinct, arguments, expression)
         case .countAll: throw misplacedAggregate(expression)
         case .mapProjection(let subject, let items): return try mapProjection(subject, items)
@@ -176,6 +181,12 @@ struct ExpressionCompiler {
             let test = try predicate(expression)
             return { frame, row throws(GraphError) in try test(frame, row).value }
         }
+    }
+
+    /// A subquery in place of a function that only asks how many elements a pattern comprehension has.
+    func reworded(_ function: Expression) -> Expression? {
+        guard context.rewords, let subquery = function.asSubquery else { return nil }
+        return function.children.allSatisfy { substitution($0) == nil } ? subquery : nil
     }
 
     func substitution(_ expression: Expression) -> Slot? {
@@ -281,8 +292,11 @@ struct ExpressionCompiler {
         }
         var parts: [Evaluator] = []
         for element in elements { parts.append(try evaluator(element)) }
-        let evaluators = parts
-        return { frame, row throws(GraphError) in
+        return Self.list(of: parts)
+    }
+
+    static func list(of evaluators: [Evaluator]) -> Evaluator {
+        { frame, row throws(GraphError) in
             var values: [Value] = []
             values.reserveCapacity(evaluators.count)
             for evaluate in evaluators { values.append(try evaluate(frame, row)) }
@@ -313,8 +327,11 @@ struct ExpressionCompiler {
             parts.removeAll { codeUnitsEqual($0.key, entry.key) }
             parts.append((entry.key, evaluate))
         }
-        let evaluators = parts
-        return { frame, row throws(GraphError) in
+        return Self.map(of: parts)
+    }
+
+    static func map(of evaluators: [(key: String, evaluate: Evaluator)]) -> Evaluator {
+        { frame, row throws(GraphError) in
             var values: [(key: String, value: Value)] = []
             values.reserveCapacity(evaluators.count)
             for part in evaluators { values.append((part.key, try part.evaluate(frame, row))) }

@@ -290,6 +290,13 @@ struct MatchPlanner {
                 return try test(isEnd: false)
             }
         }
+        for vertex in candidates {
+            // A look-up costs more for each node than a scan does.
+            guard let seeks = alternativeSeeks(vertex), seeks.rowCount < min(limit, best.cost / 8) else { continue }
+            try add(seeks, vertex)
+            scannedCount = max(scannedCount, seeks.rowCount)
+            return try bind(vertex)
+        }
         if let bestSeek, bestSeek.seek.rowCount <= best.cost {
             try add(bestSeek.seek, graph.vertices[bestSeek.vertex].slot, of: graph.vertices[bestSeek.vertex].name)
             scannedCount = max(scannedCount, bestSeek.seek.rowCount)
@@ -346,7 +353,7 @@ struct MatchPlanner {
         }
         for (index, condition) in conditions.enumerated() where !condition.isSettled && condition.names.contains(name) {
             guard condition.names.subtracting([name]).isSubset(of: available) else { continue }
-            switch condition.expression.kind {
+            switch (planner.context.rewords ? condition.expression.asMembership : condition.expression).kind {
             case .compare(.equal, let left, let right):
                 for (side, value) in [(left, right), (right, left)] {
                     guard let isElementID = isElementID(side), !value.variables.contains(name) else { continue }

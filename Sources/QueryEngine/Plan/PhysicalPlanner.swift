@@ -84,7 +84,7 @@ struct PhysicalPlanner {
     ) -> [any OperatorPlan]? {
         func key(_ slot: Slot) -> Compiled? {
             guard let item = projection.parts.joined().first(where: { $0.slot == slot }) else { return .reading(slot) }
-            return item.expression.vector != nil && item.expression.slots.isSubset(of: inputs) ? item.expression : nil
+            return item.expression.isReadByVectors && item.expression.slots.isSubset(of: inputs) ? item.expression : nil
         }
         guard let step, context.options.mergesRows, context.dialect == .cypher9 else { return nil }
         switch step {
@@ -176,7 +176,11 @@ struct PhysicalPlanner {
             return OptionalPlan(
                 inner: operators(inner, needed: innerNeeded), row: row, inside: Self.sorted(inside.subtracting([row])),
                 carried: carried, nulls: nulls.filter { after.contains($0) })
-        case .unwind(let list, let slot): return UnwindPlan(list: list.evaluate, slot: slot, carried: carried)
+        case .unwind(let list, let slot):
+            if let parts = list.composite, parts.keys == nil {
+                return UnwindPartsPlan(list: parts, slot: slot, carried: carried)
+            }
+            return UnwindPlan(list: list.evaluate, slot: slot, carried: carried)
         case .unwindRange(let bounds, let slot):
             return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
         case .project(let items): return ProjectPlan(parts: [items])

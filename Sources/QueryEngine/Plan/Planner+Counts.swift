@@ -48,29 +48,76 @@ extension Planner {
     /// row for each node, not one for each relationship.
     func countDegrees() {
         guard options.mergesRows else { return }
+        testAbsenceByDegrees()
+        replaceCountedExpansions()
+    }
+
+    /// Leaves out the nodes with relationships before `OPTIONAL MATCH (a)-[r]->() WITH … WHERE r IS NULL`.
+    private func testAbsenceByDegrees() {
+        for index in steps.indices.dropLast().reversed() where context.dialect == .cypher9 {
+            guard case .optional(let inner, let nulls, _) = steps[index],
+                case .filter(let predicate, false) = steps[index + 1],
+                case .isNull(.column(let slot))? = predicate.vector,
+                nulls.contains(slot), let found = LabelledExpansion(endOf: inner[...]), found.start == 0,
+                found.isPlain
+            else { continue }
+            steps.insert(.filter(degree(found).test(isConnected: false), isLenient: false), at: index)
+        }
+    }
+
+    private func replaceCountedExpansions() {
         for index in steps.indices.dropFirst().reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[index] else { continue }
-            var (start, labels) = (index - 1, [CompiledPredicate]())
+            let counted: [Step]?
+            var start = index - 1
+            if case .optional(let inner, _, _) = steps[start] {
+                // A row that finds nothing counts for `count(*)`, but not for the variables of the pattern.
+                guard let counts = LabelledExpansion(endOf: inner[...]), counts.start == 0,
+                    aggregates.allSatisfy({ $0.argumentSlot != nil && $0.argumentSlot != counts.expansion.from })
+                else { continue }
+                counted = replacement(counts, at: start, isOptional: true, keys, aggregates)
+            } else {
+                guard let counts = LabelledExpansion(endOf: steps[..<index]) else { continue }
+                start = counts.start
+                counted = replacement(counts, at: start, isOptional: false, keys, aggregates)
+            }
+            guard let counted else { continue }
+            steps.replaceSubrange(start...index, with: counted)
+            return replaceCountedExpansions()
+        }
+    }
+
+    /// An expansion, and nothing behind it but tests of the labels at its end.
+    private struct LabelledExpansion {
+        let expansion: Step.Expansion
+        let labels: [Int]
+        /// The index of its step.
+        let start: Int
+
+        /// Whether its rows are as many as the degree of its node says.
+        var isPlain: Bool { expansion.length == nil && !expansion.isInto && expansion.unique.isEmpty }
+
+        init?(endOf steps: ArraySlice<Step>) {
+            var (start, tests) = (steps.count - 1, [CompiledPredicate]())
             while start > 0, case .filter(let predicate, false) = steps[start], predicate.label != nil {
-                labels.append(predicate)
+                tests.append(predicate)
                 start -= 1
             }
-            guard case .expand(let expansion) = steps[start], labels.allSatisfy({ $0.slots == [expansion.to] }),
-                let counted = replacement(expansion, at: start, to: labels.compactMap(\.label), keys, aggregates)
-            else { continue }
-            steps.replaceSubrange(start...index, with: counted)
-            return countDegrees()
+            guard start >= 0, case .expand(let expansion) = steps[start],
+                tests.allSatisfy({ $0.slots == [expansion.to] })
+            else { return nil }
+            (self.expansion, self.labels, self.start) = (expansion, tests.compactMap(\.label), start)
         }
     }
 
     /// The steps that count by degrees; nil unless the expansion's rows are needed for nothing but their number.
     private func replacement(
-        _ expansion: Step.Expansion, at start: Int, to labels: [Int], _ keys: [(expression: Compiled, slot: Slot)],
+        _ counted: LabelledExpansion, at start: Int, isOptional: Bool, _ keys: [(expression: Compiled, slot: Slot)],
         _ aggregates: [Step.Aggregate]
     ) -> [Step]? {
+        let expansion = counted.expansion
         let found = [expansion.to, expansion.relationship]
-        guard expansion.length == nil, !expansion.isInto, expansion.unique.isEmpty,
-            !aggregates.isEmpty,
+        guard counted.isPlain, !aggregates.isEmpty,
             keys.allSatisfy({ !$0.expression.isRandom && $0.expression.slots.isDisjoint(with: found) }),
             aggregates.allSatisfy({ aggregate in
                 aggregate.function == .count && !aggregate.isDistinct
@@ -78,35 +125,35 @@ extension Planner {
                         || aggregate.argumentSlot.map { found.contains($0) || $0 == expansion.from } ?? false)
             })
         else { return nil }
-        let number = context.connection(
-            expansion.direction, expansion.types.map { context.references.name(.relationshipType, $0) })
-        let node = expansion.from
-        @Sendable func degree(_ frame: Frame, _ row: Int) -> Int {
-            frame.connections[number].degree(frame, of: frame.batch.columns[node.index].ids[row], labels)
-        }
-        let (text, vector) = (
-            "degree(#\(node.index))", VectorExpression.degree(node, connection: number, labels: labels)
-        )
-        let count = Compiled(evaluate: { .integer(Int64(degree($0, $1))) }, slots: [node], text: text, vector: vector)
-        // A node without relationships makes no group.
-        let isConnected = CompiledPredicate(
-            test: { Truth(degree($0, $1) > 0) }, slots: [node], text: "\(text) > 0",
-            vector: .compare(.greater, vector, .literal(.integer(0))))
+        let (node, count) = (expansion.from, degree(counted))
+        // A node without relationships makes no group, unless the match is optional.
+        let filter: [Step] =
+            isOptional || keys.isEmpty ? [] : [.filter(count.test(isConnected: true), isLenient: false)]
         if isGroupOfItsOwn(node, keys, before: start) {
             var (items, copies) = (aggregates.map { (expression: count, slot: $0.slot) }, [Step]())
             for key in keys {
                 if key.slot.isID { copies.append(.entity(from: node, to: key.slot)) } else { items.append(key) }
             }
-            return [.filter(isConnected, isLenient: false)] + copies + [.project(items)]
+            return filter + copies + [.project(items)]
         }
         let sums = aggregates.map { aggregate in
             Step.Aggregate(
                 function: .sum, argument: count, argumentSlot: nil, isDistinct: false, slot: aggregate.slot,
-                text: "\(aggregate.text) from \(text)")
+                text: "\(aggregate.text) from \(count.text)")
         }
-        return (keys.isEmpty ? [] : [.filter(isConnected, isLenient: false)]) + [
-            .aggregate(keys: keys, aggregates: sums)
-        ]
+        return filter + [.aggregate(keys: keys, aggregates: sums)]
+    }
+
+    /// The number of rows that an expansion would make for each node.
+    private func degree(_ counted: LabelledExpansion) -> Compiled {
+        let (expansion, labels, node) = (counted.expansion, counted.labels, counted.expansion.from)
+        let number = context.connection(
+            expansion.direction, expansion.types.map { context.references.name(.relationshipType, $0) })
+        return Compiled(
+            evaluate: { frame, row in
+                let id = frame.batch.columns[node.index].ids[row]
+                return .integer(Int64(frame.connections[number].degree(frame, of: id, labels)))
+            }, slots: [node], text: "degree(#\(node.index))", vector: .degree(node, connection: number, labels: labels))
     }
 
     /// Whether each row before a step has another node, and the keys tell all nodes apart. Then there is nothing to group.
@@ -135,6 +182,16 @@ extension Planner {
             return true
         }
         return false
+    }
+}
+
+extension Compiled {
+    /// Whether a degree is above 0, or the opposite.
+    fileprivate func test(isConnected: Bool) -> CompiledPredicate {
+        CompiledPredicate(
+            test: { frame, row throws(GraphError) in Truth(try (evaluate(frame, row) == .integer(0)) != isConnected) },
+            slots: slots, text: "\(text) \(isConnected ? ">" : "=") 0",
+            vector: vector.map { .compare(isConnected ? .greater : .equal, $0, .literal(.integer(0))) })
     }
 }
 

@@ -3,11 +3,31 @@ internal import GraphModel
 internal import Storage
 
 extension Planner {
+    /// Gives a sort the SKIP and LIMIT of a later clause, if only projections come between. It then keeps few rows.
+    func limitSorts() {
+        for index in steps.indices.reversed() where context.rewords {
+            guard case .sort(let keys, _, nil) = steps[index],
+                let end = steps[(index + 1)...].firstIndex(where: { if case .project = $0 { false } else { true } })
+            else { continue }
+            if case .limit(let limit) = steps[end], !limit.isRandom {
+                steps[index] = .sort(keys, skip: nil, limit: limit)
+            } else if case .skip(let skip) = steps[end], case .limit(let limit)? = steps.dropFirst(end + 1).first,
+                !skip.isRandom, !limit.isRandom
+            {
+                steps[index] = .sort(keys, skip: skip, limit: limit)
+                steps.remove(at: end)
+            }
+        }
+    }
+
     /// Lets the index that a query begins with find its nodes in the order of ORDER BY. Then LIMIT can end the search.
     ///
     /// The rows are sorted all the same: an index has another order than openCypher for some strings and large numbers.
     func takeOrderFromIndex() {
-        scanIndexInsteadOfLabel()
+        if context.rewords, options.usesIndexes, !context.isWrite, !context.commitsParts {
+            sortForExtreme()
+            scanIndexInsteadOfLabel()
+        }
         guard case .indexSeek(var seek)? = steps.first, seek.slot.holding == .node, seek.keys.count == 1 else { return }
         switch seek.probe {
         case .equal, .list: return
@@ -15,9 +35,10 @@ extension Planner {
         }
         // The columns that have the values of the index.
         var columns: Set<Slot> = []
+        var isFiltered = false
         for index in steps.indices.dropFirst() {
             switch steps[index] {
-            case .filter: continue
+            case .filter: isFiltered = true
             case .project(let items):
                 for item in items {
                     guard case .nodeProperty(seek.slot, let name) = item.expression.shape,
@@ -29,6 +50,7 @@ extension Planner {
                 guard limit != nil, let first = keys.first, columns.contains(first.slot) else { return }
                 seek.order = first.isDescending ? .descending : .ascending
                 seek.wantedCounts = [skip, limit].compactMap { $0 }
+                seek.skipped = isFiltered ? nil : skip.map { ($0, keys.count > 1) }
                 keys[0].isIndexOrder = true
                 steps[0] = .indexSeek(seek)
                 steps[index] = .sort(keys, skip: skip, limit: limit)
@@ -38,39 +60,68 @@ extension Planner {
         }
     }
 
-    /// Finds the nodes of a label in the index of the property by which the first few of them are wanted. Not behind a
-    /// filter: one that few nodes pass would be tested faster in the order of their ids.
-    private func scanIndexInsteadOfLabel() {
-        guard context.dialect == .cypher9, options.usesIndexes, options.makesAssumptions, !context.isWrite,
-            !context.commitsParts, case .nodesByLabel(let slot, let label)? = steps.first
+    /// Finds the `min` or `max` of an indexed property as the first of the sorted values.
+    private func sortForExtreme() {
+        guard steps.count > 1, case .nodesByLabel(let node, let label) = steps[0],
+            case .aggregate(let keys, let aggregates) = steps[1], keys.isEmpty, aggregates.count == 1,
+            let only = aggregates.first, only.function == .min || only.function == .max, let property = only.argument,
+            case .nodeProperty(node, let name) = property.shape, let vector = property.vector,
+            distinctCount(context.references.names[name].text, label) != nil
         else { return }
+        let hasValue = CompiledPredicate(
+            test: { frame, row throws(GraphError) in Truth(try !property.evaluate(frame, row).isNull) }, slots: [node],
+            text: "\(property.text) IS NOT NULL", vector: .not(.isNull(vector)))
+        let (slot, one) = (context.slot(.value), Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1"))
+        let key = Step.SortKey(slot: slot, isDescending: only.function == .max, text: property.text)
+        let extreme = Step.Aggregate(
+            function: only.function, argument: .reading(slot), argumentSlot: slot, isDistinct: false, slot: only.slot,
+            text: only.text)
+        steps[1...1] = [
+            .filter(hasValue, isLenient: false), .project([(property, slot)]), .sort([key], skip: nil, limit: one),
+            .limit(one), .aggregate(keys: [], aggregates: [extreme]),
+        ]
+    }
+
+    /// Finds the nodes of a label in the index of the property by which the first few of them are wanted. Not behind a
+    /// filter, unless that asks for this property: one that few nodes pass would be tested faster in the order of their ids.
+    private func scanIndexInsteadOfLabel() {
+        guard steps.count > 1, case .nodesByLabel(let slot, let label) = steps[0] else { return }
+        var required: (test: CompiledPredicate, name: Int)?
+        if case .filter(let test, false) = steps[1], case .not(.isNull(.property(slot, let name)))? = test.vector {
+            required = (test, name)
+        }
+        let start = required == nil ? 1 : 2
         var names: [Slot: Int] = [:]
-        for step in steps.dropFirst() {
+        for step in steps.dropFirst(start) {
             if case .project(let items) = step {
                 for item in items {
                     if case .nodeProperty(slot, let name) = item.expression.shape { names[item.slot] = name }
                 }
                 continue
             }
-            guard case .sort(let keys, _, .some) = step, let name = keys.first.flatMap({ names[$0.slot] }) else {
-                return
+            guard case .sort(let keys, _, .some) = step, let name = keys.first.flatMap({ names[$0.slot] }),
+                case let key = context.references.names[name].text, let distinctCount = distinctCount(key, label),
+                // With further keys, all nodes that share a value must be read.
+                keys.count == 1 || distinctCount >= 20
+            else { return }
+            if let required {
+                guard required.name == name else { return }
+            } else {
+                let assumption = Plan.Assumption.allAreIndexed(key: key, label: label)
+                guard options.makesAssumptions, assumption.holds(in: transaction) else { return }
+                context.assumptions.append(assumption)
             }
-            let key = context.references.names[name].text
-            let assumption = Plan.Assumption.allAreIndexed(key: key, label: label)
-            // With further keys, all nodes that share a value must be read.
-            guard assumption.holds(in: transaction), keys.count == 1 || distinctCount(key, label) >= 20 else { return }
-            context.assumptions.append(assumption)
-            steps[0] = .indexSeek(
-                .init(slot: slot, name: label, keys: [key], leading: [], probe: .range(nil, nil), test: nil))
-            return
+            let seek = Step.IndexSeek(
+                slot: slot, name: label, keys: [key], leading: [], probe: .range(nil, nil), test: required?.test)
+            return steps[..<start] = [.indexSeek(seek)]
         }
     }
 
-    /// An estimate of how many different values an index has.
-    private func distinctCount(_ key: String, _ label: String) -> Int {
+    /// An estimate of how many different values an index has; nil when there is no such index.
+    private func distinctCount(_ key: String, _ label: String) -> Int? {
         guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key),
             let index = transaction.index(label: label, keys: [key])
-        else { return 0 }
+        else { return nil }
         return transaction.statistics(index).distinctKeyCount
     }
 }

@@ -157,7 +157,7 @@ extension MatchPlanner {
                 }
                 result.append((key, demand, index))
             }
-            switch condition.expression.kind {
+            switch condition.expression.asMembership.kind {
             case .compare(let comparison, let left, let right):
                 add(left, right) { Self.demand(comparison, $0) }
                 add(right, left) { Self.demand(comparison.turned, $0) }

@@ -18,6 +18,7 @@ extension Planner {
         for conjunct in filter?.conjuncts ?? [] {
             try refuseAggregates(in: conjunct)
             try compiler().require(conjunct, .boolean, "WHERE takes a condition")
+            if context.rewords, let prefix = conjunct.impliedPrefix { conditions.append(prefix) }
             conditions.append(conjunct)
         }
         let outside = steps
@@ -35,6 +36,12 @@ extension Planner {
         if isOptional {
             let nulls = scope.variables.filter { outer.find($0.name) == nil }.map(\.slot)
             steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]
+        } else if context.dialect == .cypher9 {
+            for path in graph.paths {
+                for case .path(path.slot, let shape) in steps[outside.count...] {
+                    scope.describePath(named: path.name, by: shape.relationships)
+                }
+            }
         }
         found = Scope()
         for vertex in graph.vertices { found.add(Variable(name: vertex.name, slot: vertex.slot, type: .node)) }

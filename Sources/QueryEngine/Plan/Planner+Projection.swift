@@ -231,7 +231,7 @@ extension Planner {
             if !computed.isEmpty { steps.append(.project(computed)) }
             steps.append(.sort(keys, skip: limit == nil ? nil : skip, limit: limit))
         }
-        if let skip { steps.append(.skip(skip)) }
+        if let skip, projection.order.isEmpty || limit == nil { steps.append(.skip(skip)) }
         if let limit { steps.append(.limit(limit)) }
     }
 

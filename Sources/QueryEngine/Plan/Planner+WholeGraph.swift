@@ -7,6 +7,7 @@ extension Planner {
     func rewriteForWholeGraph() {
         guard context.dialect == .cypher9, options.mergesRows, !context.isWrite, !context.commitsParts else { return }
         filterBeforeProjecting()
+        dropNeedlessDistinct()
         guard let start = FirstExpansion(steps, context.references) else { return }
         if !scanRelationships(start) { beginAtGroupedEnd(start) }
     }
@@ -94,6 +95,27 @@ extension Planner {
             beginning.append(.filter(test, isLenient: false))
         }
         steps[..<start.end] = beginning[...]
+    }
+
+    /// Lets the first aggregation take entities as they come, where each row has another one anyway.
+    private func dropNeedlessDistinct() {
+        var different: Slot?
+        for (index, step) in steps.enumerated() {
+            switch step {
+            case .allNodes(let slot) where index == 0, .nodesByLabel(let slot, _) where index == 0: different = slot
+            case .indexSeek(let seek) where index == 0: different = seek.slot
+            case .filter, .project: continue
+            case .expand(let expansion)
+            where expansion.from == different && expansion.length == nil && expansion.direction != .both:
+                different = expansion.relationship
+            case .aggregate(let keys, var aggregates) where different != nil:
+                for place in aggregates.indices where aggregates[place].argumentSlot == different {
+                    aggregates[place].isDistinct = false
+                }
+                return steps[index] = .aggregate(keys: keys, aggregates: aggregates)
+            default: return
+            }
+        }
     }
 
     /// Tests the WHERE of a WITH before the values of the WITH are made, so that it can work on vectors.

@@ -56,6 +56,7 @@ final class Planner {
             planner.rewriteForWholeGraph()
             planner.answerCountsFromStore()
             planner.countDegrees()
+            planner.limitSorts()
             planner.takeOrderFromIndex()
         }
         let needed = Set(planner.columns.map(\.slot))
@@ -136,7 +137,8 @@ final class Planner {
         if body.unionIsDistinct && !outputs.isEmpty { steps.append(.distinct(outputs)) }
     }
 
-    func plan(_ clauses: [Clause]) throws(GraphError) {
+    func plan(_ written: [Clause]) throws(GraphError) {
+        let clauses = context.rewords ? written.reworded() : written
         var index = 0
         var wroteBefore = false
         let loadedOutside = context.loadedRow
@@ -312,7 +314,7 @@ extension [PatternPart] {
 
 extension Expression {
     /// Whether it searches the graph for patterns.
-    fileprivate var looksAround: Bool {
+    var looksAround: Bool {
         switch kind {
         case .pattern, .patternComprehension, .subquery: true
         default: false

@@ -33,7 +33,7 @@ extension [Step] {
             let isUsed = (keys.map(\.expression) + aggregates.compactMap(\.argument)).contains {
                 $0.slots.contains(item.slot)
             }
-            guard item.expression.shape.isProperty || isUsed && item.expression.vector != nil else { return nil }
+            guard item.expression.shape.isProperty || isUsed && item.expression.isReadByVectors else { return nil }
             known[item.slot] = item.expression
         }
         /// The expression, with the slots of the projection replaced by their expressions; nil when that is not

@@ -33,6 +33,9 @@ struct Variable: Sendable {
     let types: TypeSet
     /// Whether it stands for an element that the query does not name. `*` leaves such variables out.
     let isHidden: Bool
+    /// For a path that is never null, the slots of its relationships and of its lists of them. They tell its length, so
+    /// the path itself may not be needed.
+    var pathParts: [Slot]?
 
     init(name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false) {
         self.name = name
@@ -71,6 +74,11 @@ struct Scope: Sendable {
         } else {
             places[CodeUnitKey(variable.name)] = variables.count - 1
         }
+    }
+
+    /// Sets ``Variable/pathParts``.
+    mutating func describePath(named name: String, by parts: [Slot]) {
+        if let place = place(of: name) { variables[place].pathParts = parts }
     }
 
     var visible: [Variable] { hiddenCount == 0 ? variables : variables.filter { !$0.isHidden } }

@@ -31,6 +31,7 @@ indirect enum Step: Sendable {
     case project([(expression: Compiled, slot: Slot)])
     case aggregate(keys: [(expression: Compiled, slot: Slot)], aggregates: [Aggregate])
     case distinct([Slot])
+    /// With a limit it leaves out the rows of SKIP itself.
     case sort([SortKey], skip: Compiled?, limit: Compiled?)
     case skip(Compiled)
     case limit(Compiled)
@@ -216,6 +217,9 @@ indirect enum Step: Sendable {
         let test: CompiledPredicate?
         /// With an order, the numbers after SKIP and LIMIT.
         var wantedCounts: [Compiled] = []
+        /// The number after SKIP, if the seek may leave out so many rows. With further sort keys it must not part the
+        /// entities that share a value.
+        var skipped: (count: Compiled, keepsTiesTogether: Bool)?
         /// Set when the first rows in this order of the index may be enough.
         var order: IndexOrder?
     }
@@ -311,7 +315,7 @@ indirect enum Step: Sendable {
         let argument: Compiled?
         /// The slot of the argument, if it is just a variable.
         let argumentSlot: Slot?
-        let isDistinct: Bool
+        var isDistinct: Bool
         /// Which percentile is wanted, from 0 to 1.
         var parameter: Compiled?
         let slot: Slot

@@ -142,9 +142,10 @@ extension Step {
             let by = keys.isEmpty ? "" : " by " + keys.map(\.expression.text).joined(separator: ", ")
             return "Aggregation " + aggregates.map(\.text).joined(separator: ", ") + by
         case .distinct: return "Distinct"
-        case .sort(let keys, _, let limit):
+        case .sort(let keys, let skip, let limit):
             let by = keys.map { $0.text + ($0.isDescending ? " DESC" : "") }.joined(separator: ", ")
-            return limit.map { "Top \($0.text) by \(by)" } ?? "Sort by \(by)"
+            let skipped = skip.map { " after \($0.text)" } ?? ""
+            return limit.map { "Top \($0.text)\(skipped) by \(by)" } ?? "Sort by \(by)"
         case .skip(let count): return "Skip \(count.text)"
         case .limit(let count): return "Limit \(count.text)"
         case .eager: return "Eager"

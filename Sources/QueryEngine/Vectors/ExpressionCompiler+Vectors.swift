@@ -43,6 +43,7 @@ extension ExpressionCompiler {
                 return quantifier == .none ? .not(found) : found
             }
         case .subscripted(let list, let index):
+            if let property = property(index, of: list) { return property }
             if case .ofKind(let slot)? = form(list), constant(index) != nil { return .ofKind(slot) }
             guard case .function("split", _, let arguments) = list.kind, substitution(list) == nil,
                 let delimiter = constant(arguments[1]), let index = constant(index)
@@ -51,11 +52,16 @@ extension ExpressionCompiler {
         case .isNull(let a): return (entity(a).map(VectorExpression.column) ?? form(a)).map(VectorExpression.isNull)
         case .stringMatch(let match, let a, let b): return both(a, b).map { .match(match, $0, pattern: $1) }
         case .in(let a, let b):
+            if case .function("keys", _, let owner) = b.kind, substitution(b) == nil, let slot = entity(owner[0]),
+                let property = property(a, of: owner[0])
+            {
+                return .choice(.isNull(.column(slot)), .literal(.null), .not(.isNull(property)))
+            }
             guard let (element, list) = both(a, b) else { return nil }
             if case (.constant, .ofKind) = (element, list) { return list }
             return list.isGiven ? .contained(element, list: list) : nil
         case .conditional(let subject, let branches, let otherwise): return form(subject, branches, otherwise)
-        case .function(let name, _, let arguments): return form(name, arguments)
+        case .function(let name, _, let arguments): return reworded(expression).map(form) ?? form(name, arguments)
         case .subquery where !locals.isEmpty, .pattern where !locals.isEmpty: return nil
         case .subquery(.count, _): return degree(expression) ?? rowCounts[expression.offset]
         case .subquery(.exists, _), .pattern:
@@ -82,6 +88,10 @@ extension ExpressionCompiler {
 
     private func form(_ name: String, _ arguments: [Expression]) -> VectorExpression? {
         if name == "id" { return entity(arguments[0]).map(VectorExpression.column) }
+        if name == "exists" {
+            if case .pattern = arguments[0].kind { return form(arguments[0]) }
+            return form(arguments[0]).map { .not(.isNull($0)) }
+        }
         if name == "labels" || name == "type" { return entity(arguments[0]).map(VectorExpression.ofKind) }
         let (all, constants) = (arguments.compactMap(form), arguments.dropFirst().compactMap(constant))
         guard let first = all.first, all.count == arguments.count else { return nil }
@@ -125,6 +135,12 @@ extension ExpressionCompiler {
             labels: far.labels.map { context.references.name(.label, $0) })
         if case .subquery(.count, _) = expression.kind { return degree }
         return .compare(.greater, degree, .literal(.integer(0)))
+    }
+
+    /// The property of a node or relationship that a string literal names.
+    private func property(_ key: Expression, of owner: Expression) -> VectorExpression? {
+        guard case .literal(.string(let name)) = key.kind, let slot = entity(owner) else { return nil }
+        return .property(slot, key: context.references.name(.propertyKey, name.text))
     }
 
     private func both(_ a: Expression, _ b: Expression) -> (VectorExpression, VectorExpression)? {

@@ -8,7 +8,7 @@ struct RowNumbering {
         case slot(Slot)
         case vector(Vector)
         case values(ContiguousArray<Value>)
-        /// The rows were numbered by codes, and their values are computed when somebody asks.
+        /// The rows were numbered by codes or all at once, and their values are computed when somebody asks.
         case codes(Evaluator)
     }
 
@@ -96,6 +96,11 @@ struct RowNumbering {
                 }
             }
             return .slot(slot)
+        }
+        if key.slots.isEmpty, !key.isRandom, frame.batch.rowCount > 1 {
+            let number = table.number(try key.evaluate(frame, 0))
+            numbers.overwrite(count: frame.batch.rowCount) { $0.update(repeating: number) }
+            return .codes(key.evaluate)
         }
         let hasCodes = try memory.answer(key.vector, frame, into: &numbers) { vectors, numbers throws(GraphError) in
             _ = try compute(key, &table, frame, &vectors, into: &numbers)

@@ -23,8 +23,11 @@ extension Vector {
     func match(_ a: Vector, regularExpression pattern: StringValue, _ frame: Frame) -> Bool {
         guard a.kind == .text, let expression = try? frame.patterns.expression(pattern) else { return false }
         let x = a.cells
-        begin(.boolean, count: x.count)
-        for row in x.rows {
+        expression.requiredTexts.inner.withUnsafeBytes { required in
+            produce(truths: x.count) { required.isEmpty || x.text($0).offset(of: required, from: 0) != nil }
+        }
+        let cells = cells
+        for row in x.rows where cells.words[row] != 0 {
             guard let isMatch = try? expression.matchesAll(of: x.text(row), frame.control) else { return false }
             cells.words[row] = isMatch ? 1 : 0
         }

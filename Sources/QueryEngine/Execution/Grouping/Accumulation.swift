@@ -64,13 +64,13 @@ extension Accumulation {
         }
         let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
         try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
-            if states.count > 8192, let first = states.baseAddress {
-                for group in groups { martlet_prefetch(first + group) }
-            }
-            if areFloats {
-                for row in cells.rows where !cells.isNull[row] { states[groups[row]].add(float: cells.float(row)) }
-            } else {
-                for row in cells.rows where !cells.isNull[row] {
+            // Where the states do not fit the cache, that of a later row is loaded meanwhile.
+            let (first, prefetchEnd) = (states.baseAddress, states.count > 8192 ? cells.count - 16 : 0)
+            for row in cells.rows where !cells.isNull[row] {
+                if row < prefetchEnd { martlet_prefetch(first?.advanced(by: groups[row &+ 16])) }
+                if areFloats {
+                    states[groups[row]].add(float: cells.float(row))
+                } else {
                     try states[groups[row]].add(integer: cells.words[row])
                 }
             }

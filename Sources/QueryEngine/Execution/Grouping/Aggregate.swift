@@ -16,13 +16,15 @@ struct AggregatePlan: OperatorPlan {
                 guard readsOnlyIDs(aggregate.parameter) else { return false }
                 guard let argument = aggregate.argument, !readsOnlyIDs(argument) else { return true }
                 return !aggregate.isDistinct && aggregate.function != .count && !argument.isRandom
-                    && !argument.slots.contains(where: \.isID)
+                    && argument.composite == nil && !argument.slots.contains(where: \.isID)
             }
     }
 }
 
 private final class AggregateOperator: BatchingOperator, Gathering {
     private let keys: [Compiled]
+    /// What rows are numbered by.
+    private let keyParts: [Compiled]
     private let aggregators: [(aggregator: Aggregator, slot: Slot)]
     private var numbering: RowNumbering
     /// A row for each group, with the keys of its first row.
@@ -35,10 +37,9 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     init(_ frame: Frame, next: Operator, _ plan: AggregatePlan) {
         self.plan = plan
         keys = plan.keys.map(\.expression)
-        aggregators = plan.aggregates.map {
-            (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame.textUnit), $0.slot)
-        }
-        numbering = RowNumbering(keyCount: keys.count)
+        keyParts = keys.flatMap(\.keyParts)
+        aggregators = plan.aggregates.map { (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame), $0.slot) }
+        numbering = RowNumbering(keyCount: keyParts.count)
         groups = Batch(slotCount: keys.isEmpty ? 0 : frame.slotCount)
         super.init(frame, next: next, carried: plan.keys.map(\.slot), produced: plan.aggregates.map(\.slot))
         grow(to: keys.isEmpty ? 1 : 0)
@@ -50,29 +51,39 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let numbers = try group(batch, by: keys)
+        let numbers = try group(batch, by: keys, keyParts)
         for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
         return true
     }
 
     /// The group of each row; nil when there are no keys. Makes the groups that are new.
-    private func group(_ batch: Batch, by keys: [Compiled]) throws(GraphError) -> ContiguousArray<Int>? {
+    private func group(_ batch: Batch, by keys: [Compiled], _ parts: [Compiled]) throws(GraphError) -> ContiguousArray<
+        Int
+    >? {
         frame.batch = batch
         try frame.checkControl()
         vectors.begin()
         if keys.isEmpty { return nil }
-        try numbering.number(keys, frame, &vectors)
+        try numbering.number(parts, frame, &vectors)
         if numbering.newRows.isEmpty { return numbering.numbers }
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
-        for (key, slot) in carried.enumerated() {
-            if case .slot(let source) = keys[key].shape, source.isID, slot.isID {
+        var part = 0
+        for (key, slot) in zip(keys, carried) {
+            if case .slot(let source) = key.shape, source.isID, slot.isID {
                 let ids = batch.columns[source.index].ids
                 for row in numbering.newRows { groups.columns[slot.index].ids.append(ids[row]) }
             } else if slot.isID {
-                groups.columns[slot.index].ids += numbering.newValues(ofKey: key, frame).lazy.map(\.entityID)
+                groups.columns[slot.index].ids += numbering.newValues(ofKey: part, frame).lazy.map(\.entityID)
+            } else if key.isKeyOfParts {
+                for row in numbering.newRows {
+                    let value = try key.evaluate(frame, row)
+                    try frame.hold(value.byteCount)
+                    groups.columns[slot.index].values.append(value)
+                }
             } else {
-                groups.columns[slot.index].values += numbering.newValues(ofKey: key, frame)
+                groups.columns[slot.index].values += numbering.newValues(ofKey: part, frame)
             }
+            part += key.isKeyOfParts ? key.keyParts.count : 1
         }
         grow(to: numbering.count)
         return numbering.numbers
@@ -80,7 +91,8 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 
     func absorb(_ other: Operator) throws(GraphError) {
         guard let other = other as? AggregateOperator else { return }
-        let numbers = try group(other.groups, by: carried.map(Compiled.reading)) ?? [0]
+        let stored = zip(keys, carried).map { $0.stored(in: $1) }
+        let numbers = try group(other.groups, by: stored, stored.flatMap(\.keyParts)) ?? [0]
         for (own, theirs) in zip(aggregators, other.aggregators) {
             try own.aggregator.absorb(theirs.aggregator, numbers, frame)
         }
@@ -143,7 +155,9 @@ private final class DistinctOperator: Operator {
 
     init(_ frame: Frame, next: Operator, _ plan: DistinctPlan) {
         // Rows without any column are all equal.
-        keys = plan.keys.isEmpty ? [Compiled(evaluate: { _, _ in .null }, slots: [], text: "null")] : plan.keys
+        keys =
+            plan.keys.isEmpty
+            ? [Compiled(evaluate: { _, _ in .null }, slots: [], text: "null")] : plan.keys.flatMap(\.keyParts)
         slots = plan.slots
         numbering = RowNumbering(keyCount: keys.count)
         super.init(frame, next: next)

@@ -18,7 +18,7 @@ class Aggregator {
     /// Forgets all groups, for the next execution.
     func reset() {}
 
-    static func make(_ aggregate: Step.Aggregate, isGrouped: Bool, _ unit: TextUnit) -> Aggregator {
+    static func make(_ aggregate: Step.Aggregate, isGrouped: Bool, _ frame: Frame) -> Aggregator {
         func make<State: Accumulation>(_ empty: State) -> Aggregator { ValueAggregator(aggregate, isGrouped, empty) }
         switch aggregate.function {
         case .count:
@@ -28,8 +28,10 @@ class Aggregator {
             return Counter(aggregate, isGrouped)
         case .sum: return make(Sum.empty)
         case .avg: return make(Average())
-        case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: unit))
-        case .collect: return make(Collected())
+        case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: frame.textUnit))
+        case .collect:
+            guard let composite = aggregate.argument?.composite, !aggregate.isDistinct else { return make(Collected()) }
+            return CompositeCollector(composite, frame)
         case .stdev, .stdevp: return make(Deviation(isSample: aggregate.function == .stdev))
         case .percentileDisc, .percentileCont:
             return make(Percentile(interpolates: aggregate.function == .percentileCont))
@@ -61,8 +63,11 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         guard let argument = aggregate.argument else { return }
         if parameter == nil { parameter = try aggregate.parameter?.evaluate(frame, 0) }
         if aggregate.isDistinct {
-            try seen.number([argument], within: groups, frame, &vectors)
-            for row in seen.newRows { try add(seen.value(ofKey: 0, row, frame), groups?[row] ?? 0, frame) }
+            try seen.number(argument.keyParts, within: groups, frame, &vectors)
+            for row in seen.newRows {
+                let value = argument.isKeyOfParts ? try argument.evaluate(frame, row) : seen.value(ofKey: 0, row, frame)
+                try add(value, groups?[row] ?? 0, frame)
+            }
         } else if let runs = frame.batch.runs, runs.has(argument) {
             if let vector = runs.evaluate(argument, frame) { return try add(vector, groups, frame) }
             try runs.forEachValue(argument, frame) { row, value throws(GraphError) in
@@ -123,7 +128,8 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 extension RowNumbering {
     /// For the values that an aggregate with DISTINCT has seen in each group.
     fileprivate init(for aggregate: Step.Aggregate, _ isGrouped: Bool) {
-        self.init(keyCount: aggregate.isDistinct ? (isGrouped ? 2 : 1) : 0)
+        let count = aggregate.argument?.keyParts.count ?? 1
+        self.init(keyCount: aggregate.isDistinct ? count + (isGrouped ? 1 : 0) : 0)
     }
 }
 
@@ -147,8 +153,9 @@ private final class Counter: Aggregator {
         if isIdentified == nil { isIdentified = aggregate.identification.map(frame.isIdentified) ?? false }
         guard let argument = aggregate.argument, isIdentified == false else { return count(rows, groups) { _ in true } }
         if aggregate.isDistinct {
-            try seen.number([argument], within: groups, frame, &vectors)
-            count(seen.newRows, groups) { !seen.isNull(key: 0, $0, frame) }
+            try seen.number(argument.keyParts, within: groups, frame, &vectors)
+            let isNeverNull = argument.isKeyOfParts
+            count(seen.newRows, groups) { isNeverNull || !seen.isNull(key: 0, $0, frame) }
         } else if let slot = aggregate.argumentSlot, slot.isID {
             let ids = frame.batch.columns[slot.index].ids
             ids.withUnsafeBufferPointer { ids in count(rows, groups) { ids[$0] != noID } }

@@ -38,6 +38,7 @@ extension ExpressionCompiler {
                 at: argument.offset)
         }
         if let slot = context.loadedRow[name] { return read(slot) }
+        if name == "length", let length = try length(ofPath: arguments[0]) { return length }
         var evaluators: [Evaluator] = []
         for argument in arguments { evaluators.append(try evaluator(argument)) }
         switch function.body {
@@ -59,6 +60,22 @@ extension ExpressionCompiler {
                 return try body(frame, values)
             }
         case .many(let body): return body(evaluators)
+        }
+    }
+
+    /// Counts the relationships of a path without reading the path; nil when the argument has no ``Variable/pathParts``.
+    private mutating func length(ofPath path: Expression) throws(GraphError) -> Evaluator? {
+        guard case .variable(let name) = path.kind, local(name) == nil, substitution(path) == nil,
+            let parts = try variable(name, path.offset).pathParts
+        else { return nil }
+        let lists = parts.filter { !$0.isID }
+        slots.formUnion(lists)
+        return { frame, row in
+            var count = parts.count - lists.count
+            for slot in lists {
+                if case .list(let list) = frame.batch.columns[slot.index].values[row] { count += list.elements.count }
+            }
+            return .integer(Int64(count))
         }
     }
 }

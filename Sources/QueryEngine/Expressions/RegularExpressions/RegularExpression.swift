@@ -63,11 +63,33 @@ final class RegularExpression {
     private let pattern: String
     private let program: Program
     private lazy var automaton = ASCIIAutomaton(program.instructions)
+    /// The UTF-8 bytes with which each match begins, and others that it contains behind these. Either may be empty.
+    private(set) lazy var requiredTexts = Self.requiredTexts(of: program.instructions)
 
     init(_ pattern: String) throws(GraphError) {
         self.pattern = pattern
         var parser = RegularExpressionParser(pattern)
         program = try parser.program()
+    }
+
+    /// The first and the longest other series of characters that no branch leads around.
+    private static func requiredTexts(of instructions: [Instruction]) -> (prefix: [UInt8], inner: [UInt8]) {
+        var series: [[UInt8]] = [[]]
+        var farthestTarget = 0
+        for (place, instruction) in instructions.enumerated() {
+            switch instruction {
+            case .scalar(let number) where place >= farthestTarget:
+                guard let scalar = Unicode.Scalar(number) else { break }
+                series[series.count - 1] += scalar.utf8
+                continue
+            case .assert(.start) where place == 0: continue
+            case .split(let a, let b): farthestTarget = max(farthestTarget, a, b)
+            case .jump(let target): farthestTarget = max(farthestTarget, target)
+            default: break
+            }
+            series.append([])
+        }
+        return (series[0], series.dropFirst().max { $0.count < $1.count } ?? [])
     }
 
     /// Whether the whole text matches.

@@ -1,0 +1,74 @@
+import FileSystem
+import GraphModel
+import QueryEngine
+import Storage
+import TestSupport
+import Testing
+
+/// A page that an index finds is the same as that part of all sorted rows.
+@Suite struct PagingTests {
+    /// `m` has several kinds, and values that an index orders otherwise than a query. Indexes have several chunks.
+    private static func makeGraph(isChanged: Bool) throws -> Graph {
+        var options = Store.Options()
+        (options.usesLogThread, options.indexChunkEntryCount) = (false, 64)
+        let graph = try Graph(try Store.open("store", fileSystem: CrashableFileSystem(), options: options))
+        for key in ["k", "i", "t", "d", "m"] { try graph.run("CREATE INDEX FOR (n:P) ON (n.\(key))") }
+        try graph.run(
+            """
+            UNWIND range(0, 1499) AS k CREATE (:P {
+                k: k * 7 % 1500, i: CASE WHEN k % 2 = 0 THEN 11 ELSE k % 47 END, t: 'name ' + k * 7 % 250,
+                d: datetime({epochSeconds: k * 37 % 90 * 1800, timezone: ['Z', '+01:00', 'Europe/Oslo'][k % 3]}),
+                m: [k % 9, k % 8 / 2.0, 'a' + ['', '😀', '\\uFFFD', 'z'][k / 7 % 4] + k % 3, k % 2 = 0, [k % 2],
+                    [9007199254740993, 9007199254740992.0, 0.0 / 0.0][k % 3], date('2020-01-0' + (1 + k % 5))][k % 7]})
+            """)
+        try graph.committer.finishSchemaWork()
+        try graph.store.checkpoint()
+        guard isChanged else { return graph }
+        try graph.run("MATCH (n:P) WHERE n.k % 13 = 0 SET n.i = n.k % 50, n.t = 'name 2', n.m = 3")
+        try graph.run("MATCH (n:P) WHERE n.k % 41 = 0 DELETE n")
+        return graph
+    }
+
+    @Test(arguments: [false, true])
+    func pagesAreThoseOfAllRows(isChanged: Bool) throws {
+        let graph = try Self.makeGraph(isChanged: isChanged)
+        let starts = [
+            ("", "k"), ("", "i"), ("", "t"), ("", "d"), ("", "m"), ("WHERE n.i > 3 AND n.i <= 30", "i"),
+            ("WHERE n.t STARTS WITH 'name 1'", "t"), ("WHERE n.i > 3 AND n.k % 3 = 0", "i"), ("WHERE n.m >= 'a'", "m"),
+        ]
+        var generator = SeededGenerator(seed: 1)
+        for (condition, key) in starts {
+            for order in ["x", "x DESC", "x, k DESC", "x DESC, t, k"] {
+                // Rows with equal keys may come in any order.
+                let items = order.contains(",") ? "x, k" : "x"
+                let query = "MATCH (n:P) \(condition) WITH n.\(key) AS x, n.k AS k, n.t AS t ORDER BY \(order)"
+                let page = "\(query) SKIP $skip LIMIT $limit RETURN \(items)"
+                #expect(try graph.lines("EXPLAIN " + page).joined().contains(" order"), "\(page)")
+                let all = try graph.run("\(query) RETURN \(items)").rows
+                let places = (0..<25).map { _ in Int.random(in: 0..<all.count, using: &generator) }
+                for skip in [0, 1, all.count - 1, all.count, 5000, .max] + places {
+                    let limit = [0, 1, 7, 300, .max].randomElement(using: &generator) ?? 1
+                    let found = try graph.run(page, ["skip": .integer(Int64(skip)), "limit": .integer(Int64(limit))])
+                    #expect(found.rows == Array(all.dropFirst(skip).prefix(limit)), "\(page): \(skip), \(limit)")
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [false, true], ["n.t SKIP 1200", "n.d DESC SKIP 1200", "n.d", "n.t DESC, n.k SKIP 1200"])
+    func skippedRowsAreNotRead(isChanged: Bool, order: String) throws {
+        let graph = try Self.makeGraph(isChanged: isChanged)
+        let answer = try graph.run("PROFILE MATCH (n:P) RETURN n.k ORDER BY \(order) LIMIT 5")
+        let seek = try #require(answer.statistics.plan?.operators.first { $0.name == "NodeIndexSeek" })
+        #expect(try #require(seek.rowCount) < 200 && answer.rows.count == 5)
+    }
+
+    @Test(arguments: ["MATCH (n:P)", "MATCH (n:P) WHERE n.k < 0", "MATCH (n:Nothing)"])
+    func wrongSkipIsRefusedWithOrWithoutRows(start: String) throws {
+        let graph = try Self.makeGraph(isChanged: false)
+        let error = #expect(throws: GraphError.self) {
+            try graph.run("\(start) RETURN n.k ORDER BY n.k SKIP $skip LIMIT 3", ["skip": .integer(-1)])
+        }
+        #expect(error?.message == "SKIP takes a whole number that is not negative, not -1")
+    }
+}
