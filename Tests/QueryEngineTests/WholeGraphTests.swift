@@ -74,6 +74,22 @@ import Testing
             "MATCH (a:P) OPTIONAL MATCH (a)-[:S]->(b) RETURN b['c'], exists(b.rare), 'g' IN keys(b), exists((a)<-[:S]-())",
             "Projection"
         ),
+        ("MATCH (a)-[r:R]-(b) WHERE id(r) IN [3, 9, 3, 77, 99999, -1] RETURN a.k, r.w, b.k", "RelationshipByIdSeek"),
+        ("MATCH (a:P)<-[r]-(b)-[s]-(c) WHERE elementId(r) = '200' RETURN a.k, b.k, c.k", "RelationshipByIdSeek"),
+        ("MATCH ()-[s:S]->() WITH collect(s) + [1] AS l MATCH (a)-[r]->() WHERE r IN l RETURN a.k", "RelationshipById"),
+        (
+            "MATCH (a:P {i: 3})-[r]->() WITH collect(a) + collect(r) AS l MATCH (b:P) WHERE b IN l RETURN b.k",
+            "NodeById"
+        ),
+        ("MATCH (a:P {i: 3}) UNWIND [a, id(a), [a], null] AS x MATCH (b)-->(c) WHERE x = b RETURN c.k", "NodeById"),
+        ("MATCH (a) WHERE 'P' IN labels(a) AND a['i'] = 3 RETURN a.k", "NodeIndexSeek"),
+        ("MATCH (a:P) CALL { WITH a MATCH (a)-[:R]->(b) RETURN count(b) AS n } RETURN a.k, n", "from degree"),
+        ("MATCH (a:P {i: 3}) CALL (a) { MATCH (b:P) RETURN count(b) AS n } RETURN a.k, n", "Count"),
+        ("MATCH (a:P) RETURN count(a) AS n UNION ALL MATCH ()-[r:S]->() RETURN count(r) AS n", "Count"),
+        ("MATCH (a:P {i: 3}), (b:P {i: 3}) RETURN a.k, b.k, EXISTS { (a)-[:R*1..3]->(b) }", "Projection"),
+        ("MATCH (a:P {i: 3}), (b:P {i: 3}) WHERE (a)-[:S*0..4]-(b) OR (b)-[*..2]-(a) RETURN a.k, b.k", "Filter"),
+        ("MATCH (a:P {i: 3}) WHERE EXISTS { (a)<-[*..3]-(b {i: 5}) } RETURN a.k", "Filter"),
+        ("MATCH (a:P {i: 3}), (b:P {i: 3}) MATCH (a)-[*..4]->(b) RETURN DISTINCT a.k, b.k", "Distinct"),
         ("MATCH (:P)-[r:R]->(:P) RETURN count(r)", "Count"),
         ("MATCH (:P)<-[r:R]-(:P) WHERE r.w > 0.3 RETURN r.c, count(*), sum(r.w)", "RelationshipTypeScan"),
         ("MATCH ()-[r]->() RETURN r.c, min(r.w)", "AllRelationshipsScan"),
@@ -129,6 +145,28 @@ import Testing
         }
         try graph.store.checkpoint()
         try compare(graph.store.beginRead(), "after a checkpoint")
+    }
+
+    /// The second query does not know the end while it walks.
+    @Test(arguments: ["-[r:R*4]->", "<-[r*2..5]-", "-[r*0..3]-", "-[r:S*]->", "-[r*..5 {c: 'x'}]-"])
+    func aWalkBetweenTwoNodesFindsAllTheirPaths(link: String) throws {
+        let graph = try Self.makeGraph()
+        let start = "MATCH (b:P {i: 5}) WITH b LIMIT 8 MATCH (a:P {i: 5}) WITH a, b LIMIT 999"
+        let expected = try graph.sorted("\(start) MATCH (a)\(link)(c) WHERE [c][0] = b RETURN a.k, b.k, r")
+        #expect(try graph.sorted("\(start) MATCH (a)\(link)(b) RETURN a.k, b.k, r") == expected)
+        #expect(!expected.isEmpty || link.contains(":S"))
+    }
+
+    /// The trails between two nodes of this graph cannot be listed in a lifetime.
+    @Test(arguments: [
+        ("RETURN EXISTS { (a)-[*]-(b) }", "true"), ("RETURN EXISTS { (a)-[*]-(alone) }", "false"),
+        ("MATCH (a)-[*]-(b) RETURN DISTINCT b.k", "20"), ("MATCH (a)-[*2..]-(alone) RETURN count(*)", "0"),
+    ])
+    func whetherThereIsAPathIsFoundWithoutTryingAll(ending: String, answer: String) throws {
+        let graph = try Self.makeGraph()
+        try graph.run("CREATE (:P {k: -1})-[:R]->()")
+        let query = "MATCH (a:P {k: 13}), (b:P {k: 20}), (alone:P {k: -1}) \(ending)"
+        #expect(try graph.lines(query) == [answer])
     }
 
     @Test func aPlanGivesWayWhereItsAssumptionFails() throws {

@@ -118,6 +118,10 @@ private final class IDSeekOperator: BatchingOperator {
                 return nil
             }
             number = id
+        case _ where plan.mode.takesEntities:
+            // A virtual entity has a negative id, and no MATCH finds it.
+            guard value.kindName == what, Int64(bitPattern: value.entityID) >= 0 else { return nil }
+            number = value.entityID
         case .integer(let integer):
             guard integer >= 0 else {
                 if plan.isSeek { return nil }

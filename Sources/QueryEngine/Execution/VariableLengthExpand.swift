@@ -31,12 +31,17 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private let hopFilter: HopFilter?
     private var stepCount = 0
     private var types: [TokenID] = []
+    private var distances: DistancesToEnd
+    /// Set when one path between two known nodes is enough.
+    private let search: ShortestPathSearch?
 
     init(_ frame: Frame, next: Operator, _ plan: VariableLengthExpandPlan) {
         self.plan = plan
         minimum = plan.expansion.length?.minimum ?? 1
         maximum = plan.expansion.length?.maximum ?? Int.max
         hopFilter = plan.expansion.hopTests.map { HopFilter($0, frame) }
+        distances = DistancesToEnd(plan.expansion.direction)
+        search = plan.expansion.wantsOnePath ? ShortestPathSearch(frame, plan.expansion.direction) : nil
         var produced = [plan.expansion.relationship]
         // Even when the end node is already known, it is written here and not copied from the row. Both are the same.
         produced.append(plan.expansion.to)
@@ -46,6 +51,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         let types = frame.tokens(plan.types)
         self.types = types ?? []
+        // The query may have changed the graph since the last batch.
+        distances.reset()
         for row in 0..<batch.rowCount {
             let start = batch.columns[plan.expansion.from.index].ids[row]
             if start == noID { continue }
@@ -56,6 +63,13 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             path.removeAll()
             if minimum == 0, try !emit(start, end, row, batch) { return false }
             if maximum == 0 || types == nil { continue }
+            if let search, start != end {
+                guard try search.find(start, end, self.types, maximum: maximum, findsAll: false) else { continue }
+                if try !emit(end, end, row, batch) { return false }
+                continue
+            }
+            if search != nil, minimum == 0 { continue }
+            if end != noID { distances.begin(to: end) }
             if try !walk(from: start, to: end, row, batch) { return false }
         }
         return true
@@ -77,8 +91,14 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             let relationship = levels[depth].relationships[index]
             if path.contains(relationship) || used.contains(relationship) { continue }
             let node = levels[depth].neighbours[index]
+            if end != noID,
+                !distances.mayReachEnd(from: node, in: maximum - path.count - 1, types, frame.transaction)
+            {
+                continue
+            }
             path.append(relationship)
             if path.count >= minimum, try !emit(node, end, row, batch) { return false }
+            if search != nil, node == end { return true }
             if path.count < maximum {
                 depth += 1
                 try open(node, depth, row, batch)
@@ -121,6 +141,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         for index in levels.indices where levels[index].relationships.capacity > Self.keptCapacity {
             levels[index] = Level()
         }
+        distances.reset()
+        search?.reset()
         path = RelationshipTrail()
         used = RelationshipTrail()
         hopFilter?.reset()

@@ -82,8 +82,7 @@ extension ExpressionCompiler {
     mutating func exists(_ part: PatternPart, _ offset: Int) throws(GraphError) -> Predicate {
         if let test = try connection(part, offset) { return test }
         let (planner, locals) = try match(part, nil, mayDeclare: false, offset)
-        prepareBatches(planner, endsAtFirst: true, offset)
-        return exists(subplan(planner, needed: [], locals))
+        return exists(planner, locals, offset)
     }
 
     /// A faster test for a single relationship between two known nodes, or between a known node and any other. Of the
@@ -129,8 +128,11 @@ extension ExpressionCompiler {
         }
     }
 
-    private func exists(_ subplan: Subplan) -> Predicate {
-        { frame, row throws(GraphError) in
+    private mutating func exists(_ planner: Planner, _ locals: [Subplan.Local], _ offset: Int) -> Predicate {
+        prepareBatches(planner, endsAtFirst: true, offset)
+        if context.rewords { planner.steps = RowMerging.rewrite(askingForExistence: planner.steps) }
+        let subplan = subplan(planner, needed: [], locals)
+        return { frame, row throws(GraphError) in
             var found = false
             try frame.run(subplan, row) { batch throws(GraphError) in
                 found = found || batch.rowCount > 0
@@ -142,8 +144,7 @@ extension ExpressionCompiler {
 
     mutating func exists(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Predicate {
         let (planner, locals) = try plan(body)
-        prepareBatches(planner, endsAtFirst: true, offset)
-        return exists(subplan(planner, needed: [], locals))
+        return exists(planner, locals, offset)
     }
 
     private func plan(_ body: QueryBody) throws(GraphError) -> (planner: Planner, locals: [Subplan.Local]) {

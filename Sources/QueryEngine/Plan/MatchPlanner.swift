@@ -199,7 +199,9 @@ struct MatchPlanner {
     }
 
     /// Whether an id or an index finds the nodes of a vertex, and there are few of them.
-    func isCheapToFind(_ vertex: Int) -> Bool { idCondition(vertex) != nil || cheapSeek(among: [vertex]) != nil }
+    func isCheapToFind(_ vertex: Int) -> Bool {
+        idSeek(of: graph.vertices[vertex].name)?.isPreferred == true || cheapSeek(among: [vertex]) != nil
+    }
 
     private func cost(_ index: Int) -> Double {
         let edge = graph.edges[index]
@@ -248,11 +250,8 @@ struct MatchPlanner {
         var best: (vertex: Int, cost: Double, labels: [String])?
         var bestSeek: (vertex: Int, seek: SeekCandidate)?
         for vertex in candidates {
-            let slot = graph.vertices[vertex].slot
-            if let (condition, ids, mode) = idCondition(vertex) {
-                conditions[condition].isSettled = true
-                planner.steps.append(.nodesByID(slot, try planner.compile(ids), mode))
-                return try bind(vertex)
+            if let seek = idSeek(of: graph.vertices[vertex].name), seek.isPreferred {
+                return try add(seek, vertex: vertex)
             }
             if let seek = seek(vertex: vertex), !isWorseThanTable(seek, vertex),
                 bestSeek.map({ seek.rowCount < $0.seek.rowCount }) ?? true
@@ -282,13 +281,24 @@ struct MatchPlanner {
         }
         guard let best else { return }
         let limit = min(bestSeek?.seek.rowCount ?? .infinity, best.cost)
+        // The length of a list of entities is not known, so a good index goes first.
+        let takesAnyIDSeek = bestSeek.map { $0.seek.rowCount > 100 } ?? true
         for edge in edges.sorted() where planner.options.forcedStart == nil {
-            if let seek = seek(edge: edge), seek.rowCount < limit {
+            if let seek = idSeek(edge: edge), seek.isPreferred || takesAnyIDSeek {
+                conditions[seek.condition].isSettled = true
+                planner.steps.append(
+                    .relationshipsByID(graph.edges[edge].slot, try planner.compile(seek.ids), seek.mode))
+            } else if let seek = seek(edge: edge), seek.rowCount < limit {
                 try add(seek, graph.edges[edge].slot, of: graph.edges[edge].name)
-                soughtEdges.insert(edge)
-                available.insert(graph.edges[edge].name)
-                return try test(isEnd: false)
+            } else {
+                continue
             }
+            soughtEdges.insert(edge)
+            available.insert(graph.edges[edge].name)
+            return try test(isEnd: false)
+        }
+        for vertex in candidates where takesAnyIDSeek {
+            if let seek = idSeek(of: graph.vertices[vertex].name) { return try add(seek, vertex: vertex) }
         }
         for vertex in candidates {
             // A look-up costs more for each node than a scan does.
@@ -339,33 +349,6 @@ struct MatchPlanner {
     /// The conditions that read only this element.
     func conditionKinds(named name: String) -> [Expression.Kind] {
         conditions.filter { $0.names == [name] }.map(\.expression.kind)
-    }
-
-    /// A condition `id(v) = x` or `id(v) IN x` whose x is already known; also with `elementId`.
-    private func idCondition(_ vertex: Int) -> (index: Int, ids: Expression, mode: Step.IDSeekMode)? {
-        let name = graph.vertices[vertex].name
-        /// Whether the expression is an element id (true) or an id (false) of the vertex; nil when it is neither.
-        func isElementID(_ expression: Expression) -> Bool? {
-            guard case .function(let function, _, let arguments) = expression.kind, arguments.count == 1,
-                case .variable(let variable) = arguments[0].kind, codeUnitsEqual(variable, name)
-            else { return nil }
-            return ["id": false, "elementid": true][function]
-        }
-        for (index, condition) in conditions.enumerated() where !condition.isSettled && condition.names.contains(name) {
-            guard condition.names.subtracting([name]).isSubset(of: available) else { continue }
-            switch (planner.context.rewords ? condition.expression.asMembership : condition.expression).kind {
-            case .compare(.equal, let left, let right):
-                for (side, value) in [(left, right), (right, left)] {
-                    guard let isElementID = isElementID(side), !value.variables.contains(name) else { continue }
-                    return (index, value, isElementID ? .equalElementID : .equal)
-                }
-            case .in(let left, let right):
-                guard let isElementID = isElementID(left), !right.variables.contains(name) else { continue }
-                return (index, right, isElementID ? .elementIDList : .list)
-            default: continue
-            }
-        }
-        return nil
     }
 
     mutating func bind(_ vertex: Int) throws(GraphError) {

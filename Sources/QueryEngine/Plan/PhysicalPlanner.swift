@@ -154,10 +154,8 @@ struct PhysicalPlanner {
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
             return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
-        case .nodesByID(let slot, let ids, let mode):
+        case .nodesByID(let slot, let ids, let mode), .relationshipsByID(let slot, let ids, let mode):
             return IDSeekPlan(slot: slot, ids: ids.evaluate, mode: mode, carried: carried)
-        case .relationshipsByID(let slot, let ids):
-            return IDSeekPlan(slot: slot, ids: ids.evaluate, mode: .start, carried: carried)
         case .indexSeek(let seek):
             return IndexSeekPlan(
                 seek: seek,

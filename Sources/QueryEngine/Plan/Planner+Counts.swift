@@ -46,10 +46,12 @@ extension Planner {
 
     /// Counts relationships by the degrees of nodes, where an expansion makes rows only to be counted. There is then a
     /// row for each node, not one for each relationship.
-    func countDegrees() {
+    ///
+    /// - Parameter asPart: whether the steps are those of a subquery or of a branch of a UNION.
+    func countDegrees(asPart: Bool = false) {
         guard options.mergesRows else { return }
         testAbsenceByDegrees()
-        replaceCountedExpansions()
+        replaceCountedExpansions(mayDropGrouping: !asPart)
     }
 
     /// Leaves out the nodes with relationships before `OPTIONAL MATCH (a)-[r]->() WITH … WHERE r IS NULL`.
@@ -65,7 +67,7 @@ extension Planner {
         }
     }
 
-    private func replaceCountedExpansions() {
+    private func replaceCountedExpansions(mayDropGrouping: Bool) {
         for index in steps.indices.dropFirst().reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[index] else { continue }
             let counted: [Step]?
@@ -75,15 +77,15 @@ extension Planner {
                 guard let counts = LabelledExpansion(endOf: inner[...]), counts.start == 0,
                     aggregates.allSatisfy({ $0.argumentSlot != nil && $0.argumentSlot != counts.expansion.from })
                 else { continue }
-                counted = replacement(counts, at: start, isOptional: true, keys, aggregates)
+                counted = replacement(counts, at: start, isOptional: true, mayDropGrouping, keys, aggregates)
             } else {
                 guard let counts = LabelledExpansion(endOf: steps[..<index]) else { continue }
                 start = counts.start
-                counted = replacement(counts, at: start, isOptional: false, keys, aggregates)
+                counted = replacement(counts, at: start, isOptional: false, mayDropGrouping, keys, aggregates)
             }
             guard let counted else { continue }
             steps.replaceSubrange(start...index, with: counted)
-            return replaceCountedExpansions()
+            return replaceCountedExpansions(mayDropGrouping: mayDropGrouping)
         }
     }
 
@@ -112,7 +114,8 @@ extension Planner {
 
     /// The steps that count by degrees; nil unless the expansion's rows are needed for nothing but their number.
     private func replacement(
-        _ counted: LabelledExpansion, at start: Int, isOptional: Bool, _ keys: [(expression: Compiled, slot: Slot)],
+        _ counted: LabelledExpansion, at start: Int, isOptional: Bool, _ mayDropGrouping: Bool,
+        _ keys: [(expression: Compiled, slot: Slot)],
         _ aggregates: [Step.Aggregate]
     ) -> [Step]? {
         let expansion = counted.expansion
@@ -129,7 +132,7 @@ extension Planner {
         // A node without relationships makes no group, unless the match is optional.
         let filter: [Step] =
             isOptional || keys.isEmpty ? [] : [.filter(count.test(isConnected: true), isLenient: false)]
-        if isGroupOfItsOwn(node, keys, before: start) {
+        if mayDropGrouping, isGroupOfItsOwn(node, keys, before: start) {
             var (items, copies) = (aggregates.map { (expression: count, slot: $0.slot) }, [Step]())
             for key in keys {
                 if key.slot.isID { copies.append(.entity(from: node, to: key.slot)) } else { items.append(key) }

@@ -143,6 +143,9 @@ extension MatchPlanner {
     private func demands(on element: String) -> [(key: String, demand: Demand, condition: Int)] {
         var result: [(key: String, demand: Demand, condition: Int)] = []
         func key(_ expression: Expression) -> String? {
+            if case .subscripted(let entity, let key) = expression.kind, case .literal(.string(let key)) = key.kind {
+                return entity.isSame(as: Expression(.variable(element), at: 0)) ? key.text : nil
+            }
             guard case .property(let entity, let key, let missing) = expression.kind, missing != .null,
                 case .variable(let name) = entity.kind, codeUnitsEqual(name, element)
             else { return nil }

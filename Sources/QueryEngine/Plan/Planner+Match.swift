@@ -19,7 +19,7 @@ extension Planner {
             try refuseAggregates(in: conjunct)
             try compiler().require(conjunct, .boolean, "WHERE takes a condition")
             if context.rewords, let prefix = conjunct.impliedPrefix { conditions.append(prefix) }
-            conditions.append(conjunct)
+            conditions.append(context.rewords ? conjunct.asLabelTest(scope) : conjunct)
         }
         let outside = steps
         if isOptional { steps = [] }

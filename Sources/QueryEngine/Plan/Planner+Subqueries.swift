@@ -55,6 +55,7 @@ extension Planner {
             try inner.planImporting(body, from: visibleScope)
         } else {
             try inner.plan(body)
+            inner.improveAsPart()
         }
         var outputs: [Slot] = []
         for column in inner.columns {

@@ -103,8 +103,17 @@ final class Planner {
         try adopt(branches, body)
     }
 
+    /// The rewrites that also hold for a subquery or a branch of a UNION. They assume nothing about the graph.
+    func improveAsPart() {
+        guard context.rewords else { return }
+        answerCountsFromStore()
+        countDegrees(asPart: true)
+        limitSorts()
+    }
+
     /// Takes over the plans of a query's branches: a single one as it is, several as a union.
     func adopt(_ branches: [Planner], _ body: QueryBody) throws(GraphError) {
+        for branch in branches { branch.improveAsPart() }
         let first = branches[0].columns
         if branches.count == 1 {
             steps += branches[0].steps
@@ -277,7 +286,7 @@ final class Planner {
         case .all: steps.append(item.isNode ? .allNodes(slot) : .allRelationships(slot))
         case .ids(let ids):
             let compiled = try compile(ids)
-            steps.append(item.isNode ? .nodesByID(slot, compiled, .start) : .relationshipsByID(slot, compiled))
+            steps.append(item.isNode ? .nodesByID(slot, compiled, .start) : .relationshipsByID(slot, compiled, .start))
         case .index(let name, let key, let value):
             steps.append(.startIndex(slot, name: name, key: try compile(key), value: try compile(value)))
         case .indexQuery(let name, let query):

@@ -160,6 +160,15 @@ extension Expression {
         return a.isStoredValue && isValue(b) ? (a, b) : b.isStoredValue && isValue(a) ? (b, a) : nil
     }
 
+    /// `n:Label` for `'Label' IN labels(n)`, if `n` is a node; else the condition itself.
+    func asLabelTest(_ scope: Scope) -> Expression {
+        guard case .in(let label, let list) = kind, case .literal(.string(let name)) = label.kind,
+            case .function("labels", false, let arguments) = list.kind, arguments.count == 1,
+            case .variable(let node) = arguments[0].kind, scope.find(node)?.type == .node
+        else { return self }
+        return Expression(.hasLabels(arguments[0], [name.text]), at: offset)
+    }
+
     /// `x STARTS WITH 'ab'` for `x =~ 'ab.*'`; nil for other conditions. It is true wherever this one is.
     var impliedPrefix: Expression? {
         guard case .stringMatch(.regularExpression, let text, let pattern) = kind, text.isStoredValue,

@@ -15,6 +15,15 @@ struct RowMerging {
         return rewriter.merges.contains(true) ? rewriter.rewritten() : steps
     }
 
+    /// The same for the steps of EXISTS, if they follow a variable length. Other patterns mostly end at their first row.
+    static func rewrite(askingForExistence steps: [Step]) -> [Step] {
+        guard steps.contains(where: { if case .expand(let own) = $0 { own.length != nil } else { false } }) else {
+            return steps
+        }
+        let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
+        return rewrite(steps + [.distinct([]), .limit(one)], needed: []).dropLast(2)
+    }
+
     private init(_ steps: [Step], _ needed: Set<Slot>) {
         self.steps = steps
         live = steps.liveSlots(after: needed)
@@ -30,7 +39,7 @@ struct RowMerging {
         var index = 0
         while index < steps.count {
             guard var (walk, end) = walk(from: index) else {
-                result.append(adapted(steps[index], after: result))
+                result.append(onePath(index) ?? adapted(steps[index], after: result))
                 index += 1
                 continue
             }
@@ -73,6 +82,16 @@ struct RowMerging {
                 result.identification = .init(key: key, labels: walk.endLabels)
                 return result
             })
+    }
+
+    /// An expansion of a variable length between two known nodes that ends at the first path; nil for other steps.
+    private func onePath(_ index: Int) -> Step? {
+        guard case .expand(var expansion) = steps[index], expansion.isInto, let length = expansion.length,
+            (length.minimum ?? 1) <= 1, expansion.unique.isEmpty, expansion.hopTests == nil, merges[index + 1],
+            !live[index + 1].contains(expansion.relationship)
+        else { return nil }
+        expansion.wantsOnePath = true
+        return .expand(expansion)
     }
 
     // MARK: Finding walks

@@ -20,7 +20,7 @@ extension Step {
         case .repetition(let step): return step.stretch.reads.union(step.unique + [step.from])
         case .pathSelection(let step): return step.reads
         case .startIndex(_, _, let key, let value): return value.slots.union(key?.slots ?? [])
-        case .nodesByID(_, let ids, _), .relationshipsByID(_, let ids): return ids.slots
+        case .nodesByID(_, let ids, _), .relationshipsByID(_, let ids, _): return ids.slots
         case .indexSeek(let seek):
             var slots = seek.leading.reduce(into: Set<Slot>()) { $0.formUnion($1.slots) }
             switch seek.probe {
@@ -70,7 +70,7 @@ extension Step {
     var writes: Set<Slot> {
         switch self {
         case .allNodes(let slot), .nodesByLabel(let slot, _), .nodesByID(let slot, _, _), .allRelationships(let slot),
-            .relationshipsByType(let slot, _), .relationshipsByID(let slot, _), .entity(_, let slot),
+            .relationshipsByType(let slot, _), .relationshipsByID(let slot, _, _), .entity(_, let slot),
             .path(let slot, _), .unwind(_, let slot), .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
             return [slot]
         case .apply(_, let outputs, _), .union(_, let outputs): return Set(outputs)

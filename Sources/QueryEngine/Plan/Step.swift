@@ -11,7 +11,7 @@ indirect enum Step: Sendable {
     case nodesByID(Slot, Compiled, IDSeekMode)
     case allRelationships(Slot)
     case relationshipsByType(Slot, type: String)
-    case relationshipsByID(Slot, Compiled)
+    case relationshipsByID(Slot, Compiled, IDSeekMode)
     case indexSeek(IndexSeek)
     case join(Join)
     case expand(Expansion)
@@ -73,8 +73,11 @@ indirect enum Step: Sendable {
         case list
         /// The same with `elementId(n)`.
         case equalElementID, elementIDList
+        /// The same with `n` itself.
+        case equalEntity, entityList
 
-        var takesList: Bool { self == .list || self == .elementIDList }
+        var takesList: Bool { self == .list || self == .elementIDList || self == .entityList }
+        var takesEntities: Bool { self == .equalEntity || self == .entityList }
         var takesElementIDs: Bool { self == .equalElementID || self == .elementIDList }
     }
 
@@ -239,6 +242,8 @@ indirect enum Step: Sendable {
         var hopTests: HopTests?
         /// Whether the pattern is followed against the order in which it is written.
         var isReversed = false
+        /// For a variable length from 0 or 1 on between two known nodes, whether it only matters that there is a path.
+        var wantsOnePath = false
     }
 
     /// Expansions one after the other, of which only the distinct nodes at the end are needed.

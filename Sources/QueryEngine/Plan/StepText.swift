@@ -98,7 +98,7 @@ extension Step {
         case .join(let join) where join.nodeKeys.isEmpty:
             let tests = join.tests.map(\.text).joined(separator: ", ")
             return "CartesianProduct #\(join.slot.index)\(join.label.map { " :\($0)" } ?? "") \(tests)"
-        case .relationshipsByID(let slot, let ids): return "RelationshipByIdSeek #\(slot.index) \(ids.text)"
+        case .relationshipsByID(let slot, let ids, _): return "RelationshipByIdSeek #\(slot.index) \(ids.text)"
         case .indexSeek(let seek):
             let kind = seek.slot.holding == .node ? "NodeIndexSeek" : "RelationshipIndexSeek"
             let order = seek.order.map { $0 == .ascending ? " in order" : " in descending order" } ?? ""

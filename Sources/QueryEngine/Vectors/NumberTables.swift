@@ -9,7 +9,7 @@ struct IntegerTable {
     private var entries: ContiguousArray<(key: Int64, number: Int32)> = []
     private var shift: UInt64 = 0
     private var hashedCount = 0
-    private var count = 0
+    private(set) var count = 0
     /// How many integers were looked up in bulk. The more, the longer an array is worth its making.
     private var lookUpCount = 0
     private static let wideCountMaximum = 1 << 18
