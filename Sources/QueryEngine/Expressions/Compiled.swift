@@ -42,6 +42,9 @@ struct Compiled: Sendable {
         return composite.parts.allSatisfy { if case .slot = $0.shape { true } else { $0.vector != nil } }
     }
 
+    /// The integer 1.
+    static let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
+
     /// The content of a slot.
     static func reading(_ slot: Slot) -> Compiled {
         Compiled(

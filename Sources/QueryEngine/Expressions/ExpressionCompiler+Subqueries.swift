@@ -130,7 +130,7 @@ extension ExpressionCompiler {
 
     private mutating func exists(_ planner: Planner, _ locals: [Subplan.Local], _ offset: Int) -> Predicate {
         prepareBatches(planner, endsAtFirst: true, offset)
-        if context.rewords { planner.steps = RowMerging.rewrite(askingForExistence: planner.steps) }
+        if context.rewords { planner.steps = RowMerging.rewrite(inner: planner.steps, needed: []) }
         let subplan = subplan(planner, needed: [], locals)
         return { frame, row throws(GraphError) in
             var found = false

@@ -51,6 +51,32 @@ extension MatchPlanner {
         return idSeek(of: edge.name)
     }
 
+    /// The nodes that a condition such as `(a)-->(b)` leaves for a vertex, as a list; nil when it has no such condition. The
+    /// other end must be known, or have a label and properties.
+    func neighbours(_ vertex: Int) -> Compiled? {
+        let name = graph.vertices[vertex].name
+        for condition in conditions where planner.context.rewords && !condition.isSettled {
+            if case .subquery(let kind, _) = condition.expression.kind, kind != .exists { continue }
+            guard let part = condition.expression.barePattern, part.relationships.count == 1, part.selector == nil,
+                part.shortest == .none, part.relationships[0].length == nil, part.relationships[0].repeated == nil,
+                condition.names.subtracting(available) == [name],
+                case let others = part.nodes.filter({ $0.variable != name }), others.count == 1,
+                others[0].variable.flatMap(planner.scope.find) != nil
+                    || !others[0].labels.isEmpty && others[0].properties != nil,
+                part.expressions.allSatisfy({ $0.first(where: \.isRandom) == nil })
+            else { continue }
+            // Without the vertex's variable, the pattern introduces one of that name.
+            var scope = Scope()
+            for variable in planner.scope.variables where variable.name != name { scope.add(variable) }
+            var compiler = ExpressionCompiler(planner.context, scope)
+            let end = Expression(.variable(name), at: part.offset)
+            // What is wrong with the condition shows when it is compiled as it stands.
+            return try? compiler.compile(
+                Expression(.patternComprehension(part, predicate: nil, result: end), at: part.offset))
+        }
+        return nil
+    }
+
     mutating func add(_ seek: IDSeekCandidate, vertex: Int) throws(GraphError) {
         conditions[seek.condition].isSettled = true
         planner.steps.append(.nodesByID(graph.vertices[vertex].slot, try planner.compile(seek.ids), seek.mode))

@@ -299,6 +299,9 @@ struct MatchPlanner {
         }
         for vertex in candidates where takesAnyIDSeek {
             if let seek = idSeek(of: graph.vertices[vertex].name) { return try add(seek, vertex: vertex) }
+            guard limit > 500, let nodes = neighbours(vertex) else { continue }
+            planner.steps.append(.nodesByID(graph.vertices[vertex].slot, nodes, .entityList))
+            return try bind(vertex)
         }
         for vertex in candidates {
             // A look-up costs more for each node than a scan does.

@@ -3,23 +3,6 @@ internal import GraphModel
 internal import Storage
 
 extension Planner {
-    /// Gives a sort the SKIP and LIMIT of a later clause, if only projections come between. It then keeps few rows.
-    func limitSorts() {
-        for index in steps.indices.reversed() where context.rewords {
-            guard case .sort(let keys, _, nil) = steps[index],
-                let end = steps[(index + 1)...].firstIndex(where: { if case .project = $0 { false } else { true } })
-            else { continue }
-            if case .limit(let limit) = steps[end], !limit.isRandom {
-                steps[index] = .sort(keys, skip: nil, limit: limit)
-            } else if case .skip(let skip) = steps[end], case .limit(let limit)? = steps.dropFirst(end + 1).first,
-                !skip.isRandom, !limit.isRandom
-            {
-                steps[index] = .sort(keys, skip: skip, limit: limit)
-                steps.remove(at: end)
-            }
-        }
-    }
-
     /// Lets the index that a query begins with find its nodes in the order of ORDER BY. Then LIMIT can end the search.
     ///
     /// The rows are sorted all the same: an index has another order than openCypher for some strings and large numbers.
@@ -71,14 +54,14 @@ extension Planner {
         let hasValue = CompiledPredicate(
             test: { frame, row throws(GraphError) in Truth(try !property.evaluate(frame, row).isNull) }, slots: [node],
             text: "\(property.text) IS NOT NULL", vector: .not(.isNull(vector)))
-        let (slot, one) = (context.slot(.value), Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1"))
+        let slot = context.slot(.value)
         let key = Step.SortKey(slot: slot, isDescending: only.function == .max, text: property.text)
         let extreme = Step.Aggregate(
             function: only.function, argument: .reading(slot), argumentSlot: slot, isDistinct: false, slot: only.slot,
             text: only.text)
         steps[1...1] = [
-            .filter(hasValue, isLenient: false), .project([(property, slot)]), .sort([key], skip: nil, limit: one),
-            .limit(one), .aggregate(keys: [], aggregates: [extreme]),
+            .filter(hasValue, isLenient: false), .project([(property, slot)]), .sort([key], skip: nil, limit: .one),
+            .limit(.one), .aggregate(keys: [], aggregates: [extreme]),
         ]
     }
 

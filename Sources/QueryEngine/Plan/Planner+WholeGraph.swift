@@ -97,7 +97,7 @@ extension Planner {
         steps[..<start.end] = beginning[...]
     }
 
-    /// Lets the first aggregation take entities as they come, where each row has another one anyway.
+    /// Lets the first aggregation or DISTINCT take entities as they come, where each row has another one anyway.
     private func dropNeedlessDistinct() {
         var different: Slot?
         for (index, step) in steps.enumerated() {
@@ -108,6 +108,9 @@ extension Planner {
             case .expand(let expansion)
             where expansion.from == different && expansion.length == nil && expansion.direction != .both:
                 different = expansion.relationship
+            case .distinct(let slots) where different.map(slots.contains) ?? false:
+                steps.remove(at: index)
+                return dropNeedlessDistinct()
             case .aggregate(let keys, var aggregates) where different != nil:
                 for place in aggregates.indices where aggregates[place].argumentSlot == different {
                     aggregates[place].isDistinct = false

@@ -56,7 +56,7 @@ final class Planner {
             planner.rewriteForWholeGraph()
             planner.answerCountsFromStore()
             planner.countDegrees()
-            planner.limitSorts()
+            planner.limitEarly()
             planner.takeOrderFromIndex()
         }
         let needed = Set(planner.columns.map(\.slot))
@@ -108,7 +108,7 @@ final class Planner {
         guard context.rewords else { return }
         answerCountsFromStore()
         countDegrees(asPart: true)
-        limitSorts()
+        limitEarly()
     }
 
     /// Takes over the plans of a query's branches: a single one as it is, several as a union.

@@ -66,14 +66,12 @@ extension Clause {
         }
     }
 
-    /// Whether it takes each row on its own, changes nothing, and keeps the variable.
+    /// Whether it keeps the variable, changes nothing, and takes the rows of each of its values on their own.
     fileprivate func passesOn(_ name: String) -> Bool {
         switch kind {
         case .match, .filter, .unwind: return true
         case .with(let projection):
-            guard !projection.isDistinct, projection.skip == nil, projection.limit == nil,
-                !projection.items.contains(where: \.expression.containsAggregate)
-            else { return false }
+            guard projection.skip == nil, projection.limit == nil else { return false }
             guard let item = projection.items.first(where: { codeUnitsEqual($0.name, name) }) else {
                 return projection.includesAll
             }

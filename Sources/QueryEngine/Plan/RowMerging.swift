@@ -15,13 +15,15 @@ struct RowMerging {
         return rewriter.merges.contains(true) ? rewriter.rewritten() : steps
     }
 
-    /// The same for the steps of EXISTS, if they follow a variable length. Other patterns mostly end at their first row.
-    static func rewrite(askingForExistence steps: [Step]) -> [Step] {
+    /// The same for steps inside another one, to which equal rows make no difference: those of EXISTS, or of OPTIONAL MATCH
+    /// before DISTINCT. Only a variable length is worth it there, because each row outside has a walk of its own.
+    static func rewrite(inner steps: [Step], needed: Set<Slot>) -> [Step] {
         guard steps.contains(where: { if case .expand(let own) = $0 { own.length != nil } else { false } }) else {
             return steps
         }
-        let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
-        return rewrite(steps + [.distinct([]), .limit(one)], needed: []).dropLast(2)
+        // The limit keeps a walk from gathering its rows.
+        let ending: [Step] = [.distinct(Array(needed)), .limit(.one)]
+        return rewrite(steps + ending, needed: needed).dropLast(ending.count)
     }
 
     private init(_ steps: [Step], _ needed: Set<Slot>) {
@@ -39,7 +41,7 @@ struct RowMerging {
         var index = 0
         while index < steps.count {
             guard var (walk, end) = walk(from: index) else {
-                result.append(onePath(index) ?? adapted(steps[index], after: result))
+                result.append(onePath(index) ?? mergedInside(index) ?? adapted(steps[index], after: result))
                 index += 1
                 continue
             }
@@ -92,6 +94,13 @@ struct RowMerging {
         else { return nil }
         expansion.wantsOnePath = true
         return .expand(expansion)
+    }
+
+    /// An optional part that does not find equal rows; nil for other steps.
+    private func mergedInside(_ index: Int) -> Step? {
+        guard case .optional(let inner, let nulls, let row) = steps[index], merges[index + 1] else { return nil }
+        let needed = live[index + 1].intersection(nulls).union([row])
+        return .optional(Self.rewrite(inner: inner, needed: needed), nulls: nulls, row: row)
     }
 
     // MARK: Finding walks
