@@ -8,7 +8,7 @@ import Testing
 /// The plans and shortcuts for questions about the whole graph answer as the plainest plan does, row by row.
 @Suite struct WholeGraphTests {
     /// Segments of 128 nodes, in which `c` and `g` are repeated strings. A tenth of the nodes has `rare`.
-    private static func makeGraph() throws -> Graph {
+    static func makeGraph() throws -> Graph {
         var options = Store.Options()
         (options.usesLogThread, options.nodeRangeBits, options.relationshipRangeBits) = (false, 7, 8)
         let graph = try Graph(try Store.open("store", fileSystem: CrashableFileSystem(), options: options))

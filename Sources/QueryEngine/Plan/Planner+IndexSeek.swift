@@ -97,6 +97,8 @@ extension MatchPlanner {
             guard position == keys.count - 1 else { return nil }
             var lower: (Expression, isIncluded: Bool)?
             var upper: (Expression, isIncluded: Bool)?
+            // A list or a prefix takes the place of the range, whose conditions then still have to be tested.
+            var bounds: [Int] = []
             for (_, demand, condition) in own {
                 switch demand {
                 case .equal: break
@@ -111,15 +113,16 @@ extension MatchPlanner {
                 case .lower(let value, let isIncluded):
                     if lower != nil { continue }
                     lower = (value, isIncluded)
-                    candidate.conditions.append(condition)
+                    bounds.append(condition)
                 case .upper(let value, let isIncluded):
                     if upper != nil { continue }
                     upper = (value, isIncluded)
-                    candidate.conditions.append(condition)
+                    bounds.append(condition)
                 }
             }
             if lower == nil && upper == nil { return nil }
             candidate.probe = .range(lower: lower, upper: upper)
+            candidate.conditions += bounds
         }
         return candidate
     }
