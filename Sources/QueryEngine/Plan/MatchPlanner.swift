@@ -299,6 +299,7 @@ struct MatchPlanner {
         }
         for vertex in candidates where takesAnyIDSeek {
             if let seek = idSeek(of: graph.vertices[vertex].name) { return try add(seek, vertex: vertex) }
+            // A few hundred nodes are tested as fast as a pattern is followed.
             guard limit > 500, let nodes = neighbours(vertex) else { continue }
             planner.steps.append(.nodesByID(graph.vertices[vertex].slot, nodes, .entityList))
             return try bind(vertex)

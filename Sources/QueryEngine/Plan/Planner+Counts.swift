@@ -115,8 +115,7 @@ extension Planner {
     /// The steps that count by degrees; nil unless the expansion's rows are needed for nothing but their number.
     private func replacement(
         _ counted: LabelledExpansion, at start: Int, isOptional: Bool, _ mayDropGrouping: Bool,
-        _ keys: [(expression: Compiled, slot: Slot)],
-        _ aggregates: [Step.Aggregate]
+        _ keys: [(expression: Compiled, slot: Slot)], _ aggregates: [Step.Aggregate]
     ) -> [Step]? {
         let expansion = counted.expansion
         let found = [expansion.to, expansion.relationship]

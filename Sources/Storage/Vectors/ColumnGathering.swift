@@ -108,7 +108,7 @@ struct ColumnGathering {
 
     /// Reads numbers from a row on, as long as they are in dense columns that are known. Returns the row at which it stopped.
     ///
-    /// - Parameter prefetches: whether it asks for the values of later rows meanwhile.
+    /// - Parameter prefetches: whether it asks meanwhile for the values of later rows, unless their ids follow one another.
     @inline(never)
     private static func readDense(
         _ ids: UnsafeBufferPointer<UInt64>, from first: Int, _ shift: UInt64, _ sources: UnsafePointer<Source>,
@@ -116,7 +116,7 @@ struct ColumnGathering {
     ) -> Int {
         let slotMask = 1 &<< shift &- 1 as UInt64
         for row in Range(uncheckedBounds: (first, ids.count)) {
-            if prefetches, row &+ 24 < ids.count {
+            if prefetches, row &+ 24 < ids.count, ids[row &+ 24] != ids[row &+ 23] &+ 1 {
                 let (range, slot) = (ids[row &+ 24] &>> shift, Int(truncatingIfNeeded: ids[row &+ 24] & slotMask))
                 let source = sources + Int(truncatingIfNeeded: range) & mask
                 if slot < source.pointee.denseCount { martlet_prefetch(source.pointee.values.address(of: slot)) }
