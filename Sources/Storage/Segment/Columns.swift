@@ -1,4 +1,3 @@
-internal import CPrefetch
 internal import FileSystem
 internal import GraphModel
 
@@ -186,14 +185,6 @@ struct ColumnSet {
 
     /// All properties of a slot, sorted by key.
     func properties(slot: Int) -> [Property] {
-        // Each column lies elsewhere in the file. So they all begin to load before the first is read.
-        for index in columns.indices where columns[index].isDense {
-            martlet_prefetch(columns[index].presence + slot >> 3)
-            martlet_prefetch(columns[index].values.address(of: slot))
-        }
-        for index in columns.indices where columns[index].isDense && columns[index].kind == .string {
-            martlet_prefetch(columns[index].text(at: slot).baseAddress)
-        }
         var result: [Property] = []
         result.reserveCapacity(min(columns.count, 8))
         for column in columns {
