@@ -49,6 +49,8 @@ import Tools
             try POSIXFileSystem().remove(member.processIDPath + ".started")
             #expect(member.process?.processID == process.processID)
             #expect(cluster.members[1].process == nil)
+            process.kill9()
+            #expect(waitpid(process.processID, nil, 0) == process.processID)
         }
     }
 
