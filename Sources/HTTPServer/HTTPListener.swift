@@ -23,6 +23,7 @@ package final class HTTPListener: Sendable {
         channel = try await listen(host: host, port: port, [.allowsHalfClosure]) { channel in
             let connection = HTTPConnection(channel.eventLoop, limits, isDraining: isDraining)
             let pipeline = channel.pipeline.syncOperations
+            try pipeline.addHandler(RepeatedHeaders(connection))
             try pipeline.addHandler(ByteToMessageHandler(RequestDecoder(connection)))
             try pipeline.addHandler(HTTPConnectionHandler(connection) { connections.serve($0, responder) })
             try prepare?(channel)

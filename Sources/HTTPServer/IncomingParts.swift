@@ -18,6 +18,7 @@ struct IncomingParts {
     /// Whether a request has ended that offered another protocol. See ``RequestDecoder``.
     var hasOfferEnded = false
 
+    var count: Int { parts.count }
     var isEmpty: Bool { parts.isEmpty }
     var isFull: Bool { byteCount >= Self.byteCountMaximum || parts.count >= Self.countMaximum }
 

@@ -37,6 +37,38 @@ import Testing
         }
     }
 
+    /// Bytes that look like a request with the header of the one before are not always such a request.
+    @Test func repeatedHeadersAreNotTakenOutOfTheirPlace() async throws {
+        try await withServer { client async throws in
+            @Sendable func get(_ path: String) -> String { "GET /db/data/\(path) HTTP/1.1\r\nHost: h\r\n\r\n" }
+            let known = get("node/0")
+            let post = "POST /db/data/node HTTP/1.1\r\nHost: h\r\nContent-Length: \(known.utf8.count)\r\n\r\n"
+            // The pieces that are sent one by one, and the answers to them.
+            let rounds: [(pieces: [String], statuses: [Int])] = [
+                ([get("node/99")], [404]), ([get("node/0?x=1")], [200]), ([post, known], [400]),
+                ([known + known], [200, 200]), (["GET /db/data/node/99 HTTP/1.1\r\nX: ", known], [404]),
+                ([get("node/0 HTTP/1.1\r\nHost: h\r\n\r\nGET /db/data/node/99")], [200, 404]),
+                ([get("node/0 x")], [400]),
+            ]
+            let statuses = try await client.connected { connection throws(ClientError) -> [Int] in
+                var statuses: [Int] = []
+                for round in rounds {
+                    for _ in 0..<3 {
+                        try connection.write(Array(known.utf8))
+                        statuses.append(try connection.read().status)
+                    }
+                    for piece in round.pieces {
+                        try connection.write(Array(piece.utf8))
+                        pauseThread(nanoseconds: 20_000_000)
+                    }
+                    for _ in round.statuses { statuses.append(try connection.read().status) }
+                }
+                return statuses
+            }
+            #expect(statuses == rounds.flatMap { [200, 200, 200] + $0.statuses })
+        }
+    }
+
     /// They know no chunks, and take 100 for their answer.
     @Test func clientsOfTheFirstVersionGetBodiesAsTheyAre() async throws {
         try await withServer { client async throws in
