@@ -116,13 +116,13 @@ final class Batch {
         }
     }
 
-    /// Appends `count` rows of null to these columns.
-    func appendNull(_ slots: [Slot], count: Int = 1) {
+    /// Appends a row of null to these columns.
+    func appendNull(_ slots: [Slot]) {
         for slot in slots {
             if slot.isID {
-                columns[slot.index].ids.append(contentsOf: repeatElement(noID, count: count))
+                columns[slot.index].ids.append(noID)
             } else {
-                columns[slot.index].values.append(contentsOf: repeatElement(Value.null, count: count))
+                columns[slot.index].values.append(.null)
             }
         }
     }

@@ -13,6 +13,9 @@ struct ValueNumbering {
     private var floats = IntegerTable()
     private var texts = TextTable()
     private var grid = PairGrid()
+    /// Has all pairs until `hasRunsEnded`. From then on `integers` has them.
+    private var runs = PairRuns()
+    private var hasRunsEnded = false
     private var others: [Value: Int] = [:]
     private var otherByteCount = 0
     /// The numbers of false, true and null.
@@ -136,10 +139,15 @@ struct ValueNumbering {
     /// - Parameter counts: the numbers of each side are below these; nil where that is not known.
     mutating func pair(_ numbers: inout ContiguousArray<Int>, _ others: ContiguousArray<Int>, _ counts: (Int?, Int)) {
         numbers.withUnsafeMutableBufferPointer { numbers in
-            guard let firstCount = counts.0, grid.prepare(for: (firstCount, counts.1), rowCount: numbers.count) else {
-                for row in numbers.indices { numbers[row] = Self.key(numbers[row], others[row]) }
-                guard let start = UnsafeRawPointer(numbers.baseAddress) else { return }
-                return number(integers: start.assumingMemoryBound(to: Int64.self), into: numbers)
+            let start = hasRunsEnded ? 0 : pairInRuns(numbers, others)
+            if start == numbers.count { return }
+            guard start == 0, let firstCount = counts.0,
+                grid.prepare(for: (firstCount, counts.1), rowCount: numbers.count)
+            else {
+                for row in start..<numbers.count { numbers[row] = Self.key(numbers[row], others[row]) }
+                let rest = UnsafeMutableBufferPointer(rebasing: numbers[start...])
+                guard let keys = UnsafeRawPointer(rest.baseAddress) else { return }
+                return number(integers: keys.assumingMemoryBound(to: Int64.self), into: rest)
             }
             var row = grid.lookUp(numbers, others, from: 0)
             while row < numbers.count {
@@ -151,6 +159,21 @@ struct ValueNumbering {
         }
     }
 
+    /// Numbers pairs as long as they come in runs, and returns the row at which that ends.
+    private mutating func pairInRuns(
+        _ numbers: UnsafeMutableBufferPointer<Int>, _ others: ContiguousArray<Int>
+    ) -> Int {
+        let end = isClosed ? 0 : runs.number(numbers, others)
+        count = runs.pairs.count
+        if end == numbers.count { return end }
+        for (number, pair) in runs.pairs.enumerated() {
+            integers.insert(Int64(Self.key(Int(pair.0), Int(pair.1))), number)
+        }
+        runs.removeAll()
+        hasRunsEnded = true
+        return end
+    }
+
     /// Pairs of small numbers become small integers (Szudzik 2006), which need no hashing. A closed table has no number
     /// for -1.
     @inline(__always)
@@ -160,8 +183,9 @@ struct ValueNumbering {
     }
 
     mutating func removeAll() {
-        isClosed = false
+        (isClosed, hasRunsEnded) = (false, false)
         if count == 0 { return }
+        runs.removeAll()
         integers.removeAll()
         floats.removeAll()
         grid = PairGrid()

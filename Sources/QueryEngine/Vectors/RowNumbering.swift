@@ -150,11 +150,17 @@ struct RowNumbering {
         tables.allSatisfy(\.isPlain)
     }
 
+    /// Whether a key has been null in any row. That does not tell of a slot with entities.
+    func hasNull(key: Int) -> Bool {
+        let index = key + memories.count - sources.count
+        return tables[max(0, 2 * index - 1)].hasNull
+    }
+
     /// Whether the value of a key is null in a row.
     func isNull(key: Int, _ row: Int, _ frame: Frame) -> Bool {
         switch sources[key] {
         case .vector(let vector): vector.cells.isNull[row]
-        case .codes where !tables[key == 0 ? 0 : 2 * key - 1].hasNull && memories.count == sources.count: false
+        case .codes where !hasNull(key: key): false
         default: value(ofKey: key, row, frame).isNull
         }
     }

@@ -154,8 +154,13 @@ private final class Counter: Aggregator {
         guard let argument = aggregate.argument, isIdentified == false else { return count(rows, groups) { _ in true } }
         if aggregate.isDistinct {
             try seen.number(argument.keyParts, within: groups, frame, &vectors)
-            let isNeverNull = argument.isKeyOfParts
-            count(seen.newRows, groups) { isNeverNull || !seen.isNull(key: 0, $0, frame) }
+            if case .slot(let slot) = argument.shape, slot.isID {
+                let ids = frame.batch.columns[slot.index].ids
+                count(seen.newRows, groups) { ids[$0] != noID }
+            } else {
+                let isNeverNull = argument.isKeyOfParts || !seen.hasNull(key: 0)
+                count(seen.newRows, groups) { isNeverNull || !seen.isNull(key: 0, $0, frame) }
+            }
         } else if let slot = aggregate.argumentSlot, slot.isID {
             let ids = frame.batch.columns[slot.index].ids
             ids.withUnsafeBufferPointer { ids in count(rows, groups) { ids[$0] != noID } }
