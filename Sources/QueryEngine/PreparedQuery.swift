@@ -11,6 +11,8 @@ public final class PreparedQuery: Sendable {
     private let plan: Plan
     /// The same query planned without assumptions; nil when the plan makes none.
     private let general: PreparedQuery?
+    private let variants: PlanVariants?
+    private let allowance: IdleAllowance
     private let idle: IdleExecutions
     private let running: RunningQueries
     /// As clients are shown it: without passwords.
@@ -75,8 +77,12 @@ public final class PreparedQuery: Sendable {
         self.running = running
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
-        plan = Plan(try Planner.plan(query, over: transaction, options), options, mode: query.mode)
+        self.allowance = allowance
+        let logical = try Planner.plan(query, over: transaction, options)
+        plan = Plan(logical, options, mode: query.mode)
+        variants = PlanVariants(query, options, logical.context)
         var plain = options
+        plain.nullParameters = options.nullParameters ?? [:]
         plain.makesAssumptions = false
         general =
             plan.assumptions.isEmpty ? nil : try PreparedQuery(query, over: transaction, plain, running, allowance)
@@ -87,15 +93,21 @@ public final class PreparedQuery: Sendable {
     }
 
     /// The number of executions that wait for the next run. Each of them keeps some memory.
-    package var idleExecutionCount: Int { idle.count + (general?.idleExecutionCount ?? 0) }
+    package var idleExecutionCount: Int { substitutes.reduce(idle.count) { $0 + $1.idleExecutionCount } }
 
     func dropIdleExecutions() {
         idle.dropAll()
-        general?.dropIdleExecutions()
+        for other in substitutes { other.dropIdleExecutions() }
     }
 
-    /// What has to run in this one's place; nil where this one's assumptions hold.
-    private func substitute(in transaction: Transaction) -> PreparedQuery? {
+    private var substitutes: [PreparedQuery] { [general].compactMap { $0 } + (variants?.all ?? []) }
+
+    /// What runs in this one's place: a better plan for these parameters, or one without this one's assumptions.
+    private func substitute(in transaction: Transaction, _ parameters: [String: Value]) -> PreparedQuery? {
+        let variant = variants?.variant(for: parameters) { query, options in
+            try? PreparedQuery(query, over: transaction, options, running, allowance)
+        }
+        if let variant { return variant }
         guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction) }) else { return nil }
         return general
     }
@@ -127,7 +139,7 @@ public final class PreparedQuery: Sendable {
         in transaction: Transaction, parameters: [String: Value], control: ExecutionControl,
         commits: (any PartialCommits)?, onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
-        if let other = substitute(in: transaction) {
+        if let other = substitute(in: transaction, parameters) {
             return try other.run(
                 in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)
         }
@@ -153,7 +165,7 @@ public final class PreparedQuery: Sendable {
         within frame: Frame, _ parameters: [String: Value], onBatch: (ResultBatch) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
         if isExplain { return QueryStatistics() }
-        if let other = substitute(in: frame.transaction) {
+        if let other = substitute(in: frame.transaction, parameters) {
             return try other.run(within: frame, parameters, onBatch: onBatch)
         }
         if isWrite && frame.transaction.isReadOnly {

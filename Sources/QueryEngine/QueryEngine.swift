@@ -25,10 +25,14 @@ public final class QueryEngine: Sendable {
         public var forcedStart: Int?
         /// From this many rows on, a batch is computed as vectors; at least 1.
         package var vectorRowCountMinimum = 8
+        /// A pattern that begins with so many nodes or more is planned with samples of the graph.
+        package var sampledRowCountMinimum = 1000
         /// A scan asks for other threads when its first part has taken so long.
         package var helpAfterNanoseconds: UInt64 = 150_000
         /// Whether a plan may rely on facts about the graph that each execution has to check.
         var makesAssumptions = true
+        /// For one of the ``PlanVariants``, whether each parameter that the query tests is null.
+        var nullParameters: [CodeUnitKey: Bool]?
         public init() {}
     }
 

@@ -74,8 +74,9 @@ import Testing
         // The expansion goes on from what is bound; the unconnected part comes last.
         let steps = try plan(graph, "MATCH (x:Many), (a:Few)<-[:T]-(b) RETURN x, b")
         #expect(steps[0].contains(":Few") && steps[1].hasPrefix("Expand") && steps[2].hasPrefix("NodeByLabelScan"))
+        #expect(try plan(graph, "MATCH (a:Few), (b:Many) MATCH (a)<-[:T]-(b) RETURN a")[1].hasPrefix("Expand(All)"))
         #expect(
-            try plan(graph, "MATCH (a:Few), (b:Many) MATCH (a)<-[:T]-(b) RETURN a").contains {
+            try plan(graph, "MATCH (a:Few), (b:Many) WITH a, b SKIP 0 MATCH (a)<-[:T]-(b) RETURN a").contains {
                 $0.hasPrefix("Expand(Into)")
             })
         #expect(try plan(graph, "MATCH (a) RETURN a ORDER BY a.i LIMIT 3").contains { $0.hasPrefix("Top 3") })

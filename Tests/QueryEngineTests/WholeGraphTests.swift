@@ -62,7 +62,7 @@ import Testing
         ("MATCH (a:P) OPTIONAL MATCH (a)-[:S]->(b) MATCH (a)-->(c) WHERE a.k < 30 RETURN b.k, c.k", "NodeIndexSeek"),
         ("MATCH (a:P) OPTIONAL MATCH (a)-->(b) WHERE a.k = 13 RETURN a.k, b.k", "NodeByLabelScan"),
         ("MATCH (a:P) OPTIONAL MATCH (a)-->(b) WITH a, b WHERE b.k = 14 RETURN a.k", "NodeByLabelScan"),
-        ("MATCH (a:P)-->(b) WITH b AS a WHERE a.k = 14 RETURN a.k", "NodeByLabelScan"),
+        ("MATCH (a:P)-->(b) WITH b AS a WHERE a.k = 14 RETURN a.k", "Filter b.k = 14"),
         ("MATCH (a:P) WITH a ORDER BY id(a) LIMIT 20 WHERE a.i = 5 RETURN a.k", "NodeByLabelScan"),
         ("MATCH (b:P) MATCH (a:P {k: 13})-->(b) RETURN b.k", "Expand(All)"),
         ("MATCH (a:P) OPTIONAL MATCH (a)<-[r:S]-(b:P) WITH a, r, b WHERE r IS NULL RETURN a.k, b", "= 0\nOptional"),
@@ -99,12 +99,52 @@ import Testing
         ("MATCH (a:P {i: 3}) OPTIONAL MATCH (a)-[*1..3]->(b {g: 'x'}) RETURN a.k, count(DISTINCT b)", "Distinct"),
         ("MATCH (a:P {i: 3}) OPTIONAL MATCH (a)-[:S*0..2]-(b)-->(c) RETURN DISTINCT a.i, b.k, c.k", "Optional"),
         ("MATCH (a:P) WITH a, COUNT { (a)-->() } AS n RETURN a.k, n SKIP 3 LIMIT 4", "Limit 4\nProjection"),
+        ("MATCH (a:P) WITH a.c AS c, a.k AS k WHERE k IN [6, 7] RETURN c, k", "NodeIndexSeek"),
+        ("MATCH (a) WITH a AS b WHERE b:P WITH b.c AS c WHERE b.i = 3 RETURN c", "NodeIndexSeek"),
+        ("UNWIND [{k: 7}] AS x MATCH (a:P) WITH a, x WHERE a.k = x.k RETURN a.t", "NodeIndexSeek"),
+        ("MATCH (a:P) MATCH (b:P) WITH a, b WHERE a.rare = b.rare RETURN a.k, b.k", "ValueHashJoin"),
+        ("MATCH (a:P) WHERE left(a.t, 21) = 'a rather long name 14' RETURN a.k", "NodeIndexSeek"),
+        ("MATCH (a:P) WHERE NOT a.k <> 7 RETURN a.t", "NodeIndexSeek"),
+        ("MATCH (a:P)-[:R]->(b) WITH a, collect(b) AS l WHERE size(l) > 4 RETURN a.k, size(l)", "degree"),
+        ("MATCH (a:P) RETURN a.g, size(collect(a.c)), size(collect(DISTINCT a.c))", "size of"),
+        ("MATCH (a:P) RETURN sum(1), count(1)", "Count"), ("MATCH p = ()-[:R]->() RETURN count(p)", "Count"),
+        ("RETURN COUNT { (:P) }, COUNT { ()-[:R]->() }, COUNT { MATCH (n) RETURN n }", "Projection"),
+        ("MATCH (a:P)-[:R]->(b)-[:R]->(c) RETURN count(*)", "from degree"),
+        ("MATCH (a:P)-[:R]->(b)<-[:R]-(c:P) RETURN a.k, count(c)", "from degree"),
+        ("MATCH (a:P)-[:R]-(b)--(c:P) RETURN b.k, count(*)", "from degree"),
+        ("MATCH (a:P)-->(b)<--(c)-->(d:P) RETURN a.i, count(*)", "from degree"),
+        ("MATCH (a:P)-->(b), (a)-->(c), (a)--(d:P) RETURN a.i, count(*)", "from degree"),
+        ("MATCH (a:P)-->(b)<-[:R]-(c) RETURN a.g, count(*)", "Aggregation"),
+        ("MATCH (a:P)--(b)-->(c) RETURN a.g, count(*)", "Aggregation"),
+        ("MATCH (a:P)--(b) RETURN a.k, count(DISTINCT b), count(DISTINCT b.c), count(DISTINCT b.rare)", "Aggregation"),
+        ("MATCH (a:P) OPTIONAL MATCH (a)-[:S]-(b) RETURN a.k / 7, count(DISTINCT b), min(b.i), max(-b.k)", "Optional"),
+        ("MATCH (a:P)-[:R]-(b) MATCH (b)-[:R]-(c:P) WHERE c.k = 13 RETURN a.k, b.k", "NodeIndexSeek"),
+        ("MATCH (a:P)--(b) WITH b MATCH (b)--(c:P {k: 13}) RETURN b.k", "NodeIndexSeek"),
+        ("MATCH (a:P {g: 'x'}) MATCH (b:P {k: 13}) MATCH (a)--(b) RETURN a.k", "NodeIndexSeek"),
+        ("MATCH (a:P {i: 2})-->(b) WITH b MATCH (a:P {k: 13}) RETURN a.k, b.k", "NodeIndexSeek"),
+        ("MATCH (a:P {i: 2})-[r]->() MATCH (b)-[r]-(c) RETURN a.k, b.k, c.k", "NodeIndexSeek"),
+        ("MATCH (a:P), (b:P) WHERE a.i = b.i AND a.c = b.c RETURN count(*)", "ValueHashJoin"),
+        ("MATCH (a:P)-[:S]->(:P) RETURN DISTINCT a.k", "Filter degree"),
+        ("MATCH (a:P)-[:R]->(b)<-[:R]-() RETURN count(DISTINCT b), max(a.k)", "Filter degree"),
+        ("MATCH (a:P)-[:S]->(b) RETURN count(*), min(a.k), count(DISTINCT a.i)", "from degree"),
+        ("MATCH (a:P)-[:R]->(b:P) RETURN b.k, count(DISTINCT a.g), count(*)", "Aggregation"),
+        ("MATCH (a:P) CALL (a) { MATCH (a)-[:S]->(b) RETURN count(b) AS n } RETURN a.k, n", "AggregateEach"),
+        (
+            "MATCH (a:P) CALL { WITH a MATCH (a)-[r]-(b) RETURN sum(r.w) + 1 AS s, min(b.c) AS c, avg(b.i - a.i) AS m } RETURN a.k, s, c, m",
+            "AggregateEach"
+        ),
+        ("MATCH (a:P) CALL (a) { MATCH (a)-->(b) RETURN count(DISTINCT b.c) AS n } RETURN a.k, n", "Apply"),
+        ("MATCH (a:P) CALL (a) { MATCH (a)-->(b) RETURN a AS c, b } RETURN c.k, count(b)", "degree"),
+        ("CALL { MATCH (a:P) RETURN a ORDER BY a.k LIMIT 3 } RETURN a.k", "in order"),
+        ("MATCH (a:P) WHERE COUNT { (a)-->({g: 'x'}) } > 0 RETURN a.k", "EXISTS"),
+        ("MATCH (a:P {i: 3})-->(x), (b:P {i: 3})-[r]->(y) WHERE x.g = y.g RETURN a.k, x.k, b.k, r.w", "ValueHashJoin"),
+        ("MATCH (a:P {i: 3})-->(x) MATCH (b:P {i: 3})-->(y) WHERE x.rare = y.rare RETURN a.k, b.k", "ValueHashJoin"),
         ("MATCH (:P)-[r:R]->(:P) RETURN count(r)", "Count"),
         ("MATCH (:P)<-[r:R]-(:P) WHERE r.w > 0.3 RETURN r.c, count(*), sum(r.w)", "RelationshipTypeScan"),
         ("MATCH ()-[r]->() RETURN r.c, min(r.w)", "AllRelationshipsScan"),
         (
             "MATCH (a:P) WITH a.i * 2 AS x, a.c AS c WHERE x > 9 AND c <> 'ab' RETURN c, sum(x)",
-            "c <> 'ab'\nAggregation"
+            "x > 9\nAggregation"
         ),
         ("MATCH (a:P) WITH DISTINCT a.c AS c RETURN count(c)", "of distinct values"),
         ("MATCH (a:P) WITH DISTINCT a.c AS c RETURN count(*)", "Distinct"),
@@ -156,6 +196,17 @@ import Testing
         try compare(graph.store.beginRead(), "after a checkpoint")
     }
 
+    /// Groups come one after the other until the last rows, which belong to earlier ones.
+    @Test(arguments: [0, 1, 700, 3000])
+    func pairsAreKnownAgainAfterTheirRun(lateCount: Int) throws {
+        let pairs = (0..<5000).map { [$0 / 50, $0 * $0 % 37] } + (0..<lateCount).map { [$0 * 7 % 100, $0 % 41] }
+        let list = Value.list(pairs.map { .list($0.map { .integer(Int64($0)) }) })
+        let expected = Dictionary(grouping: Set(pairs)) { $0[0] }.map { "\($0) | \($1.count)" }.sorted()
+        for ending in ["RETURN x[0], count(DISTINCT x[1])", "WITH DISTINCT x[0] AS a, x[1] AS b RETURN a, count(*)"] {
+            #expect(try Graph().sorted("UNWIND $list AS x \(ending)", ["list": list]) == expected)
+        }
+    }
+
     /// The second query does not know the end while it walks.
     @Test(arguments: ["-[r:R*4]->", "<-[r*2..5]-", "-[r*0..3]-", "-[r:S*]->", "-[r*..5 {c: 'x'}]-"])
     func aWalkBetweenTwoNodesFindsAllTheirPaths(link: String) throws {
@@ -176,6 +227,18 @@ import Testing
         try graph.run("CREATE (:P {k: -1})-[:R]->()")
         let query = "MATCH (a:P {k: 13}), (b:P {k: 20}), (alone:P {k: -1}) \(ending)"
         #expect(try graph.lines(query) == [answer])
+    }
+
+    /// Without its bound the walk would not end.
+    @Test(arguments: [
+        ("length(p) <= $n", "1..3"), ("$n > size(r)", "1..2"), ("length(p) = 2", "2"), ("length(p) < -1", "9..0"),
+    ])
+    func aConditionOnTheLengthEndsTheWalk(condition: String, length: String) throws {
+        let graph = try Self.makeGraph()
+        let found = try graph.sorted(
+            "MATCH p = (:P {k: 13})-[r*]-(b) WHERE \(condition) RETURN b.k", ["n": .integer(3)])
+        let expected = length == "9..0" ? [] : try graph.sorted("MATCH (:P {k: 13})-[*\(length)]-(b) RETURN b.k")
+        #expect(found == expected)
     }
 
     @Test func aPlanGivesWayWhereItsAssumptionFails() throws {

@@ -66,6 +66,10 @@ public struct Projection: Sendable {
         /// The alias or, without one, the text as typed.
         public let name: String
         public let hasAlias: Bool
+
+        package init(expression: Expression, name: String, hasAlias: Bool) {
+            (self.expression, self.name, self.hasAlias) = (expression, name, hasAlias)
+        }
     }
     public struct Order: Sendable {
         public let expression: Expression

@@ -21,6 +21,9 @@ public struct PatternPart: Sendable {
     public var conditions: [Expression] = []
     /// nil when all paths that match are wanted.
     public var selector: PathSelector?
+    /// Where the planner has joined several MATCH clauses, the one that it comes from, counted from 0. Only the
+    /// relationships of one clause must differ.
+    package var matchNumber = 0
 
     public init(
         pathVariable: String?, shortest: Shortest, nodes: [PatternNode], relationships: [PatternRelationship],

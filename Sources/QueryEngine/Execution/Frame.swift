@@ -79,6 +79,8 @@ final class Frame {
     var skippedInIndexCount = 0
     /// For the slot of a hash join, whether its equalities are true for all rows that it has made so far.
     var isJoinExact: [Slot: Bool] = [:]
+    /// By the numbers of their subplans.
+    var semiJoins: [Int: SemiJoin.State] = [:]
     var statistics = QueryStatistics()
     /// Set when the query is profiled.
     var profile: Profile?
@@ -168,6 +170,7 @@ final class Frame {
         let before = self.transaction
         if before === transaction { return before }
         use(transaction)
+        semiJoins = [:]
         for index in connections.indices { connections[index].reset() }
         return before
     }
@@ -209,6 +212,7 @@ final class Frame {
         for index in subplans.indices { subplans[index]?.argument.trim() }
         for index in connections.indices { connections[index].reset() }
         if !isJoinExact.isEmpty { isJoinExact = [:] }
+        if !semiJoins.isEmpty { semiJoins = [:] }
         instant = nil
         innerStatements.removeAll()
     }

@@ -164,17 +164,24 @@ private final class StoredCountOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let transaction = frame.transaction
-        let count: Int
-        switch plan.count {
-        case .nodes(nil): count = transaction.nodeCount()
-        case .nodes(let label?): count = transaction.token(.label, label).map { transaction.nodeCount(label: $0) } ?? 0
-        case .relationships(nil): count = transaction.relationshipCount()
-        case .relationships(let type?):
-            count = transaction.token(.relationshipType, type).map { transaction.relationshipCount(type: $0) } ?? 0
-        }
-        for slot in plan.slots { output.columns[slot.index].values.append(.integer(Int64(count))) }
+        let count = frame.count(plan.count)
+        for slot in plan.slots { output.columns[slot.index].values.append(count) }
         output.rowCount = 1
         return try flush()
+    }
+}
+
+extension Frame {
+    /// A number that the store keeps.
+    func count(_ stored: Step.StoredCount) -> Value {
+        let count =
+            switch stored {
+            case .nodes(nil): transaction.nodeCount()
+            case .nodes(let label?): transaction.token(.label, label).map { transaction.nodeCount(label: $0) } ?? 0
+            case .relationships(nil): transaction.relationshipCount()
+            case .relationships(let type?):
+                transaction.token(.relationshipType, type).map { transaction.relationshipCount(type: $0) } ?? 0
+            }
+        return .integer(Int64(count))
     }
 }

@@ -96,18 +96,27 @@ extension Frame {
         result.produce(.integer, outside.rowCount) { _ in 0 }
         let counts = result.cells.words
         do throws(GraphError) {
-            try run(subplan) { found in
+            try run(subplan, forAllOf: outside, numberedIn: row) { found in
                 for number in found.columns[row.index].ids { counts[Int(number)] &+= 1 }
                 return true
-            } fill: { argument in
-                argument.rowCount = 0
-                argument.append(all: outside, subplan.imports.filter { $0 != row })
-                argument.columns[row.index].ids.append(count: outside.rowCount) { UInt64($0) }
             }
             return true
         } catch {
             release(heldByteCount - heldBefore)
             return false
+        }
+    }
+
+    /// Runs a subplan for all rows of a batch at once.
+    ///
+    /// - Parameter row: the slot in which the subplan keeps the number of the outer row.
+    func run(
+        _ subplan: Subplan, forAllOf outside: Batch, numberedIn row: Slot, take: (Batch) throws(GraphError) -> Bool
+    ) throws(GraphError) {
+        try run(subplan, take: take) { argument in
+            argument.rowCount = 0
+            argument.append(all: outside, subplan.imports.filter { $0 != row })
+            argument.columns[row.index].ids.append(count: outside.rowCount) { UInt64($0) }
         }
     }
 

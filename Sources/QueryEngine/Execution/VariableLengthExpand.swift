@@ -22,7 +22,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
 
     private let plan: VariableLengthExpandPlan
     private let minimum: Int
-    private let maximum: Int
+    private var maximum = 0
     /// The nodes of the current path. Levels behind its end are kept for their memory.
     private var levels: [Level] = []
     private var path = RelationshipTrail()
@@ -38,7 +38,6 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     init(_ frame: Frame, next: Operator, _ plan: VariableLengthExpandPlan) {
         self.plan = plan
         minimum = plan.expansion.length?.minimum ?? 1
-        maximum = plan.expansion.length?.maximum ?? Int.max
         hopFilter = plan.expansion.hopTests.map { HopFilter($0, frame) }
         distances = DistancesToEnd(plan.expansion.direction)
         search = plan.expansion.wantsOnePath ? ShortestPathSearch(frame, plan.expansion.direction) : nil
@@ -51,6 +50,10 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         let types = frame.tokens(plan.types)
         self.types = types ?? []
+        maximum = plan.expansion.length?.maximum ?? .max
+        if case .integer(let bound)? = try plan.expansion.lengthBound?.evaluate(frame, 0) {
+            maximum = min(maximum, max(0, Int(bound)))
+        }
         // The query may have changed the graph since the last batch.
         distances.reset()
         for row in 0..<batch.rowCount {

@@ -15,12 +15,14 @@ struct Compiled: Sendable {
         case nodeProperty(Slot, Int)
         /// The same of a relationship.
         case relationshipProperty(Slot, Int)
+        /// The size of a list that an aggregation has just collected.
+        case size
         case other
 
         var isProperty: Bool {
             switch self {
             case .nodeProperty, .relationshipProperty: true
-            case .slot, .other: false
+            case .slot, .size, .other: false
             }
         }
     }
@@ -44,6 +46,15 @@ struct Compiled: Sendable {
 
     /// The integer 1.
     static let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
+
+    /// The size of the list that `collect` has put into a slot.
+    static func size(ofCollected slot: Slot) -> Compiled {
+        let evaluate: Evaluator = { frame, row in
+            guard case .list(let list) = frame.batch.columns[slot.index].values[row] else { return .null }
+            return .integer(Int64(list.elements.count))
+        }
+        return Compiled(evaluate: evaluate, slots: [slot], text: "size(#\(slot.index))", shape: .size)
+    }
 
     /// The content of a slot.
     static func reading(_ slot: Slot) -> Compiled {

@@ -43,7 +43,9 @@ extension ExpressionCompiler {
     /// Lets the steps of a pattern or subquery run for a whole batch, if they take each row on its own.
     ///
     /// - Parameter endsAtFirst: whether one match is enough. A batch looks for all, so it may follow only one relationship.
-    private mutating func prepareBatches(_ planner: Planner, endsAtFirst: Bool, _ offset: Int) {
+    private mutating func prepareBatches(_ planner: Planner, endsAtFirst: Bool, _ offset: Int, _ join: SemiJoin? = nil)
+    {
+        if let join { rowCounts[offset] = .rowCount(nil, row: join.node, join) }
         var hopCount = 0
         for step in planner.steps {
             switch step {
@@ -54,7 +56,7 @@ extension ExpressionCompiler {
         }
         guard locals.isEmpty, context.dialect == .cypher9, hopCount <= 1 || !endsAtFirst else { return }
         let row = context.slot(.node)
-        rowCounts[offset] = .rowCount(Subplan(planner.steps, needed: [row], context: context), row: row)
+        rowCounts[offset] = .rowCount(Subplan(planner.steps, needed: [row], context: context), row: row, join)
     }
 
     /// Plans a pattern with its WHERE.
@@ -82,7 +84,8 @@ extension ExpressionCompiler {
     mutating func exists(_ part: PatternPart, _ offset: Int) throws(GraphError) -> Predicate {
         if let test = try connection(part, offset) { return test }
         let (planner, locals) = try match(part, nil, mayDeclare: false, offset)
-        return exists(planner, locals, offset)
+        return exists(
+            planner, locals, offset, semiJoin([Clause(kind: .match([part], optional: false), offset: offset)]))
     }
 
     /// A faster test for a single relationship between two known nodes, or between a known node and any other. Of the
@@ -128,11 +131,16 @@ extension ExpressionCompiler {
         }
     }
 
-    private mutating func exists(_ planner: Planner, _ locals: [Subplan.Local], _ offset: Int) -> Predicate {
-        prepareBatches(planner, endsAtFirst: true, offset)
+    private mutating func exists(_ planner: Planner, _ locals: [Subplan.Local], _ offset: Int, _ join: SemiJoin?)
+        -> Predicate
+    {
+        prepareBatches(planner, endsAtFirst: true, offset, join)
         if context.rewords { planner.steps = RowMerging.rewrite(inner: planner.steps, needed: []) }
         let subplan = subplan(planner, needed: [], locals)
         return { frame, row throws(GraphError) in
+            if let join, let nodes = frame.nodes(of: join, forRowCount: 1) {
+                return Truth(nodes.contains(frame.batch.columns[join.node.index].ids[row]))
+            }
             var found = false
             try frame.run(subplan, row) { batch throws(GraphError) in
                 found = found || batch.rowCount > 0
@@ -144,7 +152,7 @@ extension ExpressionCompiler {
 
     mutating func exists(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Predicate {
         let (planner, locals) = try plan(body)
-        return exists(planner, locals, offset)
+        return exists(planner, locals, offset, body.branches.count == 1 ? semiJoin(body.branches[0]) : nil)
     }
 
     private func plan(_ body: QueryBody) throws(GraphError) -> (planner: Planner, locals: [Subplan.Local]) {
@@ -154,12 +162,14 @@ extension ExpressionCompiler {
         let (scope, locals) = inside()
         let planner = Planner(context, scope: scope)
         try planner.plan(body)
+        planner.dropUnreadValues()
         return (planner, locals)
     }
 
     mutating func count(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Evaluator {
         let (planner, locals) = try plan(body)
         prepareBatches(planner, endsAtFirst: false, offset)
+        if context.rewords, let stored = planner.storedRowCount { return { frame, _ in frame.count(stored) } }
         let subplan = subplan(planner, needed: planner.columns.map(\.slot), locals)
         return { frame, row throws(GraphError) in
             var count = 0

@@ -1,89 +1,6 @@
 internal import Cypher
-internal import FileSystem
 internal import GraphModel
-internal import Security
 internal import Storage
-
-/// The state that all parts share while one query is planned: the query itself, and the numbers for slots, names and
-/// subplans.
-final class PlanContext {
-    let source: [UInt8]
-    let dialect: Dialect
-    /// For counts and names. The plan must not keep it.
-    let transaction: Transaction
-    let options: QueryEngine.Options
-    var references = References()
-    var notifications: [QueryNotification] = []
-    /// What must hold in a transaction for the plan to be right there.
-    var assumptions: [Plan.Assumption] = []
-    var isWrite = false
-    /// What a client needs to run the plans inside expressions.
-    var privilege = Privilege.anybody
-    /// Whether a part of the statement commits by itself, and whether such a part writes.
-    var commitsParts = false
-    var partsWrite = false
-    /// Behind LOAD CSV, the slots with the results of `linenumber()` and `file()`, by these names.
-    var loadedRow: [String: Slot] = [:]
-    /// Counts calls of functions that return another value each time.
-    var randomCallCount = 0
-    private(set) var slotCount = 0
-    private(set) var localCount = 0
-    private(set) var subplanCount = 0
-
-    init(_ query: Query, _ transaction: Transaction, _ options: QueryEngine.Options) {
-        self.options = options
-        source = query.source
-        dialect = query.dialect
-        self.transaction = transaction
-    }
-
-    /// Whether the query may be planned in other words than its own: see `Rewording.swift`.
-    var rewords: Bool { dialect == .cypher9 && options.mergesRows }
-
-    /// The address at which the thread's stack is used up.
-    private let stackFloor = ThreadStack.floor
-    private var clauseCount = 0
-    /// The most clauses of one statement, with those of its subqueries. Planning takes longer than in proportion to
-    /// them: about 10 s for so many.
-    static let clauseCountMaximum = 10_000
-
-    /// Counts a clause that is planned on its own. Throws `.syntaxError` when there are too many.
-    func countClause(at offset: Int) throws(GraphError) {
-        if ThreadStack.position < stackFloor { throw fail("too many subqueries inside one another", at: offset) }
-        clauseCount += 1
-        if clauseCount <= Self.clauseCountMaximum { return }
-        throw fail(
-            "more than \(Self.clauseCountMaximum) clauses in one statement: split it, or send rows as a parameter to UNWIND",
-            at: offset)
-    }
-
-    /// A place in the frame for a variable that an expression binds, such as the x of `[x IN list | …]`.
-    func local() -> Int {
-        defer { localCount += 1 }
-        return localCount
-    }
-
-    /// The tests for connections between nodes in expressions, by number.
-    private(set) var connections: [(direction: Direction, types: [Int])] = []
-
-    func connection(_ direction: Direction, _ types: [Int]) -> Int {
-        connections.append((direction, types))
-        return connections.count - 1
-    }
-
-    /// A number for a new subplan.
-    func subplan() -> Int {
-        defer { subplanCount += 1 }
-        return subplanCount
-    }
-
-    func slot(_ holding: Slot.Holding) -> Slot {
-        defer { slotCount += 1 }
-        return Slot(index: slotCount, holding: holding)
-    }
-
-    func fail(_ message: String, at offset: Int) -> GraphError { .syntax(message, at: offset, in: source) }
-}
 
 /// Turns expressions into closures, once for each plan. Variables become slots, and names become numbers, so that an
 /// execution looks up no variable by its name. Common forms become a single closure.
@@ -190,13 +107,24 @@ struct ExpressionCompiler {
     }
 
     func substitution(_ expression: Expression) -> Slot? {
-        guard let found = substitutions.first(where: { $0.expression.isSame(as: expression) }) else { return nil }
+        guard let found = substitutions.first(where: { $0.expression.isSame(as: expression) }) else {
+            return knownSize(expression)
+        }
         // An expression around this one may bind another variable of the same name.
         if !locals.isEmpty {
             let variables = found.expression.variables
             if locals.contains(where: { variables.contains($0.name) }) { return nil }
         }
         return found.slot
+    }
+
+    /// The slot that has the value of `size(list)`, if the list has a ``Variable/size``.
+    private func knownSize(_ expression: Expression) -> Slot? {
+        guard case .function("size", false, let arguments) = expression.kind, arguments.count == 1,
+            case .variable(let name) = arguments[0].kind, local(name) == nil, unboundMessage == nil,
+            let list = scope.find(name), substitution(arguments[0]) ?? list.slot == list.slot
+        else { return nil }
+        return list.size
     }
 
     func local(_ name: String) -> Int? { locals.last { codeUnitsEqual($0.name, name) }?.index }

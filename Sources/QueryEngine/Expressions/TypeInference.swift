@@ -104,6 +104,7 @@ extension ExpressionCompiler {
         let found = types(of: expression)
         guard found.isDisjoint(with: wanted), !found.isEmpty else { return }
         throw .syntax(
-            "Type mismatch: \(rule), and this is \(found.text)", at: expression.offset, in: context.source, code: code)
+            "Type mismatch: \(rule), and this is \(found.text)", at: expression.offset, in: context.source,
+            code: code)
     }
 }

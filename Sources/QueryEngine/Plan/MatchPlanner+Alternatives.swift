@@ -5,7 +5,7 @@ internal import GraphModel
 struct AlternativeSeeks {
     /// The index of the condition.
     let condition: Int
-    /// For each alternative a planner whose conditions are its parts and the labels, and its look-up there.
+    /// For each alternative a planner whose conditions are its parts and those that help them, and its look-up there.
     let branches: [(alternative: Expression, planner: MatchPlanner, seek: SeekCandidate)]
 
     var rowCount: Double { branches.reduce(0) { $0 + $1.seek.rowCount } }
@@ -19,16 +19,20 @@ extension MatchPlanner {
     func alternativeSeeks(_ vertex: Int) -> AlternativeSeeks? {
         guard planner.context.dialect == .cypher9 else { return nil }
         let name = graph.vertices[vertex].name
-        let labels = conditions.filter { if case .hasLabels = $0.expression.kind { $0.names == [name] } else { false } }
         for (index, condition) in conditions.enumerated() where !condition.isSettled {
             let alternatives = condition.expression.disjuncts
             guard 2...Self.alternativeCountMaximum ~= alternatives.count, condition.names.contains(name),
                 condition.names.subtracting([name]).isSubset(of: available),
                 condition.expression.first(where: { $0.isRandom || $0.looksAround }) == nil
             else { continue }
+            // Alternative labels need the other conditions. Other alternatives need the labels.
+            let others = conditions.filter { other in
+                if case .hasLabels = other.expression.kind { return other.names == [name] }
+                return condition.expression.kind.alternativeLabels != nil
+            }
             let branches = alternatives.compactMap { alternative in
                 var own = self
-                own.conditions = labels + alternative.conjuncts.map(condition.with)
+                own.conditions = others + alternative.conjuncts.map(condition.with)
                 return own.seek(vertex: vertex).map { (alternative, own, $0) }
             }
             if branches.count == alternatives.count { return AlternativeSeeks(condition: index, branches: branches) }

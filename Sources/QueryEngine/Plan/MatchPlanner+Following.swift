@@ -42,11 +42,40 @@ extension MatchPlanner {
                     from: context.slot(.node), relationship: context.slot(.relationship), to: context.slot(.node))
                 try settle(&tests, of: edge, from: expansion.from)
                 if !tests.conditions.isEmpty { expansion.hopTests = tests }
+                expansion.lengthBound = try lengthBound(index)
             }
             planner.steps.append(.expand(expansion))
         }
         markFollowed(index)
         try test(isEnd: false)
+    }
+
+    /// The greatest length that a condition such as `length(p) <= $n` leaves for a variable length; nil without one. The
+    /// condition is still tested.
+    private func lengthBound(_ index: Int) throws(GraphError) -> Compiled? {
+        let paths = graph.paths.filter { $0.edges.contains(index) }.map(\.name)
+        func isLength(_ side: Expression) -> Bool {
+            guard case .function(let function, false, let arguments) = side.kind, arguments.count == 1,
+                case .variable(let name) = arguments[0].kind
+            else { return false }
+            let named = function == "length" ? paths : function == "size" ? [graph.edges[index].name] : []
+            return named.contains { codeUnitsEqual($0, name) }
+        }
+        for condition in conditions where planner.context.rewords {
+            guard case .compare(let written, let a, let b) = condition.expression.kind else { continue }
+            let (comparison, length, bound) = isLength(b) ? (written.turned, b, a) : (written, a, b)
+            guard isLength(length), bound.isConstant, [.equal, .lessOrEqual, .less].contains(comparison) else {
+                continue
+            }
+            let limit = try planner.compile(bound)
+            guard comparison == .less else { return limit }
+            let evaluate: Evaluator = { frame, row throws(GraphError) in
+                guard case .integer(let number) = try limit.evaluate(frame, row) else { return .null }
+                return .integer(max(number, 1) - 1)
+            }
+            return Compiled(evaluate: evaluate, slots: [], text: "\(limit.text) - 1")
+        }
+        return nil
     }
 
     /// Takes the conditions on each relationship or node of a variable length, such as `all(x IN r WHERE …)`. The walk
@@ -145,9 +174,10 @@ extension MatchPlanner {
     }
 
     /// Whether two relationships of the pattern might be found as the same one although they must differ.
-    private func mayBeSame(_ first: Int, _ second: Int) -> Bool {
+    func mayBeSame(_ first: Int, _ second: Int) -> Bool {
         if let runs, !runs.mustDiffer(first, second) { return false }
         let (a, b) = (graph.edges[first], graph.edges[second])
+        if a.matchNumber != b.matchNumber { return false }
         // A relationship on a shortest path may occur again in the rest of the pattern.
         if a.shortest != .none || b.shortest != .none { return false }
         if a.pattern.types.isEmpty || b.pattern.types.isEmpty { return true }

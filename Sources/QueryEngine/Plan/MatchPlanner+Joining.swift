@@ -29,9 +29,46 @@ extension MatchPlanner {
         }
     }
 
+    /// Finds the whole part of the pattern around a vertex on its own, and joins it with the rows by that vertex's
+    /// equalities. Returns false where that costs more than a table of the vertex's nodes would.
+    mutating func joinPart(around vertex: Int, _ edges: Set<Int>) throws(GraphError) -> Bool {
+        let vertices = graph.connected(with: [vertex])
+        let own = edges.filter { vertices.contains(graph.edges[$0].from) }
+        guard planner.context.rewords, scannedCount > 4, !own.isEmpty, vertices.isDisjoint(with: bound),
+            !equalities(of: vertex).isEmpty, !own.contains(where: { isBound(edge: $0) }),
+            graph.edges.allSatisfy({ $0.pattern.length == nil && $0.shortest == .none })
+        else { return false }
+        let names = Set(vertices.map { graph.vertices[$0].name } + own.map { graph.edges[$0].name })
+        let moved = conditions.indices.filter { index in
+            let condition = conditions[index].expression
+            return !conditions[index].isSettled && condition.isPlainCondition && condition.variables.isSubset(of: names)
+        }
+        var part = self
+        (part.conditions, part.bound, part.available, part.done) = (moved.map { conditions[$0] }, [], [], [])
+        (part.sampledShares, part.scannedCount) = ([:], 0)
+        guard part.leastWork(vertices.sorted(), own) < 2 * population(vertex).count,
+            var join = try join(vertex, label: nil, takesTests: false)
+        else { return false }
+        let outside = planner.steps
+        planner.steps = []
+        try part.follow(own)
+        join.part = planner.steps
+        planner.steps = outside + [.join(join)]
+        for index in moved { conditions[index].isSettled = true }
+        for index in own.sorted() {
+            for other in done.sorted() where !own.contains(other) && mayBeSame(index, other) {
+                let sides = [index, other].map { Expression(.variable(graph.edges[$0].name), at: 0) }
+                try planner.add(filter: Expression(.compare(.notEqual, sides[0], sides[1]), at: 0))
+            }
+            markFollowed(index)
+        }
+        try test(isEnd: false)
+        return true
+    }
+
     /// A table of nodes in place of the scan for a vertex; nil when no equality connects it with the rows, and it has no
     /// conditions of its own that each row would test again.
-    mutating func join(_ vertex: Int, label: String?) throws(GraphError) -> Step.Join? {
+    mutating func join(_ vertex: Int, label: String?, takesTests: Bool = true) throws(GraphError) -> Step.Join? {
         var join = Step.Join(slot: graph.vertices[vertex].slot, label: label)
         for equality in equalities(of: vertex) {
             let (own, other) = (try planner.compile(equality.own), try planner.compile(equality.other))
@@ -42,7 +79,7 @@ extension MatchPlanner {
             join.rowKeys.append(other)
             conditions[equality.condition].joinedSlot = join.slot
         }
-        for index in !join.nodeKeys.isEmpty || scannedCount > 4 ? ownConditions(of: vertex) : [] {
+        for index in takesTests && (!join.nodeKeys.isEmpty || scannedCount > 4) ? ownConditions(of: vertex) : [] {
             var compiler = planner.compiler()
             let test = try compiler.compilePredicate(conditions[index].expression)
             guard test.slots == [join.slot], !test.isRandom else { continue }

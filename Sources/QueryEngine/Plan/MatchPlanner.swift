@@ -26,7 +26,13 @@ struct MatchPlanner {
     /// Whether nodes are scanned for each match of another part of the pattern.
     private(set) var hasCartesianProduct = false
     /// The most nodes with which a part of the pattern has begun so far. There may be so many rows.
-    private(set) var scannedCount = 0.0
+    var scannedCount = 0.0 {
+        didSet {
+            if scannedCount >= Double(planner.options.sampledRowCountMinimum) { planner.context.expectsManyRows = true }
+        }
+    }
+    /// For vertices and edges by name, the share of their entities that meets their conditions. Empty without samples.
+    var sampledShares: [String: Double] = [:]
 
     struct Condition {
         let expression: Expression
@@ -174,6 +180,7 @@ struct MatchPlanner {
                 try follow(index)
             } else {
                 try start(among: vertices, or: left)
+                left.subtract(done)
             }
         }
     }
@@ -208,35 +215,35 @@ struct MatchPlanner {
         if isBound(edge: index) { return -2 }
         if edge.shortest != .none { return 1e7 }
         if bound.contains(edge.from) && bound.contains(edge.to) { return edge.pattern.length == nil ? -1 : 1e6 }
-        let nodes = Double(max(planner.transaction.nodeCount(), 1))
-        var relationships = 0
-        if edge.pattern.types.isEmpty { relationships = planner.transaction.relationshipCount() }
-        for type in edge.pattern.types {
-            if let token = planner.transaction.token(.relationshipType, type) {
-                relationships += planner.transaction.relationshipCount(type: token)
-            }
-        }
-        var cost = Double(relationships) / nodes * (edge.pattern.direction == .both ? 2 : 1)
+        var cost = relationshipCount(edge.pattern) / Double(max(planner.transaction.nodeCount(), 1))
         let end = bound.contains(edge.from) ? edge.to : edge.from
-        cost *= selectivity(end)
+        cost *= selectivity(end) * (sampledShares[edge.name] ?? 1)
+        // In doubt, joined clauses keep their order.
+        cost *= Double(1 + edge.matchNumber)
         return edge.pattern.length == nil ? cost : cost * 1000 + 1000
+    }
+
+    /// The number of relationships with one of the pattern's types. Without a direction each counts twice.
+    func relationshipCount(_ pattern: PatternRelationship) -> Double {
+        Double(planner.relationshipCount(pattern.types) * (pattern.direction == .both ? 2 : 1))
     }
 
     /// Roughly the share of all nodes that satisfy the labels and property conditions of a vertex.
     private func selectivity(_ vertex: Int) -> Double {
         let nodes = Double(max(planner.transaction.nodeCount(), 1))
+        let sampled = sampledShares[graph.vertices[vertex].name]
         var share = 1.0
         for condition in conditions where condition.names == [graph.vertices[vertex].name] {
             if case .hasLabels(_, let labels) = condition.expression.kind {
                 for label in labels { share = min(share, Double(count(label)) / nodes) }
-            } else if case .compare(.equal, _, _) = condition.expression.kind {
+            } else if sampled == nil, case .compare(.equal, _, _) = condition.expression.kind {
                 share *= 0.1
             }
         }
-        return share
+        return share * (sampled ?? 1)
     }
 
-    private func count(_ label: String) -> Int {
+    func count(_ label: String) -> Int {
         planner.transaction.token(.label, label).map { planner.transaction.nodeCount(label: $0) } ?? 0
     }
 
@@ -311,7 +318,17 @@ struct MatchPlanner {
             scannedCount = max(scannedCount, seeks.rowCount)
             return try bind(vertex)
         }
-        if let bestSeek, bestSeek.seek.rowCount <= best.cost {
+        let isJoinedByIndex = bestSeek.map { $0.seek.rowCount <= 8 && !equalities(of: $0.vertex).isEmpty } ?? false
+        for vertex in candidates where !isJoinedByIndex && !bound.isEmpty {
+            if try joinPart(around: vertex, edges) { return }
+        }
+        if bestSeek?.seek.rowCount ?? 0 > best.cost { bestSeek = nil }
+        if bestSeek?.seek.isGuessed != true,
+            let other = betterStart(than: bestSeek?.vertex ?? best.vertex, finding: limit, among: candidates, edges)
+        {
+            return try start(among: [other])
+        }
+        if let bestSeek {
             try add(bestSeek.seek, graph.vertices[bestSeek.vertex].slot, of: graph.vertices[bestSeek.vertex].name)
             scannedCount = max(scannedCount, bestSeek.seek.rowCount)
             return try bind(bestSeek.vertex)
@@ -338,8 +355,13 @@ struct MatchPlanner {
     }
 
     /// Whether a seek would walk a large part of its index again for each of many rows, where an equality of the vertex's own
-    /// leaves far fewer nodes once and for all.
+    /// leaves far fewer nodes once and for all. The same for one that finds many nodes by only some of a join's keys.
     private func isWorseThanTable(_ seek: SeekCandidate, _ vertex: Int) -> Bool {
+        if case .equal = seek.probe {
+            let keys = equalities(of: vertex).map(\.condition)
+            return seek.rowCount > 8 && scannedCount * seek.rowCount > 16 * population(vertex).count
+                && !Set(keys).isSubset(of: seek.conditions)
+        }
         guard scannedCount > max(4, seek.rowCount / 100), case .range = seek.probe else { return false }
         return ownConditions(of: vertex).contains {
             if case .compare(.equal, _, _) = conditions[$0].expression.kind { true } else { false }

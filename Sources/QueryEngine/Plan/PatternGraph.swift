@@ -21,6 +21,8 @@ struct PatternGraph {
         let shortest: PatternPart.Shortest
         /// For a repeated pattern, its nodes and relationships: outside of it each is a list.
         var groups: [Variable] = []
+        /// The `matchNumber` of its part.
+        var matchNumber = 0
 
         func other(than vertex: Int) -> Int { vertex == from ? to : from }
     }
@@ -66,6 +68,7 @@ extension Planner {
             for (index, relationship) in part.relationships.enumerated() {
                 edges.append(graph.edges.count)
                 try edge(relationship, from: vertices[index], to: vertices[index + 1], part.shortest, outer, &graph)
+                graph.edges[graph.edges.count - 1].matchNumber = part.matchNumber
             }
             graph.conditions += part.conditions.flatMap(\.conjuncts)
             guard let name = part.pathVariable else { continue }

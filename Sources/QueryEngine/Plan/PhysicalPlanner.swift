@@ -150,7 +150,10 @@ struct PhysicalPlanner {
             return ScanPlan(slot: slot, name: context.references.name(.label, label), carried: carried)
         case .join(let join):
             let label = join.label.map { context.references.name(.label, $0) }
-            return JoinedScanPlan(scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join)
+            let produced = Self.sorted(after.intersection(step.writes).union([join.slot]))
+            return JoinedScanPlan(
+                scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join,
+                part: join.part.isEmpty ? nil : subplan(join.part, produced), produced: produced)
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
             return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
@@ -183,6 +186,10 @@ struct PhysicalPlanner {
             return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
         case .project(let items): return ProjectPlan(parts: [items])
         case .aggregate(let keys, let aggregates): return AggregatePlan(keys: keys, aggregates: aggregates)
+        case .aggregateEach(let inner, let aggregates, let row):
+            let read = Step.aggregate(keys: [], aggregates: aggregates).reads
+            return AggregateEachPlan(
+                subplan: subplan(inner, Self.sorted(read) + [row]), row: row, aggregates: aggregates)
         case .distinct(let slots): return DistinctPlan(keys: slots.map(Compiled.reading), slots: all)
         case .sort(let keys, let skip, let limit):
             return SortPlan(

@@ -22,6 +22,9 @@ extension Planner {
         }
     }
 
+    /// The stored number of the plan's rows; nil unless it only lists entities.
+    var storedRowCount: Step.StoredCount? { countableSource(before: steps.count)?.count }
+
     /// The stored number of the rows before an aggregation. nil unless these steps are the beginning of the plan and
     /// only list entities.
     private func countableSource(before end: Int) -> (range: ClosedRange<Int>, count: Step.StoredCount, slots: [Slot])?
@@ -51,7 +54,23 @@ extension Planner {
     func countDegrees(asPart: Bool = false) {
         guard options.mergesRows else { return }
         testAbsenceByDegrees()
+        testPresenceByDegrees()
         replaceCountedExpansions(mayDropGrouping: !asPart)
+    }
+
+    /// Keeps the nodes with relationships in place of an expansion of which nothing is read, before DISTINCT or the like.
+    private func testPresenceByDegrees() {
+        guard context.rewords, let end = steps.firstIndex(where: { $0.ignoresEqualRows != nil }),
+            steps[end].ignoresEqualRows == true
+        else { return }
+        let projections = steps[..<end].reversed().prefix { if case .project = $0 { $0.isRowByRow } else { false } }
+        let behind = end - projections.count
+        guard let found = LabelledExpansion(endOf: steps[..<behind]), found.isPlain,
+            let used = usedRelationships(of: found),
+            steps.liveSlots(after: Set(columns.map(\.slot)))[behind].isDisjoint(with: steps[found.start].writes)
+        else { return }
+        let count = used.reduce(degree(found)) { $0.less($1) }
+        steps[found.start..<behind] = [.filter(count.test(isConnected: true), isLenient: false)]
     }
 
     /// Leaves out the nodes with relationships before `OPTIONAL MATCH (a)-[r]->() WITH … WHERE r IS NULL`.
@@ -61,7 +80,7 @@ extension Planner {
                 case .filter(let predicate, false) = steps[index + 1],
                 case .isNull(.column(let slot))? = predicate.vector,
                 nulls.contains(slot), let found = LabelledExpansion(endOf: inner[...]), found.start == 0,
-                found.isPlain
+                found.isPlain, found.expansion.unique.isEmpty
             else { continue }
             steps.insert(.filter(degree(found).test(isConnected: false), isLenient: false), at: index)
         }
@@ -96,8 +115,8 @@ extension Planner {
         /// The index of its step.
         let start: Int
 
-        /// Whether its rows are as many as the degree of its node says.
-        var isPlain: Bool { expansion.length == nil && !expansion.isInto && expansion.unique.isEmpty }
+        /// Whether its rows are as many as the degree of its node says, less the relationships that they must not use.
+        var isPlain: Bool { expansion.length == nil && !expansion.isInto }
 
         init?(endOf steps: ArraySlice<Step>) {
             var (start, tests) = (steps.count - 1, [CompiledPredicate]())
@@ -119,7 +138,13 @@ extension Planner {
     ) -> [Step]? {
         let expansion = counted.expansion
         let found = [expansion.to, expansion.relationship]
-        guard counted.isPlain, !aggregates.isEmpty,
+        // These see each row that has a relationship once, which is enough for them.
+        let others = aggregates.filter { aggregate in
+            !isOptional && context.rewords && aggregate.ignoresEqualRows && aggregate.parameter == nil
+                && aggregate.argument?.slots.isDisjoint(with: found) == true
+        }
+        let aggregates = aggregates.filter { aggregate in !others.contains { $0.slot == aggregate.slot } }
+        guard counted.isPlain, !aggregates.isEmpty, let used = usedRelationships(of: counted),
             keys.allSatisfy({ !$0.expression.isRandom && $0.expression.slots.isDisjoint(with: found) }),
             aggregates.allSatisfy({ aggregate in
                 aggregate.function == .count && !aggregate.isDistinct
@@ -127,11 +152,12 @@ extension Planner {
                         || aggregate.argumentSlot.map { found.contains($0) || $0 == expansion.from } ?? false)
             })
         else { return nil }
-        let (node, count) = (expansion.from, degree(counted))
+        let (node, count) = (expansion.from, used.reduce(degree(counted)) { $0.less($1) })
         // A node without relationships makes no group, unless the match is optional.
         let filter: [Step] =
-            isOptional || keys.isEmpty ? [] : [.filter(count.test(isConnected: true), isLenient: false)]
-        if mayDropGrouping, isGroupOfItsOwn(node, keys, before: start) {
+            isOptional || keys.isEmpty && others.isEmpty
+            ? [] : [.filter(count.test(isConnected: true), isLenient: false)]
+        if mayDropGrouping, others.isEmpty, isGroupOfItsOwn(node, keys, before: start) {
             var (items, copies) = (aggregates.map { (expression: count, slot: $0.slot) }, [Step]())
             for key in keys {
                 if key.slot.isID { copies.append(.entity(from: node, to: key.slot)) } else { items.append(key) }
@@ -143,7 +169,29 @@ extension Planner {
                 function: .sum, argument: count, argumentSlot: nil, isDistinct: false, slot: aggregate.slot,
                 text: "\(aggregate.text) from \(count.text)")
         }
-        return filter + [.aggregate(keys: keys, aggregates: sums)]
+        return filter + [.aggregate(keys: keys, aggregates: sums + others)]
+    }
+
+    /// The earlier relationships of the pattern, each of which may be among those of the degree. nil when the nodes of the
+    /// rows do not tell that.
+    private func usedRelationships(of counted: LabelledExpansion) -> [UsedRelationship]? {
+        let own = counted.expansion
+        let used = own.unique.compactMap { other -> UsedRelationship? in
+            for case .expand(let earlier) in steps where earlier.relationship == other.slot {
+                guard context.dialect == .cypher9, earlier.length == nil,
+                    own.types.isEmpty
+                        || !earlier.types.isEmpty
+                            && earlier.types.allSatisfy({ type in own.types.contains { codeUnitsEqual($0, type) } })
+                else { return nil }
+                // Two directed relationships have their corresponding ends here.
+                var ends = other.onlyWhereToIs.map { (near: other.onlyWhereFromIs ?? own.from, far: $0) }
+                if own.direction == .both, own.from == earlier.from { ends = (earlier.from, earlier.to) }
+                if own.direction == .both, own.from == earlier.to { ends = (earlier.to, earlier.from) }
+                return ends.map { UsedRelationship(node: own.from, near: $0.near, far: $0.far, labels: counted.labels) }
+            }
+            return nil
+        }
+        return used.count == own.unique.count ? used : nil
     }
 
     /// The number of rows that an expansion would make for each node.
@@ -187,7 +235,34 @@ extension Planner {
     }
 }
 
+/// A relationship that a row has already. It is among those of `node` if `near` is that node and `far` has the labels.
+private struct UsedRelationship {
+    let node: Slot
+    let near: Slot
+    let far: Slot
+    let labels: [Int]
+}
+
 extension Compiled {
+    /// A degree, less 1 where it includes the relationship.
+    fileprivate func less(_ used: UsedRelationship) -> Compiled {
+        let isAmong = used.labels.reduce(VectorExpression.compare(.equal, .column(used.node), .column(used.near))) {
+            .and($0, .label(used.far, name: $1))
+        }
+        return Compiled(
+            evaluate: { frame, row throws(GraphError) in
+                func id(_ slot: Slot) -> UInt64 { frame.batch.columns[slot.index].ids[row] }
+                let degree = try evaluate(frame, row)
+                guard case .integer(let count) = degree, id(used.node) == id(used.near),
+                    used.labels.allSatisfy({ frame.transaction.hasLabel(frame.token($0), NodeID(id(used.far))) })
+                else { return degree }
+                return .integer(count - 1)
+            }, slots: slots.union(used.labels.isEmpty ? [used.near] : [used.near, used.far]), text: text,
+            vector: vector.map {
+                .arithmetic(.subtract, $0, .choice(isAmong, .literal(.integer(1)), .literal(.integer(0))))
+            })
+    }
+
     /// Whether a degree is above 0, or the opposite.
     fileprivate func test(isConnected: Bool) -> CompiledPredicate {
         CompiledPredicate(

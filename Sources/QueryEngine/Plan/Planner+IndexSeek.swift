@@ -13,6 +13,8 @@ struct SeekCandidate {
     var conditions: [Int] = []
     /// The expected number of entities.
     var rowCount = 0.0
+    /// Whether it is a range whose bounds the planner does not know. It may then find far fewer entities than expected.
+    var isGuessed = false
 
     enum Probe {
         case equal
@@ -61,7 +63,7 @@ extension MatchPlanner {
         }
         let demands = demands(on: element)
         if demands.isEmpty { return nil }
-        var best: SeekCandidate?
+        var candidates: [SeekCandidate] = []
         for name in names {
             guard let token = planner.transaction.token(kind, name) else { continue }
             for keys in indexes(token) {
@@ -73,10 +75,17 @@ extension MatchPlanner {
                     : planner.transaction.index(relationshipType: token, keys: keys)
                 guard let index else { continue }
                 candidate.rowCount = estimate(candidate, planner.transaction.statistics(index))
-                if best.map({ candidate.rowCount < $0.rowCount }) ?? true { best = candidate }
+                refineEstimate(&candidate, in: index)
+                candidates.append(candidate)
             }
         }
-        return best
+        let areLarge = candidates.allSatisfy {
+            !$0.isGuessed && $0.rowCount >= Double(planner.options.sampledRowCountMinimum)
+        }
+        for index in candidates.indices where candidates.count > 1 && areLarge && kind == .label {
+            if let count = sampledRowCount(candidates[index], of: element) { candidates[index].rowCount = count }
+        }
+        return candidates.min { $0.rowCount < $1.rowCount }
     }
 
     /// Chooses conditions for the keys of an index. The index contains only entities that have all of its properties,
@@ -140,6 +149,33 @@ extension MatchPlanner {
             return max(entries * share * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
         case .prefix: return max(entries * 0.05 * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
         }
+    }
+
+    /// Counts the entries of a range between literals, if they are few.
+    private func refineEstimate(_ candidate: inout SeekCandidate, in index: SchemaRuleID) {
+        let limit = planner.options.sampledRowCountMinimum
+        var isKnown = true
+        func value(_ expression: Expression) -> Value {
+            if case .literal(let value) = expression.kind { return value }
+            isKnown = false
+            return .null
+        }
+        let leading = candidate.leading.map(value)
+        var range: IndexRange?
+        switch candidate.probe {
+        case .equal, .list: return
+        case .range(let lower, let upper):
+            let bounds = [lower, upper].map { $0.map { IndexRange.Bound(value($0.0), isIncluded: $0.isIncluded) } }
+            range = .between(bounds[0], bounds[1], after: leading)
+        case .prefix(let text):
+            if case .string(let prefix) = value(text) { range = .prefix(prefix.text, after: leading) }
+        }
+        candidate.isGuessed = !isKnown
+        guard let range, isKnown, planner.context.rewords, candidate.rowCount >= Double(limit) else { return }
+        var (cursor, found) = (IndexCursor(), ContiguousArray<UInt64>())
+        let hasMore = try? planner.transaction.scan(
+            index, range, order: .ascending, cursor: &cursor, limit: limit, into: &found)
+        if hasMore == false { candidate.rowCount = Double(max(found.count, 1)) }
     }
 
     /// The conditions on the properties of an element that compare them with something already known.

@@ -11,19 +11,11 @@ extension Planner {
         _ parts: [PatternPart], _ filter: Expression?, isOptional: Bool, _ offset: Int, mustConnect: Bool = true
     ) throws(GraphError) {
         let outer = scope
+        var planner = try matchPlanner(parts, filter, connectedAt: mustConnect ? offset : nil)
+        let graph = planner.graph
         // Conversions of earlier values are steps of their own and stay outside of an optional part.
-        let graph = try patternGraph(parts)
-        if context.dialect == .cypher18, mustConnect, !outer.visible.isEmpty { try requireConnected(graph, offset) }
-        var conditions = graph.conditions
-        for conjunct in filter?.conjuncts ?? [] {
-            try refuseAggregates(in: conjunct)
-            try compiler().require(conjunct, .boolean, "WHERE takes a condition")
-            if context.rewords, let prefix = conjunct.impliedPrefix { conditions.append(prefix) }
-            conditions.append(context.rewords ? conjunct.asLabelTest(scope) : conjunct)
-        }
         let outside = steps
         if isOptional { steps = [] }
-        var planner = MatchPlanner(self, graph, outer: outer, conditions)
         if let selected = parts.first(where: { $0.selector != nil }), parts.count > 1 {
             throw fail("a path with a selector is the only one of its MATCH: write another MATCH", at: selected.offset)
         }
@@ -32,7 +24,9 @@ extension Planner {
         } else {
             try planner.plan()
         }
-        if planner.hasCartesianProduct { context.notify(.cartesianProduct, at: offset) }
+        // Who writes a MATCH for each part asks for their product.
+        let hasComma = zip(parts, parts.dropFirst()).contains { $0.matchNumber == $1.matchNumber }
+        if planner.hasCartesianProduct, hasComma { context.notify(.cartesianProduct, at: offset) }
         if isOptional {
             let nulls = scope.variables.filter { outer.find($0.name) == nil }.map(\.slot)
             steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]
@@ -48,6 +42,31 @@ extension Planner {
         for edge in graph.edges { found.add(Variable(name: edge.name, slot: edge.slot, type: .any)) }
         for path in graph.paths { found.add(Variable(name: path.name, slot: path.slot, type: .path)) }
         scope.removeHidden()
+    }
+
+    /// Checks a MATCH and declares its variables. The planner that it returns adds the steps.
+    ///
+    /// - Parameter offset: where Cypher 1.8 refuses parts that are not connected to a known element; nil allows them.
+    func matchPlanner(
+        _ parts: [PatternPart], _ filter: Expression?, connectedAt offset: Int? = nil
+    ) throws(GraphError) -> MatchPlanner {
+        let outer = scope
+        let graph = try patternGraph(parts)
+        if context.dialect == .cypher18, let offset, !outer.visible.isEmpty { try requireConnected(graph, offset) }
+        var conditions = graph.conditions
+        for conjunct in filter?.conjuncts ?? [] {
+            try refuseAggregates(in: conjunct)
+            try compiler().require(conjunct, .boolean, "WHERE takes a condition")
+            guard context.rewords else {
+                conditions.append(conjunct)
+                continue
+            }
+            for part in context.simplified(conjunct) {
+                if let prefix = part.impliedPrefix { conditions.append(prefix) }
+                conditions.append(part.asLabelTest(scope))
+            }
+        }
+        return MatchPlanner(self, graph, outer: outer, conditions)
     }
 
     /// The slot of an element of the last MATCH, whether it has a name or not.

@@ -79,7 +79,8 @@ extension Planner {
         for item in items {
             if case .variable(let name) = item.expression.kind {
                 let known = try compiler().variable(name, item.offset)
-                variables.append(Variable(name: item.name, slot: known.slot, type: known.type, types: known.types))
+                variables.append(
+                    Variable(name: item.name, slot: known.slot, type: known.type, types: known.types, size: known.size))
                 continue
             }
             let slot = context.slot(.value)
@@ -118,16 +119,17 @@ extension Planner {
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
         context.loadedRow = [:]
+        let sizes = context.rewords ? addSizes(of: aggregates, &substitutions) : [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {
             if let slot = substitutions.first(where: { $0.expression.isSame(as: item.expression) })?.slot {
-                variables[index] = Variable(name: item.name, slot: slot, type: .any)
+                variables[index] = Variable(name: item.name, slot: slot, type: .any, size: sizes[slot])
                 continue
             }
             var compiler = compiler()
             // Beside an aggregate a key can only be used if it is simple: a.x + count(*) is clear, a.x + b.x + count(*)
             // is not.
-            compiler.substitutions = substitutions.filter { $0.expression.isAggregate || $0.expression.isSimple }
+            compiler.substitutions = substitutions.filter { $0.expression.containsAggregate || $0.expression.isSimple }
             compiler.unboundMessage = { "`\($0)` stands beside an aggregate: make it an item of its own to group by" }
             let slot = context.slot(.value)
             computed.append((try compiler.compile(item.expression), slot))
@@ -135,6 +137,35 @@ extension Planner {
         }
         if !computed.isEmpty { steps.append(.project(computed)) }
         return (variables.compactMap { $0 }, substitutions)
+    }
+
+    /// Gives the size of each collected list a slot of its own, and returns these by the slots of the lists.
+    private func addSizes(
+        of aggregates: [Step.Aggregate], _ substitutions: inout [(expression: Expression, slot: Slot)]
+    ) -> [Slot: Slot] {
+        let lists = Set(aggregates.filter { $0.function == .collect }.map(\.slot))
+        var sizes: [Slot: Slot] = [:]
+        var items: [(expression: Compiled, slot: Slot)] = []
+        for (call, list) in substitutions where lists.contains(list) {
+            let slot = context.slot(.value)
+            sizes[list] = slot
+            items.append((.size(ofCollected: list), slot))
+            substitutions.append((Expression(.function("size", distinct: false, [call]), at: call.offset), slot))
+        }
+        if !items.isEmpty { steps.append(.project(items)) }
+        return sizes
+    }
+
+    /// Whether an aggregate gives what `count(*)` gives.
+    private func countsRows(_ aggregate: Expression) -> Bool {
+        guard context.rewords, case .function(let name, false, let arguments) = aggregate.kind, arguments.count == 1
+        else { return false }
+        switch (name, arguments[0].kind) {
+        case ("sum", .literal(.integer(1))): return true
+        case ("count", .literal(let value)): return !value.isNull
+        case ("count", .variable(let name)): return scope.find(name)?.pathParts != nil
+        default: return false
+        }
     }
 
     private func collectAggregates(
@@ -153,7 +184,7 @@ extension Planner {
         var function = Step.Aggregate.Function.count
         var isDistinct = false
         var parameter: Compiled?
-        if case .function(let name, let distinct, let arguments) = expression.kind {
+        if case .function(let name, let distinct, let arguments) = expression.kind, !countsRows(expression) {
             let count = name.hasPrefix("percentile") ? 2 : 1
             guard let known = Step.Aggregate.Function(rawValue: name), arguments.count == count else {
                 throw compiler().wrongCount(name, "\(count)", arguments.count, expression.offset)

@@ -7,8 +7,33 @@ extension Planner {
     /// Plans a subquery that runs for each row. It sees only the variables that it imports, by a WITH at its beginning
     /// or by the list before its brace.
     func subquery(_ body: QueryBody, _ imports: [String]?, _ offset: Int) throws(GraphError) {
-        let (inner, outputs) = try planInside(body, imports, offset)
-        steps.append(.apply(inner, outputs: outputs, isUnit: outputs.isEmpty))
+        let inner = try planInside(body, imports, offset)
+        if let own = withoutApply(inner) {
+            steps += own
+            for column in inner.columns { add(column.name, in: column.slot) }
+            return
+        }
+        let (step, outputs) = addColumns(of: inner)
+        steps.append(.apply([step], outputs: outputs, isUnit: outputs.isEmpty))
+    }
+
+    /// Steps that do for whole batches what the subquery does for each row; nil when there are none.
+    private func withoutApply(_ inner: Planner) -> [Step]? {
+        guard context.rewords, !context.isWrite, !context.commitsParts, !inner.columns.isEmpty else { return nil }
+        // At the beginning of a query there is only one row.
+        if isOutermost, steps.isEmpty { return inner.steps }
+        func isPlain(_ step: Step) -> Bool { if case .sort = step { false } else { step.isRowByRow } }
+        guard let end = inner.steps.firstIndex(where: { !isPlain($0) }) else { return inner.steps }
+        let (before, behind) = (Array(inner.steps[..<end]), inner.steps[(end + 1)...])
+        guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty, behind.allSatisfy(isPlain),
+            // These would keep the values of a whole batch at once.
+            aggregates.allSatisfy({ !$0.isDistinct && $0.function != .collect && $0.parameter == nil }),
+            // On its own, a row's search for extremes need not follow every path.
+            !aggregates.allSatisfy(\.ignoresEqualRows)
+                || before.count(where: { !$0.writes.isEmpty }) <= 1
+                    && !before.contains(where: { if case .expand(let own) = $0 { own.length != nil } else { false } })
+        else { return nil }
+        return [.aggregateEach(before, aggregates, row: context.slot(.node))] + behind
     }
 
     /// Plans CALL { … } IN TRANSACTIONS. Its parts see what the database has when they begin, and the statement around
@@ -28,21 +53,19 @@ extension Planner {
         context.commitsParts = true
         let rowCount = try batches.rowCount.map { expression throws(GraphError) in try compile(expression) }
         let seconds = try batches.retries?.seconds.map { expression throws(GraphError) in try compile(expression) }
-        let (inner, outputs) = try planInside(body, imports, offset)
+        let (inner, outputs) = addColumns(of: try planInside(body, imports, offset))
         if context.isWrite { context.partsWrite = true }
         context.isWrite = false
         let status = try batches.status.map { name throws(GraphError) in try declare(name, .any, at: batches.offset) }
         steps.append(
             .inTransactions(
                 .init(
-                    steps: inner, outputs: outputs, rowCount: rowCount, onError: batches.onError,
+                    steps: [inner], outputs: outputs, rowCount: rowCount, onError: batches.onError,
                     retries: batches.retries != nil, retrySeconds: seconds, status: status)))
     }
 
-    /// Plans the inside of a subquery, and adds its columns to the scope.
-    private func planInside(
-        _ body: QueryBody, _ imports: [String]?, _ offset: Int
-    ) throws(GraphError) -> (steps: [Step], outputs: [Slot]) {
+    /// Plans the inside of a subquery.
+    private func planInside(_ body: QueryBody, _ imports: [String]?, _ offset: Int) throws(GraphError) -> Planner {
         var inside = Scope()
         if let imports {
             for name in imports where name != "*" {
@@ -57,27 +80,28 @@ extension Planner {
             try inner.plan(body)
             inner.improveAsPart()
         }
-        var outputs: [Slot] = []
-        for column in inner.columns {
-            guard scope.find(column.name) == nil else {
-                throw fail("Variable `\(column.name)` already declared in outer scope", at: offset)
-            }
-            outputs.append(column.slot)
+        if let column = inner.columns.first(where: { scope.find($0.name) != nil }) {
+            throw fail("Variable `\(column.name)` already declared in outer scope", at: offset)
         }
+        return inner
+    }
+
+    /// Adds the columns of a subquery to the scope, and returns the step that fills them.
+    private func addColumns(of inner: Planner) -> (step: Step, outputs: [Slot]) {
         // A returned variable that was imported still has its outer slot. So every column gets a new slot.
-        var renamed: [Slot] = []
-        for (index, column) in inner.columns.enumerated() {
-            let slot = context.slot(outputs[index].holding)
-            renamed.append(slot)
-            let type: VariableType =
-                switch slot.holding {
-                case .node: .node
-                case .relationship: .relationship
-                case .value: .any
-                }
-            scope.add(Variable(name: column.name, slot: slot, type: type))
-        }
-        return ([.union([.init(steps: inner.steps, columns: outputs)], outputs: renamed)], renamed)
+        let outputs = inner.columns.map { context.slot($0.slot.holding) }
+        for (column, slot) in zip(inner.columns, outputs) { add(column.name, in: slot) }
+        return (.union([.init(steps: inner.steps, columns: inner.columns.map(\.slot))], outputs: outputs), outputs)
+    }
+
+    private func add(_ name: String, in slot: Slot) {
+        let type: VariableType =
+            switch slot.holding {
+            case .node: .node
+            case .relationship: .relationship
+            case .value: .any
+            }
+        scope.add(Variable(name: name, slot: slot, type: type))
     }
 
     private var visibleScope: Scope {

@@ -39,7 +39,8 @@ extension Planner {
         }
     }
 
-    private func relationshipCount(_ types: [String]) -> Int {
+    /// The number of relationships with one of these types; of all when there are no types.
+    func relationshipCount(_ types: [String]) -> Int {
         let tokens = types.compactMap { transaction.token(.relationshipType, $0) }
         return types.isEmpty
             ? transaction.relationshipCount() : tokens.reduce(0) { $0 + transaction.relationshipCount(type: $1) }
@@ -69,13 +70,18 @@ extension Planner {
         return true
     }
 
-    /// Turns the expansion round where its rows are only counted for each node at its end. Then degrees can count them.
+    /// Turns the expansion round where its rows are only counted for each node at its end. Then degrees can count them, and
+    /// distinct values come group by group.
     private func beginAtGroupedEnd(_ start: FirstExpansion) {
         let old = start.expansion
         guard options.forcedStart == nil, start.toLabels.count <= 1,
             case .aggregate(let keys, let aggregates) = steps[start.end], !keys.isEmpty,
             keys.allSatisfy({ $0.expression.slots.isSubset(of: [old.to]) }),
-            aggregates.allSatisfy({ $0.function == .count && !$0.isDistinct }),
+            aggregates.allSatisfy({ aggregate in
+                aggregate.function == .count
+                    && (!aggregate.isDistinct
+                        || aggregate.argumentSlot == nil && aggregate.argument?.slots == [old.from])
+            }),
             // With a rare label at the beginning, few relationships are met.
             start.fromLabel.map({ Plan.Assumption.allNodesHave(label: $0).holds(in: transaction) }) ?? true,
             relationshipCount(old.types) >= transaction.nodeCount()

@@ -11,7 +11,7 @@ struct LogicalPlan {
 }
 
 /// Checks a query and turns its clauses into steps, in order. It reads names, counts and indexes from the transaction,
-/// but no entities.
+/// and entities only for a ``Sample``.
 final class Planner {
     let context: PlanContext
     var steps: [Step] = []
@@ -53,6 +53,7 @@ final class Planner {
             planner.steps = [.accounts(command.action, texts: texts)]
         case .query(let body):
             try planner.plan(body)
+            planner.dropUnreadValues()
             planner.rewriteForWholeGraph()
             planner.answerCountsFromStore()
             planner.countDegrees()
@@ -103,9 +104,15 @@ final class Planner {
         try adopt(branches, body)
     }
 
+    /// Leaves out what neither the columns nor a later step needs.
+    func dropUnreadValues() {
+        if context.rewords { steps = steps.withoutUnreadValues(needed: Set(columns.map(\.slot))) }
+    }
+
     /// The rewrites that also hold for a subquery or a branch of a UNION. They assume nothing about the graph.
     func improveAsPart() {
         guard context.rewords else { return }
+        dropUnreadValues()
         answerCountsFromStore()
         countDegrees(asPart: true)
         limitEarly()
@@ -147,7 +154,7 @@ final class Planner {
     }
 
     func plan(_ written: [Clause]) throws(GraphError) {
-        let clauses = context.rewords ? written.reworded() : written
+        let clauses = context.rewords ? written.reworded(hasVariables: !scope.variables.isEmpty) : written
         var index = 0
         var wroteBefore = false
         let loadedOutside = context.loadedRow

@@ -5,84 +5,26 @@ internal import GraphModel
 
 extension [Clause] {
     /// The same clauses, with each MATCH knowing as much as possible about where to begin.
-    func reworded() -> [Clause] {
+    ///
+    /// - Parameter hasVariables: whether the clauses see variables from outside.
+    func reworded(hasVariables: Bool) -> [Clause] {
         var result: [Clause] = []
-        for clause in self {
-            if let joined = result.last?.joined(with: clause) {
-                result[result.count - 1] = joined
-            } else if case .filter(let condition) = clause.kind {
-                let left = condition.conjuncts.filter { !result.moveToEarlierMatch($0) }
+        for clause in joiningMatches(hasVariables: hasVariables) {
+            if case .filter(let condition) = clause.kind {
+                let left = result.moveToEarlierMatches(condition.conjuncts)
                 let rest = left.count == condition.conjuncts.count ? condition : Expression.all(of: left)
                 if let rest { result.append(Clause(kind: .filter(rest), offset: clause.offset)) }
             } else {
                 result.append(clause)
             }
         }
-        return result
-    }
-
-    /// So many clauses back a condition may move.
-    private static let distanceMaximum = 16
-
-    /// Gives a condition of the last clause to an earlier MATCH that finds its entity. Returns whether it has done so.
-    private mutating func moveToEarlierMatch(_ condition: Expression) -> Bool {
-        guard let name = condition.plainlyTestedVariable, let owner = last, owner.passesOn(name) else { return false }
-        // The WHERE of an OPTIONAL MATCH decides about nulls, not about rows.
-        if case .match(_, optional: true) = owner.kind { return false }
-        let passed = indices.dropLast().suffix(Self.distanceMaximum).reversed().prefix { self[$0].passesOn(name) }
-        guard let target = passed.last(where: { self[$0].finds(name) }) else { return false }
-        guard case .filter(let own) = self[target + 1].kind else {
-            insert(Clause(kind: .filter(condition), offset: condition.offset), at: target + 1)
-            return true
-        }
-        // Conditions may come from many clauses, and each makes the expression deeper.
-        guard own.depth < 64, let both = Expression.all(of: [own, condition]) else { return false }
-        self[target + 1] = Clause(kind: .filter(both), offset: self[target + 1].offset)
-        return true
-    }
-}
-
-extension Clause {
-    /// One MATCH for `MATCH (b:Label)` and a following one that has `b` too; nil for other clauses.
-    fileprivate func joined(with next: Clause) -> Clause? {
-        guard case .match(let first, optional: false) = kind, first.count == 1, first[0].nodes.count == 1,
-            first[0].pathVariable == nil, first[0].selector == nil, first[0].expressions.isEmpty,
-            let name = first[0].nodes[0].variable, case .match(let parts, optional: false) = next.kind,
-            parts.allSatisfy({ $0.selector == nil && $0.shortest == .none }),
-            // A repeated pattern can read only what earlier clauses have found.
-            !parts.flatMap(\.expressions).contains(where: { $0.variables.contains(name) }),
-            parts.contains(where: { $0.hasNode(name) })
-        else { return nil }
-        return Clause(kind: .match(first + parts, optional: false), offset: offset)
-    }
-
-    /// Whether it is a MATCH that has this node or single relationship in each of its rows.
-    fileprivate func finds(_ name: String) -> Bool {
-        guard case .match(let parts, optional: false) = kind else { return false }
-        return parts.contains { part in
-            part.hasNode(name)
-                || part.shortest == .none
-                    && part.relationships.contains { $0.length == nil && codeUnitsEqual($0.variable ?? "", name) }
-        }
-    }
-
-    /// Whether it keeps the variable, changes nothing, and takes the rows of each of its values on their own.
-    fileprivate func passesOn(_ name: String) -> Bool {
-        switch kind {
-        case .match, .filter, .unwind: return true
-        case .with(let projection):
-            guard projection.skip == nil, projection.limit == nil else { return false }
-            guard let item = projection.items.first(where: { codeUnitsEqual($0.name, name) }) else {
-                return projection.includesAll
-            }
-            return item.expression.isSame(as: Expression(.variable(name), at: 0))
-        default: return false
-        }
+        // A WITH that has lost its WHERE may no longer be in the way.
+        return result.joiningMatches(hasVariables: hasVariables)
     }
 }
 
 extension PatternPart {
-    fileprivate func hasNode(_ name: String) -> Bool { nodes.contains { codeUnitsEqual($0.variable ?? "", name) } }
+    func hasNode(_ name: String) -> Bool { nodes.contains { codeUnitsEqual($0.variable ?? "", name) } }
 }
 
 extension Expression {
@@ -102,22 +44,8 @@ extension Expression {
         return [self]
     }
 
-    /// The variable whose properties it compares with constants, if it does nothing else. Such a condition gives no error
-    /// for some rows only, so it does not matter when it is tested.
-    fileprivate var plainlyTestedVariable: String? {
-        func isPlain(_ condition: Expression) -> Bool {
-            switch condition.kind {
-            case .and(let a, let b), .or(let a, let b): isPlain(a) && isPlain(b)
-            case .compare(_, let a, let b): a.isStoredValue && b.isConstant || b.isStoredValue && a.isConstant
-            case .in(let a, let b), .stringMatch(.startsWith, let a, let b): a.isStoredValue && b.isConstant
-            default: false
-            }
-        }
-        return isPlain(self) && variables.count == 1 ? variables.first : nil
-    }
-
     /// Whether it is a property or the id of a variable.
-    private var isStoredValue: Bool {
+    var isStoredValue: Bool {
         switch kind {
         case .property(let entity, _, _): entity.isVariable
         case .function("id", false, let arguments), .function("elementid", false, let arguments):
@@ -126,7 +54,7 @@ extension Expression {
         }
     }
 
-    private var isConstant: Bool {
+    var isConstant: Bool {
         switch kind {
         case .literal, .parameter: true
         case .list(let elements): elements.allSatisfy(\.isConstant)
@@ -167,14 +95,34 @@ extension Expression {
         return Expression(.hasLabels(arguments[0], [name.text]), at: offset)
     }
 
-    /// `x STARTS WITH 'ab'` for `x =~ 'ab.*'`; nil for other conditions. It is true wherever this one is.
+    /// `x STARTS WITH 'ab'` for `x =~ 'ab.*'` and for `left(x, 2) = 'ab'`; nil for other conditions. It is true wherever
+    /// this one is.
     var impliedPrefix: Expression? {
+        if case .compare(.equal, let a, let b) = kind {
+            guard let (text, start) = b.isConstant ? a.cutText.map({ ($0, b) }) : b.cutText.map({ ($0, a) }),
+                start.isConstant
+            else { return nil }
+            // A literal of another type is an error behind STARTS WITH.
+            switch start.kind {
+            case .literal(.string), .parameter: return Expression(.stringMatch(.startsWith, text, start), at: offset)
+            default: return nil
+            }
+        }
         guard case .stringMatch(.regularExpression, let text, let pattern) = kind, text.isStoredValue,
             case .literal(.string(let source)) = pattern.kind,
             let prefix = try? RegularExpression(source.text).requiredTexts.prefix, !prefix.isEmpty
         else { return nil }
         let start = Expression(.literal(.string(String(decoding: prefix, as: UTF8.self))), at: pattern.offset)
         return Expression(.stringMatch(.startsWith, text, start), at: offset)
+    }
+
+    /// The property of which it takes the first characters, if it does that.
+    private var cutText: Expression? {
+        guard case .function(let name, false, let arguments) = kind, let text = arguments.first,
+            case .property = text.kind, text.isStoredValue
+        else { return nil }
+        if name == "substring", arguments.count == 3, case .literal(.integer(0)) = arguments[1].kind { return text }
+        return name == "left" ? text : nil
     }
 
     /// `COUNT { pattern }` for `size([pattern | x])`, and `NOT EXISTS { pattern }` for `isEmpty` of it; nil for other

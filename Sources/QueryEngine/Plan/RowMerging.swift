@@ -264,11 +264,11 @@ extension Step.DistinctWalk {
 
 extension Step {
     /// Whether the number of equal rows makes no difference to the step; nil when that depends on the following steps.
-    fileprivate var ignoresEqualRows: Bool? {
+    var ignoresEqualRows: Bool? {
         switch self {
         case .distinct: true
         case .aggregate(_, let aggregates):
-            aggregates.allSatisfy { $0.isDistinct || $0.function == .min || $0.function == .max }
+            aggregates.allSatisfy(\.ignoresEqualRows)
         default: nil
         }
     }
@@ -283,11 +283,16 @@ extension Step {
         case .shortestPath(let step): step.tests?.isRepeatable ?? true
         case .filter(let predicate, _): predicate.isRepeatable
         case .project(let items): items.allSatisfy { !$0.expression.isRandom }
-        case .optional(let inner, _, _): inner.allSatisfy(\.isRowByRow)
+        case .optional(let inner, _, _), .aggregateEach(let inner, _, _): inner.allSatisfy(\.isRowByRow)
         case .sort(_, _, let limit): limit == nil
         default: false
         }
     }
+}
+
+extension Step.Aggregate {
+    /// Whether the number of equal rows makes no difference to it.
+    var ignoresEqualRows: Bool { isDistinct || function == .min || function == .max }
 }
 
 extension CompiledPredicate {

@@ -36,8 +36,13 @@ struct Variable: Sendable {
     /// For a path that is never null, the slots of its relationships and of its lists of them. They tell its length, so
     /// the path itself may not be needed.
     var pathParts: [Slot]?
+    /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
+    let size: Slot?
 
-    init(name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false) {
+    init(
+        name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false, size: Slot? = nil
+    ) {
+        self.size = size
         self.name = name
         self.slot = slot
         self.type = type

@@ -13,7 +13,9 @@ extension Step {
         case .filter, .unwind, .unwindRange, .project, .aggregate, .distinct, .sort, .skip, .limit, .eager:
             return .anyUser
         case .create, .update, .delete, .createUnique, .merge: return .write
-        case .optional(let inner, _, _), .apply(let inner, _, _), .forEach(_, _, let inner): return inner.privilege
+        case .optional(let inner, _, _), .apply(let inner, _, _), .aggregateEach(let inner, _, _),
+            .forEach(_, _, let inner):
+            return inner.privilege
         case .inTransactions(let part): return part.steps.privilege
         case .union(let branches, _): return branches.map(\.steps.privilege).max() ?? .anyUser
         case .call(let call): return call.procedure.privilege

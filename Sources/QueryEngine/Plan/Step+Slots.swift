@@ -9,7 +9,7 @@ extension Step {
         case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .eager, .count, .schema, .accounts:
             return []
         // These depend on the slots that are needed afterwards: see `liveSlots`.
-        case .optional, .apply, .inTransactions, .union, .merge, .forEach: return []
+        case .optional, .apply, .aggregateEach, .inTransactions, .union, .merge, .forEach: return []
         case .createUnique(let pattern):
             var slots = Set(pattern.nodes.filter(\.isBound).map(\.slot) + pattern.links.filter(\.isBound).map(\.slot))
             for node in pattern.nodes { slots.formUnion(node.properties.slots) }
@@ -85,7 +85,7 @@ extension Step {
         case .repetition(let step): return step.stretch.writes
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
-        case .join(let join): return [join.slot]
+        case .join(let join): return join.part.reduce(into: [join.slot]) { $0.formUnion($1.writes) }
         case .distinctWalk(let walk): return [walk.to]
         case .expand(let expansion):
             return expansion.isInto ? [expansion.relationship] : [expansion.relationship, expansion.to]
@@ -98,6 +98,7 @@ extension Step {
         case .optional(_, let nulls, _): return Set(nulls)
         case .project(let items): return Set(items.map(\.slot))
         case .aggregate(let keys, let aggregates): return Set(keys.map(\.slot) + aggregates.map(\.slot))
+        case .aggregateEach(_, let aggregates, _): return Set(aggregates.map(\.slot))
         case .create(let creations): return Set(creations.map(\.slot))
         case .count(_, let slots): return Set(slots)
         }
@@ -159,6 +160,8 @@ extension Step {
             // Only slots that are filled inside matter there. The rest of the row waits outside.
             return live(inner, after.intersection(nulls).union([row])).subtracting([row])
         case .apply(let inner, let outputs, _): return live(inner, after.intersection(outputs))
+        case .aggregateEach(let inner, let aggregates, let row):
+            return live(inner, Step.aggregate(keys: [], aggregates: aggregates).reads).subtracting([row])
         case .inTransactions(let call): return live(call.steps, after.intersection(call.outputs))
         case .union(let branches, _):
             return branches.reduce(into: []) { $0.formUnion(live($1.steps, Set($1.columns))) }

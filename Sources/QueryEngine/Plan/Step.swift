@@ -30,6 +30,8 @@ indirect enum Step: Sendable {
     case unwindRange([Compiled], Slot)
     case project([(expression: Compiled, slot: Slot)])
     case aggregate(keys: [(expression: Compiled, slot: Slot)], aggregates: [Aggregate])
+    /// Adds to each row the aggregates of what the inner steps find for it. `row` is the slot that numbers the rows inside.
+    case aggregateEach([Step], [Aggregate], row: Slot)
     case distinct([Slot])
     /// With a limit it leaves out the rows of SKIP itself.
     case sort([SortKey], skip: Compiled?, limit: Compiled?)
@@ -89,6 +91,8 @@ indirect enum Step: Sendable {
         var rowKeys: [Compiled] = []
         /// Conditions that read nothing but the node.
         var tests: [CompiledPredicate] = []
+        /// Steps in place of the scan, which find the node with a whole part of the pattern. They read nothing of the row.
+        var part: [Step] = []
     }
 
     struct Branch: Sendable {
@@ -238,6 +242,8 @@ indirect enum Step: Sendable {
         let isInto: Bool
         let unique: [UniqueAgainst]
         let length: PatternRelationship.VariableLength?
+        /// A constant that a later condition allows as the greatest length.
+        var lengthBound: Compiled?
         /// What every hop of a variable length must meet.
         var hopTests: HopTests?
         /// Whether the pattern is followed against the order in which it is written.

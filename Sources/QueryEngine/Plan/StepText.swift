@@ -141,6 +141,8 @@ extension Step {
         case .aggregate(let keys, let aggregates):
             let by = keys.isEmpty ? "" : " by " + keys.map(\.expression.text).joined(separator: ", ")
             return "Aggregation " + aggregates.map(\.text).joined(separator: ", ") + by
+        case .aggregateEach(_, let aggregates, _):
+            return "AggregateEach " + aggregates.map(\.text).joined(separator: ", ")
         case .distinct: return "Distinct"
         case .sort(let keys, let skip, let limit):
             let by = keys.map { $0.text + ($0.isDescending ? " DESC" : "") }.joined(separator: ", ")

@@ -134,7 +134,12 @@ struct VectorEvaluator {
         case .call(let body, let arguments):
             let vectors = arguments.compactMap { compute($0, frame) }
             return vectors.count == arguments.count && result.call(body, vectors, frame)
-        case .rowCount(let subplan, let row): return frame.countRows(of: subplan, row: row, into: result)
+        case .rowCount(let subplan, let row, let join):
+            guard let join, let found = frame.nodes(of: join, forRowCount: frame.batch.rowCount) else {
+                return subplan.map { frame.countRows(of: $0, row: row, into: result) } ?? false
+            }
+            found.test(frame.batch.columns[join.node.index].ids, into: result)
+            return true
         }
     }
 

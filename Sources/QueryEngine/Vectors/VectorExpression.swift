@@ -42,7 +42,8 @@ indirect enum VectorExpression: Sendable {
     /// Any other function of plain values. It is called for each row.
     case call(FunctionBody, [VectorExpression])
     /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
-    case rowCount(Subplan, row: Slot)
+    /// With a semi-join it only tells none from some, and it may have no subplan for the rows before the set is made.
+    case rowCount(Subplan?, row: Slot, SemiJoin?)
 
     enum Function: Sendable {
         case size, tolower, toupper, reverse, abs, sign, tofloat, tointeger, tostring

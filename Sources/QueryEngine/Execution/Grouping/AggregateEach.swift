@@ -1,0 +1,48 @@
+internal import GraphModel
+
+/// A subquery that ends with aggregates of all its rows. It runs once for a whole batch, and each row of the batch is a
+/// group.
+struct AggregateEachPlan: OperatorPlan {
+    let subplan: Subplan
+    /// The slot in which the subplan keeps the number of the outer row.
+    let row: Slot
+    let aggregates: [Step.Aggregate]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { AggregateEachOperator(frame, next: next, self) }
+}
+
+private final class AggregateEachOperator: Operator {
+    private let plan: AggregateEachPlan
+    private let aggregators: [Aggregator]
+    private var groups: ContiguousArray<Int> = []
+    private var vectors = VectorEvaluator()
+
+    init(_ frame: Frame, next: Operator, _ plan: AggregateEachPlan) {
+        self.plan = plan
+        aggregators = plan.aggregates.map { Aggregator.make($0, isGrouped: true, frame) }
+        super.init(frame, next: next)
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        for aggregator in aggregators { aggregator.grow(to: batch.rowCount) }
+        try frame.run(plan.subplan, forAllOf: batch, numberedIn: plan.row) { found throws(GraphError) in
+            groups.removeAll(keepingCapacity: true)
+            groups.append(count: found.rowCount) { [rows = found.columns[plan.row.index].ids] in Int(rows[$0]) }
+            frame.batch = found
+            vectors.begin()
+            for aggregator in aggregators { try aggregator.accumulate(frame, groups, &vectors) }
+            return true
+        }
+        for (aggregator, aggregate) in zip(aggregators, plan.aggregates) {
+            batch.columns[aggregate.slot.index].values.removeAll(keepingCapacity: true)
+            try aggregator.appendResults(0..<batch.rowCount, to: &batch.columns[aggregate.slot.index].values)
+            aggregator.reset()
+        }
+        return try pass(batch)
+    }
+
+    override func reset() {
+        vectors.reset()
+        super.reset()
+    }
+}

@@ -1,0 +1,33 @@
+internal import Cypher
+internal import GraphModel
+
+extension ExpressionCompiler {
+    /// nil unless the clauses are one MATCH that takes a single node from outside, and is much cheaper from another element.
+    /// Call it only for clauses that have been checked.
+    func semiJoin(_ clauses: [Clause]) -> SemiJoin? {
+        guard context.rewords, !context.commitsParts, locals.isEmpty, substitutions.isEmpty, clauses.count <= 2,
+            context.expectsManyRows,
+            case .match(let parts, optional: false)? = clauses.first?.kind,
+            parts.allSatisfy({ $0.selector == nil && $0.shortest == .none }),
+            parts.flatMap(\.relationships).allSatisfy({ $0.length == nil && $0.repeated == nil })
+        else { return nil }
+        var filter: Expression?
+        if clauses.count == 2 {
+            guard case .filter(let condition) = clauses[1].kind else { return nil }
+            filter = condition
+        }
+        let outer = QueryBody(branches: [clauses], unionIsDistinct: false, offset: 0).mentionedNames.compactMap(
+            scope.find)
+        guard outer.count == 1, let node = outer.first, node.type == .node,
+            parts.contains(where: { $0.hasNode(node.name) })
+        else { return nil }
+        let planner = Planner(context)
+        guard var matching = try? planner.matchPlanner(parts, filter),
+            let rowCount = matching.breakEvenRowCount(from: node.name), (try? matching.plan()) != nil,
+            let found = planner.scope.find(node.name)?.slot
+        else { return nil }
+        // With DISTINCT the plan may merge rows early.
+        let subplan = Subplan(planner.steps + [.distinct([found])], needed: [found], context: context)
+        return SemiJoin(node: node.slot, subplan: subplan, found: found, rowCountMinimum: rowCount)
+    }
+}
