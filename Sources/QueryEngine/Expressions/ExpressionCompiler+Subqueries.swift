@@ -169,8 +169,9 @@ extension ExpressionCompiler {
     mutating func count(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Evaluator {
         let (planner, locals) = try plan(body)
         prepareBatches(planner, endsAtFirst: false, offset)
-        if context.rewords, let stored = planner.storedRowCount { return { frame, _ in frame.count(stored) } }
+        // This also notes what a client needs, which a stored count needs too.
         let subplan = subplan(planner, needed: planner.columns.map(\.slot), locals)
+        if context.rewords, let stored = planner.storedRowCount { return { frame, _ in frame.count(stored) } }
         return { frame, row throws(GraphError) in
             var count = 0
             try frame.run(subplan, row) { batch throws(GraphError) in
