@@ -69,11 +69,7 @@ extension MatchPlanner {
 
     /// The rarest label of a vertex, and the number of its nodes.
     func population(_ vertex: Int) -> (label: String?, count: Double) {
-        var labels: [String] = []
-        for case .hasLabels(let subject, let found) in conditionKinds(of: vertex) where subject.isVariable {
-            labels += found
-        }
-        let label = labels.min { count($0) < count($1) }
+        let label = labels(of: vertex).min { count($0) < count($1) }
         return (label, Double(label.map(count) ?? planner.transaction.nodeCount()))
     }
 

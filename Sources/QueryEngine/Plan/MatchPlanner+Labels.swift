@@ -1,8 +1,17 @@
 internal import Cypher
 internal import GraphModel
 
-// Finds the nodes that have one of several labels.
+// The labels of a vertex, and the scan for nodes that have one of several.
 extension MatchPlanner {
+    /// The labels that all nodes of a vertex must have.
+    func labels(of vertex: Int) -> [String] {
+        var labels: [String] = []
+        for case .hasLabels(let subject, let found) in conditionKinds(of: vertex) where subject.isVariable {
+            labels += found
+        }
+        return labels
+    }
+
     /// Scans one label after the other. Each scan leaves out the nodes that an earlier one has found.
     func scan(_ vertex: Int, labels: [String]) throws(GraphError) {
         let name = graph.vertices[vertex].name

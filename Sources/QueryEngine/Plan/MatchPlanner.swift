@@ -368,13 +368,9 @@ struct MatchPlanner {
         }
     }
 
+    /// The conditions that read only this vertex.
     func conditionKinds(of vertex: Int) -> [Expression.Kind] {
-        conditionKinds(named: graph.vertices[vertex].name)
-    }
-
-    /// The conditions that read only this element.
-    func conditionKinds(named name: String) -> [Expression.Kind] {
-        conditions.filter { $0.names == [name] }.map(\.expression.kind)
+        conditions.filter { $0.names == [graph.vertices[vertex].name] }.map(\.expression.kind)
     }
 
     mutating func bind(_ vertex: Int) throws(GraphError) {

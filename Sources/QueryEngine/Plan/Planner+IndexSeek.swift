@@ -36,12 +36,7 @@ private enum Demand {
 extension MatchPlanner {
     /// The best index for a vertex, given the names that have a value by now. nil when no index fits.
     func seek(vertex: Int) -> SeekCandidate? {
-        let name = graph.vertices[vertex].name
-        var labels: [String] = []
-        for case .hasLabels(let subject, let found) in conditionKinds(named: name) where subject.isVariable {
-            labels += found
-        }
-        return seek(name, labels, .label) { planner.transaction.indexedKeys(label: $0) }
+        seek(graph.vertices[vertex].name, labels(of: vertex), .label) { planner.transaction.indexedKeys(label: $0) }
     }
 
     /// The same for an edge.

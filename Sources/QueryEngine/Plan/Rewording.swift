@@ -99,8 +99,7 @@ extension Expression {
     /// this one is.
     var impliedPrefix: Expression? {
         if case .compare(.equal, let a, let b) = kind {
-            guard let (text, start) = b.isConstant ? a.cutText.map({ ($0, b) }) : b.cutText.map({ ($0, a) }),
-                start.isConstant
+            guard let (text, start) = b.isConstant ? a.cutText.map({ ($0, b) }) : b.cutText.map({ ($0, a) })
             else { return nil }
             // A literal of another type is an error behind STARTS WITH.
             switch start.kind {

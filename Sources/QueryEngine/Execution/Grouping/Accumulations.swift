@@ -180,13 +180,11 @@ struct Extreme: Accumulation {
 
     mutating func add(_ numbers: Vector.Numbers) {
         let cells = numbers.cells
-        guard let first = cells.rows.first(where: { !cells.isNull[$0] }) else { return }
-        if numbers.areFloats { return addBetterFloats(cells, from: first) }
-        // Inverting the bits turns the order round, so one loop without branches serves both.
-        let mask: Int64 = wantsLarger ? 0 : -1
-        var largest = cells.words[first] ^ mask
-        for row in cells.rows { largest = max(largest, cells.isNull[row] ? .min : cells.words[row] ^ mask) }
-        add(integer: largest ^ mask)
+        if numbers.areFloats {
+            forEachBetter(cells, cells.float) { $0.add(float: $1) }
+        } else {
+            forEachBetter(cells, { cells.words[$0] }) { $0.add(integer: $1) }
+        }
     }
 
     mutating func add(text: UnsafeRawBufferPointer) {
@@ -198,15 +196,19 @@ struct Extreme: Accumulation {
         add(.string(String(decoding: text, as: UTF8.self)))
     }
 
-    /// Adds each float that may be better than the last one that it has added.
-    private mutating func addBetterFloats(_ cells: Vector.Cells, from first: Int) {
+    /// Calls `add` with each number that may be better than the last one that it got.
+    @inline(__always)
+    private mutating func forEachBetter<Number: Comparable>(
+        _ cells: Vector.Cells, _ number: (Int) -> Number, _ add: (inout Extreme, Number) -> Void
+    ) {
+        guard let first = cells.rows.first(where: { !cells.isNull[$0] }) else { return }
         let wantsLarger = wantsLarger
-        var last = cells.float(first)
-        add(float: last)
-        for row in first..<cells.count where !(wantsLarger ? cells.float(row) <= last : cells.float(row) >= last) {
+        var last = number(first)
+        add(&self, last)
+        for row in first..<cells.count where !(wantsLarger ? number(row) <= last : number(row) >= last) {
             if cells.isNull[row] { continue }
-            last = cells.float(row)
-            add(float: last)
+            last = number(row)
+            add(&self, last)
         }
     }
 
