@@ -21,7 +21,7 @@ package final class HTTPListener: Sendable {
         let connections = OpenConnections()
         // A client may close its side of the connection and wait for the answer.
         channel = try await listen(host: host, port: port, [.allowsHalfClosure]) { channel in
-            let connection = HTTPConnection(channel.eventLoop, limits, isDraining: isDraining)
+            let connection = HTTPConnection(channel.eventLoop, limits) { isDraining() || connections.isStopping }
             let pipeline = channel.pipeline.syncOperations
             try pipeline.addHandler(RepeatedHeaders(connection))
             try pipeline.addHandler(ByteToMessageHandler(RequestDecoder(connection)))
@@ -53,18 +53,21 @@ package final class HTTPListener: Sendable {
 private final class OpenConnections: Sendable {
     private struct State {
         var connections: [ObjectIdentifier: (connection: HTTPConnection, task: Task<Void, Never>)] = [:]
-        var isStopping = false
         var waiting: CheckedContinuation<Void, Never>?
 
         /// The caller that waits for the end, if that has come.
         mutating func takeWaiting() -> CheckedContinuation<Void, Never>? { connections.isEmpty ? waiting.take() : nil }
     }
     private let state = Mutex(State())
+    private let hasStopBegun = Atomic(false)
+
+    /// True for all connections at the same moment, although their event loops are told one after the other.
+    var isStopping: Bool { hasStopBegun.load(ordering: .acquiring) }
 
     /// Answers the requests of a new connection until it is closed. Called on its event loop.
     func serve(_ connection: HTTPConnection, _ responder: @escaping HTTPConnection.Responder) {
         state.withLock { state in
-            if state.isStopping { return connection.close() }
+            if isStopping { return connection.close() }
             // The task only begins when the event loop has nothing else to do. By then it is in the list.
             let task = Task(executorPreference: connection.executor) {
                 await connection.serve(responder)
@@ -85,7 +88,7 @@ private final class OpenConnections: Sendable {
     /// Ends each connection after its current request.
     func stop() {
         let open = state.withLock { state in
-            state.isStopping = true
+            hasStopBegun.store(true, ordering: .releasing)
             return Array(state.connections.values)
         }
         for (connection, _) in open { connection.eventLoop.execute { connection.stop() } }

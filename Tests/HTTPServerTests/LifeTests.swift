@@ -62,12 +62,21 @@ import Testing
             }
             try await echo(request, connection)
         } _: { client, listener async throws in
-            // One that has been used, and one that has not.
+            // One connection has not been used, and one has. The listener accepts connections in their order, so it has
+            // both when the second one has its answer.
+            let (isConnected, isAnswered) = (Gate(), Gate())
+            async let silent = client.connected { connection throws(ClientError) in
+                isConnected.open()
+                return try connection.rest()
+            }
+            await isConnected.passed()
             async let idle = client.connected { connection throws(ClientError) in
                 try connection.write(raw("GET /idle HTTP/1.1"))
-                return (try connection.read(), try connection.rest())
+                _ = try connection.read()
+                isAnswered.open()
+                return try connection.rest()
             }
-            async let silent = client.connected { connection throws(ClientError) in try connection.rest() }
+            await isAnswered.passed()
             async let slow = client.connected { connection throws(ClientError) in
                 try connection.write(raw("GET /slow HTTP/1.1") + raw("GET /next HTTP/1.1"))
                 return (try connection.read(), try connection.rest())
@@ -75,7 +84,7 @@ import Testing
             await hasBegun.passed()
             let isLate = Gate()
             async let stopped: Void = listener.stop(limit: 60_000) { isLate.open() }
-            _ = try await (idle, silent)
+            #expect(try await idle + silent == [])
             goesOn.open()
             let (reply, rest) = try await slow
             #expect(reply.text == "/slow " && reply["connection"] == "close" && rest == [])

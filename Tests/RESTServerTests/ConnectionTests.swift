@@ -120,6 +120,7 @@ import Testing
         func readableStore() throws(GraphError) -> Store { try inner.readableStore() }
         var reserve: IDReserve { inner.reserve }
         func commit(_ request: CommitRequest) { held.withLock { $0.append { self.inner.commit(request) } } }
+        func release() { for commit in held.withLock({ exchange(&$0, with: []) }) { commit() } }
         func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
             inner.reserveIDs(nodes: nodes, relationships: relationships, done: done)
         }
@@ -142,6 +143,8 @@ import Testing
             #expect(try await client.get("/hastatus/master").status == 200)
             let began = monotonicNanoseconds()
             async let stopped: Void = service.stop(limit: 20_000)
+            // Without this, a test that throws would wait for the service, and the service for the commit.
+            defer { pipeline.release() }
             // Load balancers are told that it stops; who finds nobody listening cuts off what is under way.
             while try await client.get("/hastatus/master").status == 200 { await Task.yield() }
             let status = try await client.get("/hastatus/read")
@@ -150,7 +153,7 @@ import Testing
             let work = try await client.get("/db/data/node/0").status
             let isLate = monotonicNanoseconds() - began > RESTService.noticeNanoseconds
             #expect(work == 200 || isLate && work == 503)
-            for commit in pipeline.held.withLock({ $0 }) { commit() }
+            pipeline.release()
             let last = try await reply
             #expect(last.status == 201 && last["connection"] == "close")
             await stopped
@@ -189,7 +192,7 @@ import Testing
             let answer = try? await reply
             #expect(answer == nil)
             // A write cannot be called back.
-            for commit in pipeline.held.withLock({ $0 }) { commit() }
+            pipeline.release()
             await stopped
         }
     }
