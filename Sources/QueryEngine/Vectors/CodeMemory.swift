@@ -32,7 +32,7 @@ struct CodeMemory {
     }
 
     /// With more nodes the answers would take too much memory.
-    private static let nodeCountMaximum = 1 << 21
+    static let nodeCountMaximum = 1 << 21
 
     /// By code; -1 where nothing is known yet. During a call, -2 and less stand for the rows of ``Parts/unknown``.
     private var answers: ContiguousArray<Int32> = []
@@ -78,6 +78,11 @@ struct CodeMemory {
         _ codes: Vector.Cells, _ ids: ContiguousArray<UInt64>, _ slot: Slot, _ parts: Parts,
         into numbers: UnsafeMutableBufferPointer<Int>
     ) {
+        let only = UnsafeBufferPointer(start: codes.words, count: codes.count).onlyValue
+        if let only, only >= 0, answers[Int(only)] >= 0 {
+            parts.waiting = []
+            return numbers.update(repeating: Int(answers[Int(only)]))
+        }
         var (unknown, waiting) = (ContiguousArray<UInt64>(), ContiguousArray<Int>())
         var row = answers.lookUp(codes.words, from: 0, into: numbers)
         while row < codes.count {
@@ -136,4 +141,14 @@ struct CodeMemory {
 
     /// Forgets the execution.
     mutating func reset() { if rowCount > 0 { self = CodeMemory() } }
+}
+
+extension UnsafeBufferPointer where Element: FixedWidthInteger {
+    /// The value that all elements have; nil when they differ.
+    @inline(__always)
+    var onlyValue: Element? {
+        guard let first, last == first, self[count / 2] == first, self[count / 3] == first else { return nil }
+        // Without an early end the loop uses vector instructions.
+        return reduce(0) { $0 | ($1 ^ first) } == 0 ? first : nil
+    }
 }

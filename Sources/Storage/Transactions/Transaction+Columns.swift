@@ -94,16 +94,23 @@ extension Transaction {
     }
 
     private func readLabelCodes(of ids: ContiguousArray<UInt64>, into words: UnsafeMutablePointer<Int64>) {
+        let areConsecutive = ids.withUnsafeBufferPointer { $0.asRange != nil }
         var row = 0
         while row < ids.count {
             guard let (range, first, sets) = base.labelSets(aroundNode: ids[row]) else {
                 (words[row], row) = (-1, row + 1)
                 continue
             }
+            @inline(__always) func code(_ set: UInt16) -> Int64 {
+                set > 0 && set < Self.labelSetCountMaximum ? Int64(range &* Self.labelSetCountMaximum &+ Int(set)) : -1
+            }
+            if areConsecutive, ids[row] - first < UInt64(sets.count) {
+                let part = UnsafeBufferPointer(rebasing: sets[Int(ids[row] - first)...].prefix(ids.count - row))
+                for index in part.indices { words[row &+ index] = code(part[index]) }
+                row += part.count
+            }
             while row < ids.count, ids[row] &- first < UInt64(sets.count) {
-                let set = Int(sets[Int(truncatingIfNeeded: ids[row] &- first)])
-                let hasCode = set > 0 && set < Self.labelSetCountMaximum
-                (words[row], row) = (hasCode ? Int64(range &* Self.labelSetCountMaximum &+ set) : -1, row &+ 1)
+                (words[row], row) = (code(sets[Int(truncatingIfNeeded: ids[row] &- first)]), row &+ 1)
             }
         }
         guard hasChangedNodes else { return }

@@ -196,6 +196,21 @@ struct Extreme: Accumulation {
         add(.string(String(decoding: text, as: UTF8.self)))
     }
 
+    static func add(texts: Vector, _ groups: Groups, to states: inout States) {
+        let cells = texts.cells
+        guard groups == nil, states[0].unit == .codePoint else {
+            for row in cells.rows where !cells.isNull[row] { states[groups?[row] ?? 0].add(text: cells.text(row)) }
+            return
+        }
+        // Only the best text of the batch is compared with a value.
+        guard var best = cells.rows.first(where: { !cells.isNull[$0] }).map(cells.text) else { return }
+        let sign = states[0].wantsLarger ? 1 : -1
+        for row in cells.rows where !cells.isNull[row] && cells.text(row).order(best) &* sign > 0 {
+            best = cells.text(row)
+        }
+        states[0].add(text: best)
+    }
+
     /// Calls `add` with each number that may be better than the last one that it got.
     @inline(__always)
     private mutating func forEachBetter<Number: Comparable>(

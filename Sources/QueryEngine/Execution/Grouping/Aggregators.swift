@@ -151,7 +151,11 @@ private final class Counter: Aggregator {
     override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
         let rows = 0..<frame.batch.rowCount
         if isIdentified == nil { isIdentified = aggregate.identification.map(frame.isIdentified) ?? false }
-        guard let argument = aggregate.argument, isIdentified == false else { return count(rows, groups) { _ in true } }
+        guard let argument = aggregate.argument, isIdentified == false else {
+            // In one group each row would have to wait for the one before it to store its count.
+            if let group = groups?.withUnsafeBufferPointer({ $0.onlyValue }) { return counts[group] += rows.count }
+            return count(rows, groups) { _ in true }
+        }
         if aggregate.isDistinct {
             try seen.number(argument.keyParts, within: groups, frame, &vectors)
             if case .slot(let slot) = argument.shape, slot.isID {
