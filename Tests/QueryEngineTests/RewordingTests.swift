@@ -23,6 +23,13 @@ import Testing
             "EXISTS { (§:P)-[r]->(x {rare: 'u', i: 8}) WHERE r.w > 0.3 }",
             "CASE WHEN £ IS NULL THEN §.k > № ELSE §.i = £ END",
         ],
+        "‡": [
+            "type(r) = 'S'", "'R' = type(r)", "type(r) IN ['R', 'T', 'R']", "type(r) IN ['S', null]", "type(r) <> 'R'",
+            "startNode(r).k = №", "endNode(r) = §", "NOT endNode(r):P", "r IS NOT NULL", "NOT r IN []", "r.w > 0.3",
+            "(type(r) = 'S' OR type(r) = 'R')", "¿ AND startNode(r).i > endNode(r).i", "(r IS NULL OR ¿)", "¿",
+            "any(r IN [] WHERE startNode(r) = a)", "type(r) = 'S' AND type(r) = 'R'",
+        ],
+        "⇒": ["-[r]->", "<-[r]-", "-[r]-", "-[r:S]->"],
         "↔": ["--", "-->", "<-[:S]-", "-[:R|S]-"], "£": ["$some", "$none"],
         "¶": [
             "WITH a, b", "WITH * WHERE ¿", "WITH a, b WHERE ¿", "WITH DISTINCT a, b WHERE ¿",
@@ -43,6 +50,10 @@ import Testing
             "UNWIND [{k: №}, {k: 6}] AS v MATCH (c:P) WITH a, b, c, v WHERE c.k = v.k AND ¿ WITH a, c AS b",
             "WITH a, b, collect(§.rare) AS x WITH DISTINCT a, b, x WHERE size(x) > 0 WITH a, b",
             "WITH a, collect(DISTINCT b) AS x WHERE size(x) > 1 UNWIND x AS b WITH a, b",
+            "WITH a MATCH (a)⇒(b) WHERE ‡ WITH a, b", "WITH a OPTIONAL MATCH (a)⇒(b) WHERE ‡ WITH a, b",
+            "WITH a OPTIONAL MATCH (a)⇒(b) WITH a, b, r WHERE ‡ WITH a, b",
+            "OPTIONAL MATCH (a)⇒(b) WITH DISTINCT a, b, r WHERE ‡ WITH a, b",
+            "WITH a, b ORDER BY id(b) WITH a, collect(b)[1..] AS rest UNWIND rest AS b WITH a, b WHERE ¿",
         ],
     ]
     private static let starts = [
@@ -56,6 +67,9 @@ import Testing
         "RETURN count(DISTINCT §), max(toFloat(§.i))",
         "WITH a, b ORDER BY id(a), id(b) RETURN id(a), id(b) SKIP 1 LIMIT 7",
         "MATCH (a)-[:S]-(x)↔(y:P) RETURN id(b), count(*)", "RETURN id(a), sum(1), count(1), count(null)",
+        "WITH DISTINCT a MATCH (a)-[:S]-(x) WITH a, count(x) AS n WHERE n < 3 RETURN id(a), n",
+        "WITH a, count(b) AS n OPTIONAL MATCH (a)↔(x:P) WITH a, n, count(x) AS m RETURN n - m, count(*), max(n * m)",
+        "WITH a.k AS x, b.k AS y, COUNT { (b)-->() } AS n RETURN x > y, sum(x * n), count(DISTINCT y + n)",
         "RETURN id(a), size(collect(b.rare)) + 1, size(collect(DISTINCT [b.g])), size(collect(b {.k}))",
         "WITH a, collect({k: b.k}) AS l, count(b) AS n RETURN id(a), size(l), [l IN [[]] | size(l)] ORDER BY size(l)",
         "WITH a, collect(id(b)) AS l WITH l AS m, a RETURN id(a), size(m), COUNT { UNWIND range(1, size(m)) AS x RETURN x }",
@@ -121,6 +135,15 @@ import Testing
     ])
     func joinedClausesKeepTheirErrors(query: String) throws {
         #expect(try Graph().error(query)?.code == .syntaxError)
+    }
+
+    /// People with an `i` of 0 or 1 have no relationship of this type, so no row has these values.
+    @Test(arguments: ["a, 1 / a.i AS x, count(b) AS n WHERE n > 0", "a, count(b) AS n WHERE 5 / n > 0"])
+    func aNodeWithoutRowsCausesNoError(items: String) throws {
+        let graph = try WholeGraphTests.makeGraph()
+        try graph.run("MATCH (a:P) WHERE a.i > 1 CREATE (a)-[:T]->(a)")
+        let count = try graph.lines("MATCH (a:P) WHERE a.i > 1 RETURN count(*)")
+        #expect(try graph.lines("MATCH (a:P)-[:T]->(b) WITH \(items) RETURN count(*)") == count)
     }
 
     @Test(arguments: ["WITH 1 / a.i AS x", "WITH collect(1 / a.i) AS x", "WITH sum(a.t) AS x"])

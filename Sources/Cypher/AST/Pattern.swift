@@ -104,6 +104,13 @@ public struct PatternRelationship: Sendable {
         if case .dynamic(let type, needsAll: true)? = typeExpression { type } else { nil }
     }
 
+    /// The same with other types.
+    package func with(types: [String]) -> PatternRelationship {
+        PatternRelationship(
+            variable: variable, types: types, direction: direction, isOptional: isOptional, length: length,
+            properties: properties, offset: offset, repeated: repeated)
+    }
+
     public struct VariableLength: Sendable, Equatable {
         public let minimum: Int?
         public let maximum: Int?

@@ -8,15 +8,47 @@ extension [Clause] {
     private static let distanceMaximum = 16
 
     /// Moves the parts of the last clause's WHERE that can move, and returns the others.
-    mutating func moveToEarlierMatches(_ conditions: [Expression]) -> [Expression] {
+    ///
+    /// - Parameter hasVariables: whether the clauses see variables from outside.
+    mutating func moveToEarlierMatches(_ conditions: [Expression], hasVariables: Bool) -> [Expression] {
         // The WHERE of an OPTIONAL MATCH decides about nulls, not about rows.
         if case .match(_, optional: true)? = last?.kind { return conditions }
         var left: [Expression] = []
         for condition in conditions {
+            if !hasVariables { requireMatches(for: condition) }
             let place = earliestPlace(of: condition, isBehindOthers: !left.isEmpty)
             if !(place.map { add($0.condition, toMatchAt: $0.index) } ?? false) { left.append(condition) }
         }
         return left
+    }
+
+    /// Makes a plain MATCH of each OPTIONAL MATCH whose row of nulls does not pass a condition of the last clause's WHERE.
+    private mutating func requireMatches(for written: Expression) {
+        guard written.isPlainCondition, var condition = last?.reading(written, isOwner: true) else { return }
+        for index in indices.dropLast().suffix(Self.distanceMaximum).reversed() {
+            if case .match(let parts, optional: true) = self[index].kind,
+                parts.flatMap(\.names).contains(where: { condition.rejectsNull(in: $0) && isNew($0, at: index) })
+            {
+                self[index] = Clause(kind: .match(parts, optional: false), offset: self[index].offset)
+            }
+            guard let earlier = self[index].reading(condition, isOwner: false) else { return }
+            condition = earlier
+        }
+    }
+
+    /// Whether it is certain that the clauses before this index leave no variable of this name.
+    private func isNew(_ name: String, at end: Int) -> Bool {
+        for clause in self[..<end].reversed() {
+            switch clause.kind {
+            case .with(let projection):
+                if projection.source(of: name) == nil { return true }
+                if clause.declares(name) { return false }
+            case .match(let parts, _): if parts.contains(where: { $0.names.contains(name) }) { return false }
+            case .unwind, .filter: if clause.declares(name) { return false }
+            default: return false
+            }
+        }
+        return true
     }
 
     /// The index of the MATCH, and the condition with the names that hold there.
@@ -127,6 +159,23 @@ extension Expression {
         }
     }
 
+    /// Whether a plain condition cannot be true while a variable is null.
+    fileprivate func rejectsNull(in name: String) -> Bool {
+        func isNull(_ value: Expression) -> Bool { value.variables.contains { codeUnitsEqual($0, name) } }
+        switch kind {
+        case .and(let a, let b): return a.rejectsNull(in: name) || b.rejectsNull(in: name)
+        case .or(let a, let b): return a.rejectsNull(in: name) && b.rejectsNull(in: name)
+        case .compare, .stringMatch, .in, .hasLabels: return isNull(self)
+        case .not(let inner):
+            // `null IN []` is false, so IN is not among these.
+            switch inner.kind {
+            case .isNull, .compare, .stringMatch, .hasLabels: return isNull(inner)
+            default: return false
+            }
+        default: return false
+        }
+    }
+
     /// Whether it is a variable, a property of one, or a constant.
     var isPlainValue: Bool { isStoredValue || isConstant || isVariable }
 
@@ -138,7 +187,11 @@ extension Expression {
             return replacement(name, self).map { $0.isVariable ? Expression($0.kind, at: offset) : $0 }
         }
         let new = children.compactMap { $0.replacingVariables(replacement) }
-        guard new.count == children.count else { return nil }
+        return new.count == children.count ? with(children: new) : nil
+    }
+
+    /// The same operator or function with other operands; nil unless a plain condition may have it.
+    func with(children new: [Expression]) -> Expression? {
         let replaced: Kind? =
             switch kind {
             case .and: .and(new[0], new[1])

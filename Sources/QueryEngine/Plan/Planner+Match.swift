@@ -51,17 +51,19 @@ extension Planner {
         _ parts: [PatternPart], _ filter: Expression?, connectedAt offset: Int? = nil
     ) throws(GraphError) -> MatchPlanner {
         let outer = scope
+        var parts = parts
+        let conjuncts = (filter?.conjuncts ?? []).filter { !context.rewords || !parts.takeTypes(from: $0) }
         let graph = try patternGraph(parts)
         if context.dialect == .cypher18, let offset, !outer.visible.isEmpty { try requireConnected(graph, offset) }
         var conditions = graph.conditions
-        for conjunct in filter?.conjuncts ?? [] {
+        for conjunct in conjuncts {
             try refuseAggregates(in: conjunct)
             try compiler().require(conjunct, .boolean, "WHERE takes a condition")
             guard context.rewords else {
                 conditions.append(conjunct)
                 continue
             }
-            for part in context.simplified(conjunct) {
+            for part in context.simplified(conjunct.namingEnds(of: graph)) {
                 if let prefix = part.impliedPrefix { conditions.append(prefix) }
                 conditions.append(part.asLabelTest(scope))
             }

@@ -80,13 +80,17 @@ extension Planner {
             if case .variable(let name) = item.expression.kind {
                 let known = try compiler().variable(name, item.offset)
                 variables.append(
-                    Variable(name: item.name, slot: known.slot, type: known.type, types: known.types, size: known.size))
+                    Variable(
+                        name: item.name, slot: known.slot, type: known.type, types: known.types, size: known.size,
+                        entities: known.entities))
                 continue
             }
             let slot = context.slot(.value)
             computed.append((try compile(item.expression), slot))
             variables.append(
-                Variable(name: item.name, slot: slot, type: .any, types: compiler().types(of: item.expression)))
+                Variable(
+                    name: item.name, slot: slot, type: .any, types: compiler().types(of: item.expression),
+                    entities: scope.entities(in: item.expression)))
         }
         if !computed.isEmpty { steps.append(.project(computed)) }
         return (variables, [])
@@ -111,7 +115,8 @@ extension Planner {
             let slot = context.slot(type.holding)
             keys.append((try compile(item.expression), slot))
             substitutions.append((item.expression, slot))
-            variables.append(Variable(name: item.name, slot: slot, type: type))
+            variables.append(
+                Variable(name: item.name, slot: slot, type: type, entities: scope.entities(in: item.expression)))
         }
         // In openCypher ORDER BY can only use aggregates that are in an item too.
         for expression in items.map(\.expression) + (context.dialect == .cypher18 ? order : []) {
@@ -122,8 +127,10 @@ extension Planner {
         let sizes = context.rewords ? addSizes(of: aggregates, &substitutions) : [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {
+            let entities = scope.entities(in: item.expression)
             if let slot = substitutions.first(where: { $0.expression.isSame(as: item.expression) })?.slot {
-                variables[index] = Variable(name: item.name, slot: slot, type: .any, size: sizes[slot])
+                variables[index] = Variable(
+                    name: item.name, slot: slot, type: .any, size: sizes[slot], entities: entities)
                 continue
             }
             var compiler = compiler()
@@ -133,7 +140,7 @@ extension Planner {
             compiler.unboundMessage = { "`\($0)` stands beside an aggregate: make it an item of its own to group by" }
             let slot = context.slot(.value)
             computed.append((try compiler.compile(item.expression), slot))
-            variables[index] = Variable(name: item.name, slot: slot, type: .any)
+            variables[index] = Variable(name: item.name, slot: slot, type: .any, entities: entities)
         }
         if !computed.isEmpty { steps.append(.project(computed)) }
         return (variables.compactMap { $0 }, substitutions)

@@ -278,7 +278,13 @@ final class Planner {
         guard scope.find(variable) == nil else { throw fail("Variable `\(variable)` already declared", at: offset) }
         let types = compiler().elementTypes(of: list)
         steps.append(step)
-        scope.add(Variable(name: variable, slot: slot, type: .any, types: types))
+        guard context.rewords, !context.isWrite, let type = scope.entities(in: list) else {
+            return scope.add(Variable(name: variable, slot: slot, type: .any, types: types))
+        }
+        // Properties are read as vectors only for a column of ids.
+        let ids = context.slot(type.holding)
+        steps.append(.entity(from: slot, to: ids))
+        scope.add(Variable(name: variable, slot: ids, type: type, types: types))
     }
 
     // MARK: START

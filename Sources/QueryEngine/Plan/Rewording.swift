@@ -11,7 +11,7 @@ extension [Clause] {
         var result: [Clause] = []
         for clause in joiningMatches(hasVariables: hasVariables) {
             if case .filter(let condition) = clause.kind {
-                let left = result.moveToEarlierMatches(condition.conjuncts)
+                let left = result.moveToEarlierMatches(condition.conjuncts, hasVariables: hasVariables)
                 let rest = left.count == condition.conjuncts.count ? condition : Expression.all(of: left)
                 if let rest { result.append(Clause(kind: .filter(rest), offset: clause.offset)) }
             } else {

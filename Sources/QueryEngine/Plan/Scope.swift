@@ -1,3 +1,4 @@
+internal import Cypher
 internal import GraphModel
 
 /// The kind of a variable, as far as it is known when the query is planned.
@@ -38,11 +39,15 @@ struct Variable: Sendable {
     var pathParts: [Slot]?
     /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
     let size: Slot?
+    /// For a list of nothing but nodes, or of nothing but relationships, which of them it has.
+    let entities: VariableType?
 
     init(
-        name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false, size: Slot? = nil
+        name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false, size: Slot? = nil,
+        entities: VariableType? = nil
     ) {
         self.size = size
+        self.entities = entities
         self.name = name
         self.slot = slot
         self.type = type
@@ -78,6 +83,20 @@ struct Scope: Sendable {
             for (place, variable) in variables.enumerated() { places[CodeUnitKey(variable.name)] = place }
         } else {
             places[CodeUnitKey(variable.name)] = variables.count - 1
+        }
+    }
+
+    /// ``Variable/entities`` for the value of an expression.
+    func entities(in list: Expression) -> VariableType? {
+        switch list.kind {
+        case .variable(let name): return find(name)?.entities
+        case .slice(let whole, _, _): return entities(in: whole)
+        case .function("collect", _, let arguments):
+            guard case .variable(let name)? = arguments.first?.kind, let own = find(name), own.slot.isID else {
+                return nil
+            }
+            return own.type
+        default: return nil
         }
     }
 
