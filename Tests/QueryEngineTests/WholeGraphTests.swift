@@ -61,7 +61,24 @@ import Testing
         ("MATCH (a:P)-[r]->(b) WITH *, b.i AS i WHERE a.k = 13 AND i > 2 AND r.w < 1 RETURN b.k", "NodeIndexSeek"),
         ("MATCH (a:P) OPTIONAL MATCH (a)-[:S]->(b) MATCH (a)-->(c) WHERE a.k < 30 RETURN b.k, c.k", "NodeIndexSeek"),
         ("MATCH (a:P) OPTIONAL MATCH (a)-->(b) WHERE a.k = 13 RETURN a.k, b.k", "NodeByLabelScan"),
-        ("MATCH (a:P) OPTIONAL MATCH (a)-->(b) WITH a, b WHERE b.k = 14 RETURN a.k", "NodeByLabelScan"),
+        ("MATCH (a:P) OPTIONAL MATCH (a)-->(b) WITH a, b WHERE b.k = 14 OR b IS NULL RETURN a.k", "Optional"),
+        ("MATCH (a:P) OPTIONAL MATCH (a)-->(b:P) WITH a, b WHERE b.k = 14 RETURN a.k", "NodeIndexSeek"),
+        ("MATCH (a:P), (b:P {k: 14}) OPTIONAL MATCH (a)-->(b) WITH a, b WHERE b.i > 0 RETURN a.k", "Optional"),
+        ("MATCH (a:P) OPTIONAL MATCH (a)-[r:S]->() WITH a, r WHERE NOT r IN [] RETURN a.k", "Optional"),
+        ("MATCH (a:P)-[r]->() WHERE type(r) IN ['S', 'T', 'S'] RETURN a.g, count(*)", "from degree"),
+        ("MATCH (a)<-[r]-(:P) WHERE startNode(r).k = 13 RETURN a.k", "NodeIndexSeek"),
+        ("MATCH (a:P {i: 3})-[r]-() WHERE startNode(r).k > endNode(r).k RETURN a.k", "startnode(r)"),
+        ("MATCH (a:P) WITH a.g AS g, collect(a) AS l UNWIND l AS x RETURN g, x.c, sum(x.i)", "Convert"),
+        (
+            """
+            MATCH (a:P) OPTIONAL MATCH (a)-->(x:P) WITH a, count(x) AS o OPTIONAL MATCH (a)<--(y) WITH a, o, count(y) AS i
+            RETURN max(o - i), min(o * i)
+            """, "#9\nAggregation max"
+        ),
+        ("MATCH (a:P)-->(b) WITH a, count(*) AS n WHERE n < 3 RETURN count(*)", "> 0\nAggregation"),
+        ("MATCH (a:P)-->(b)-->(c)-->(d:P) RETURN c.g, count(*)", "from degree"),
+        ("MATCH (a:P) RETURN min(a.t), max(a.t), min(a.c), max(a.rare)", "Aggregation"),
+        ("MATCH (a) RETURN labels(a), count(*)", "Aggregation"),
         ("MATCH (a:P)-->(b) WITH b AS a WHERE a.k = 14 RETURN a.k", "Filter b.k = 14"),
         ("MATCH (a:P) WITH a ORDER BY id(a) LIMIT 20 WHERE a.i = 5 RETURN a.k", "NodeByLabelScan"),
         ("MATCH (b:P) MATCH (a:P {k: 13})-->(b) RETURN b.k", "Expand(All)"),
@@ -139,6 +156,10 @@ import Testing
         ("MATCH (a:P) WHERE COUNT { (a)-->({g: 'x'}) } > 0 RETURN a.k", "EXISTS"),
         ("MATCH (a:P {i: 3})-->(x), (b:P {i: 3})-[r]->(y) WHERE x.g = y.g RETURN a.k, x.k, b.k, r.w", "ValueHashJoin"),
         ("MATCH (a:P {i: 3})-->(x) MATCH (b:P {i: 3})-->(y) WHERE x.rare = y.rare RETURN a.k, b.k", "ValueHashJoin"),
+        ("MATCH (a:P)-[r]-(b:P) RETURN a.g, b.c, count(*), sum(r.w)", "by start nodes"),
+        ("MATCH (a:P)-[r:R]-(b) WHERE r.w > 0.3 AND a.k >= b.k RETURN a.k, count(r), max(b.k)", "by start nodes"),
+        ("MATCH (a)<-[r:R|S]-(b:P) WITH a, b.i * r.w AS x RETURN a.c, sum(x)", "Expand"),
+        ("MATCH (a)<-[r:R|S]-(b) RETURN a.c, r.c, max(b.k)", "by start nodes"),
         ("MATCH (:P)-[r:R]->(:P) RETURN count(r)", "Count"),
         ("MATCH (:P)<-[r:R]-(:P) WHERE r.w > 0.3 RETURN r.c, count(*), sum(r.w)", "RelationshipTypeScan"),
         ("MATCH ()-[r]->() RETURN r.c, min(r.w)", "AllRelationshipsScan"),
@@ -163,6 +184,7 @@ import Testing
     /// Each leaves the graph in another state. The last ones take away what some plans assume.
     private static let changes = [
         "MATCH (n:P) WHERE n.k % 13 = 0 SET n.c = 'new', n.rare = 'u', n.g = null",
+        "MATCH (n:P) WHERE n.k % 97 = 1 CREATE (n)-[:R {w: 2.5}]->(n)",
         "MATCH (n:P)-[r]->() WHERE n.k % 17 = 0 SET r.c = 'new', r.w = null",
         "MATCH (n:P) WHERE n.k % 41 = 0 CREATE (:P {k: -1 - n.k, c: n.c})-[:R {w: 1.5}]->(:P {k: n.k + 1000}) DETACH DELETE n",
         "MATCH (n:P) WHERE n.k % 50 = 6 REMOVE n.k", "MATCH (n:P) WHERE n.k % 60 = 5 REMOVE n:P",

@@ -1,6 +1,32 @@
 internal import GraphModel
 internal import Storage
 
+/// A relationship that a row has already, by its ends. A pattern may not use it again, so it does not count for a degree.
+struct UsedRelationship {
+    let near: Slot
+    let far: Slot
+
+    /// Whether it is one of the relationships of a node that lead to nodes with these labels.
+    func isAmongThose(of node: Slot, _ labels: [Int], _ frame: Frame, _ row: Int) -> Bool {
+        func id(_ slot: Slot) -> UInt64 { frame.batch.columns[slot.index].ids[row] }
+        return id(node) == id(near)
+            && labels.allSatisfy { frame.transaction.hasLabel(frame.token($0), NodeID(id(far))) }
+    }
+
+    /// Takes 1 from the degree of each row where it is.
+    func subtract(from degrees: Vector, of node: Slot, _ labels: [Int], _ frame: Frame) {
+        let (nodes, ends) = (frame.batch.columns[node.index].ids, frame.batch.columns[near.index].ids)
+        let (cells, rows) = (degrees.cells, 0..<min(nodes.count, ends.count, degrees.cells.count))
+        if labels.allSatisfy(frame.isLabelOfAll) {
+            for row in rows { cells.words[row] &-= nodes[row] == ends[row] ? 1 : 0 }
+        } else {
+            for row in rows where nodes[row] == ends[row] && isAmongThose(of: node, labels, frame, row) {
+                cells.words[row] &-= 1
+            }
+        }
+    }
+}
+
 /// Tests whether two nodes are connected, for conditions such as `(a)-[:T]->(b)`.
 ///
 /// It is called for one row after the other. When consecutive rows have a node in common, it builds a table of that
@@ -20,6 +46,9 @@ struct ConnectionTest {
     private var toCount = 0
     private var neighbours: ContiguousArray<UInt64> = []
     private lazy var hasLabel = Vector()
+    /// The degree of each node by its id, or -1. Empty until more degrees have been asked for than there are nodes.
+    private var knownDegrees: ContiguousArray<Int32> = []
+    private var askedCount = 0
 
     init(_ direction: Direction, _ types: [Int]) {
         self.direction = direction
@@ -57,10 +86,50 @@ struct ConnectionTest {
 
     /// The same for many nodes.
     mutating func degrees(_ frame: Frame, of nodes: ContiguousArray<UInt64>, _ labels: [Int], into result: Vector) {
+        askedCount += nodes.count
+        let end = Int(frame.transaction.nodeIDEnd)
+        if askedCount > 2 * end, end <= CodeMemory.nodeCountMaximum, frame.transaction.isReadOnly {
+            if knownDegrees.isEmpty { beginRemembering(frame, end, labels, using: result) }
+            return rememberedDegrees(frame, of: nodes, labels, into: result)
+        }
         guard labels.allSatisfy(frame.isLabelOfAll), let types = types.resolve(frame) else {
             return result.produce(.integer, nodes.count) { Int64(degree(frame, of: nodes[$0], labels)) }
         }
         frame.transaction.degrees(of: nodes, direction, types: types, into: result)
+    }
+
+    /// Degrees for which no neighbour has to be tested take so little time that it reads those of all nodes.
+    private mutating func beginRemembering(_ frame: Frame, _ end: Int, _ labels: [Int], using vector: Vector) {
+        knownDegrees = ContiguousArray(repeating: -1, count: end)
+        guard labels.allSatisfy(frame.isLabelOfAll), direction != .both, let types = types.resolve(frame),
+            types.count <= 1
+        else { return }
+        for start in stride(from: 0, to: end, by: 1024) {
+            let nodes = ContiguousArray(UInt64(start)..<UInt64(min(start + 1024, end)))
+            frame.transaction.degrees(of: nodes, direction, types: types, into: vector)
+            let cells = vector.cells
+            for row in cells.rows { knownDegrees[start + row] = Int32(exactly: cells.words[row]) ?? -1 }
+        }
+    }
+
+    private mutating func rememberedDegrees(
+        _ frame: Frame, of nodes: ContiguousArray<UInt64>, _ labels: [Int], into result: Vector
+    ) {
+        result.begin(.integer, count: nodes.count)
+        let words = result.cells.words
+        var row = 0
+        while row < nodes.count {
+            knownDegrees.withUnsafeBufferPointer { known in
+                while row < nodes.count, nodes[row] < known.count, case let degree = known[Int(nodes[row])], degree >= 0
+                {
+                    (words[row], row) = (Int64(degree), row &+ 1)
+                }
+            }
+            if row == nodes.count { return }
+            let degree = degree(frame, of: nodes[row], labels)
+            if nodes[row] < knownDegrees.count { knownDegrees[Int(nodes[row])] = Int32(exactly: degree) ?? -1 }
+            (words[row], row) = (Int64(degree), row + 1)
+        }
     }
 
     mutating func holds(_ frame: Frame, from: UInt64, to: UInt64) -> Bool {
@@ -117,6 +186,7 @@ struct ConnectionTest {
         (lastFrom, lastTo) = (noID, noID)
         (fromCount, toCount) = (0, 0)
         table.reset()
+        if askedCount > 0 { (knownDegrees, askedCount) = ([], 0) }
         if neighbours.capacity > 1 << 14 { (neighbours, hasLabel) = ([], Vector()) }
     }
 }

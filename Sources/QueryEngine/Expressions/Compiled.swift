@@ -44,6 +44,13 @@ struct Compiled: Sendable {
         return composite.parts.allSatisfy { if case .slot = $0.shape { true } else { $0.vector != nil } }
     }
 
+    /// Whether it only reads a column, a property or a degree. That takes little time, and cannot fail in openCypher.
+    var isLookUp: Bool {
+        if case .slot = shape { return true }
+        if case .degree? = vector { return true }
+        return shape.isProperty
+    }
+
     /// The integer 1.
     static let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
 

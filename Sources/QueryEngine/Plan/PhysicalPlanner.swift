@@ -290,6 +290,9 @@ struct PhysicalPlanner {
             return ExpandIntoPlan(
                 expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded, carried: carried)
         }
+        if expansion.goesByStartNodes {
+            return TurnedExpandPlan(expansion, types: types, isRelationshipNeeded: isRelationshipNeeded)
+        }
         return ExpandPlan(
             expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded,
             isEndNeeded: after.contains(expansion.to), carried: carried)

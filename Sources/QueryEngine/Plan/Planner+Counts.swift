@@ -55,7 +55,7 @@ extension Planner {
         guard options.mergesRows else { return }
         testAbsenceByDegrees()
         testPresenceByDegrees()
-        replaceCountedExpansions(mayDropGrouping: !asPart)
+        if replaceCountedExpansions(mayDropGrouping: !asPart), context.rewords, !asPart { filterBeforeProjecting() }
     }
 
     /// Keeps the nodes with relationships in place of an expansion of which nothing is read, before DISTINCT or the like.
@@ -69,7 +69,7 @@ extension Planner {
             let used = usedRelationships(of: found),
             steps.liveSlots(after: Set(columns.map(\.slot)))[behind].isDisjoint(with: steps[found.start].writes)
         else { return }
-        let count = used.reduce(degree(found)) { $0.less($1) }
+        let count = degree(found, less: used)
         steps[found.start..<behind] = [.filter(count.test(isConnected: true), isLenient: false)]
     }
 
@@ -86,8 +86,12 @@ extension Planner {
         }
     }
 
-    private func replaceCountedExpansions(mayDropGrouping: Bool) {
-        for index in steps.indices.dropFirst().reversed() {
+    /// Goes from the first step on: where one grouping is gone, the rows of the next may be groups of their own too.
+    ///
+    /// - Returns: whether it has replaced any.
+    @discardableResult
+    private func replaceCountedExpansions(mayDropGrouping: Bool) -> Bool {
+        for index in steps.indices.dropFirst() {
             guard case .aggregate(let keys, let aggregates) = steps[index] else { continue }
             let counted: [Step]?
             var start = index - 1
@@ -102,10 +106,22 @@ extension Planner {
                 start = counts.start
                 counted = replacement(counts, at: start, isOptional: false, mayDropGrouping, keys, aggregates)
             }
-            guard let counted else { continue }
-            steps.replaceSubrange(start...index, with: counted)
-            return replaceCountedExpansions(mayDropGrouping: mayDropGrouping)
+            guard var counted else { continue }
+            var end = index
+            // A comparison of the count cannot fail for 0, and it mostly leaves fewer rows than the test for 0 does.
+            if case .filter? = counted.first, case .project(let items)? = counted.last,
+                items.allSatisfy(\.expression.isLookUp),
+                case .filter(let next, false)? = steps.dropFirst(index + 1).first,
+                case .compare(_, .column, .constant)? = next.vector
+            {
+                counted = Array(counted.dropFirst()) + [steps[index + 1], counted[0]]
+                end += 1
+            }
+            steps.replaceSubrange(start...end, with: counted)
+            replaceCountedExpansions(mayDropGrouping: mayDropGrouping)
+            return true
         }
+        return false
     }
 
     /// An expansion, and nothing behind it but tests of the labels at its end.
@@ -152,7 +168,7 @@ extension Planner {
                         || aggregate.argumentSlot.map { found.contains($0) || $0 == expansion.from } ?? false)
             })
         else { return nil }
-        let (node, count) = (expansion.from, used.reduce(degree(counted)) { $0.less($1) })
+        let (node, count) = (expansion.from, degree(counted, less: used))
         // A node without relationships makes no group, unless the match is optional.
         let filter: [Step] =
             isOptional || keys.isEmpty && others.isEmpty
@@ -187,7 +203,7 @@ extension Planner {
                 var ends = other.onlyWhereToIs.map { (near: other.onlyWhereFromIs ?? own.from, far: $0) }
                 if own.direction == .both, own.from == earlier.from { ends = (earlier.from, earlier.to) }
                 if own.direction == .both, own.from == earlier.to { ends = (earlier.to, earlier.from) }
-                return ends.map { UsedRelationship(node: own.from, near: $0.near, far: $0.far, labels: counted.labels) }
+                return ends.map { UsedRelationship(near: $0.near, far: $0.far) }
             }
             return nil
         }
@@ -195,15 +211,17 @@ extension Planner {
     }
 
     /// The number of rows that an expansion would make for each node.
-    private func degree(_ counted: LabelledExpansion) -> Compiled {
+    private func degree(_ counted: LabelledExpansion, less used: [UsedRelationship] = []) -> Compiled {
         let (expansion, labels, node) = (counted.expansion, counted.labels, counted.expansion.from)
         let number = context.connection(
             expansion.direction, expansion.types.map { context.references.name(.relationshipType, $0) })
         return Compiled(
             evaluate: { frame, row in
-                let id = frame.batch.columns[node.index].ids[row]
-                return .integer(Int64(frame.connections[number].degree(frame, of: id, labels)))
-            }, slots: [node], text: "degree(#\(node.index))", vector: .degree(node, connection: number, labels: labels))
+                let degree = frame.connections[number].degree(
+                    frame, of: frame.batch.columns[node.index].ids[row], labels)
+                return .integer(Int64(degree - used.count { $0.isAmongThose(of: node, labels, frame, row) }))
+            }, slots: Set([node] + used.flatMap { labels.isEmpty ? [$0.near] : [$0.near, $0.far] }),
+            text: "degree(#\(node.index))", vector: .degree(node, connection: number, labels: labels, less: used))
     }
 
     /// Whether each row before a step has another node, and the keys tell all nodes apart. Then there is nothing to group.
@@ -212,14 +230,24 @@ extension Planner {
     private func isGroupOfItsOwn(_ node: Slot, _ keys: [(expression: Compiled, slot: Slot)], before end: Int) -> Bool {
         // An aggregation also keeps reading apart from writing.
         guard context.dialect == .cypher9, !context.isWrite, !context.commitsParts,
-            steps[1..<max(end, 1)].allSatisfy({ if case .filter = $0 { true } else { false } }),
             keys.allSatisfy({ !$0.slot.isID || $0.expression.slots == [node] })
         else { return false }
+        var source = node
+        for step in steps[1..<max(end, 1)].reversed() {
+            switch step {
+            case .filter, .project: continue
+            case .entity(let from, let to): if to == source { source = from }
+            case .distinct([source]): return keys.contains(where: \.slot.isID)
+            case .aggregate(let earlier, _) where earlier.map(\.slot) == [source] && source.isID:
+                return keys.contains(where: \.slot.isID)
+            default: return false
+            }
+        }
         let label: String?
         switch steps[0] {
-        case .allNodes(node): label = nil
-        case .nodesByLabel(node, let name): label = name
-        case .indexSeek(let seek) where seek.slot == node: label = seek.name
+        case .allNodes(source): label = nil
+        case .nodesByLabel(source, let name): label = name
+        case .indexSeek(let seek) where seek.slot == source: label = seek.name
         default: return false
         }
         if keys.contains(where: \.slot.isID) { return true }
@@ -235,34 +263,7 @@ extension Planner {
     }
 }
 
-/// A relationship that a row has already. It is among those of `node` if `near` is that node and `far` has the labels.
-private struct UsedRelationship {
-    let node: Slot
-    let near: Slot
-    let far: Slot
-    let labels: [Int]
-}
-
 extension Compiled {
-    /// A degree, less 1 where it includes the relationship.
-    fileprivate func less(_ used: UsedRelationship) -> Compiled {
-        let isAmong = used.labels.reduce(VectorExpression.compare(.equal, .column(used.node), .column(used.near))) {
-            .and($0, .label(used.far, name: $1))
-        }
-        return Compiled(
-            evaluate: { frame, row throws(GraphError) in
-                func id(_ slot: Slot) -> UInt64 { frame.batch.columns[slot.index].ids[row] }
-                let degree = try evaluate(frame, row)
-                guard case .integer(let count) = degree, id(used.node) == id(used.near),
-                    used.labels.allSatisfy({ frame.transaction.hasLabel(frame.token($0), NodeID(id(used.far))) })
-                else { return degree }
-                return .integer(count - 1)
-            }, slots: slots.union(used.labels.isEmpty ? [used.near] : [used.near, used.far]), text: text,
-            vector: vector.map {
-                .arithmetic(.subtract, $0, .choice(isAmong, .literal(.integer(1)), .literal(.integer(0))))
-            })
-    }
-
     /// Whether a degree is above 0, or the opposite.
     fileprivate func test(isConnected: Bool) -> CompiledPredicate {
         CompiledPredicate(

@@ -9,7 +9,7 @@ extension Planner {
         filterBeforeProjecting()
         dropNeedlessDistinct()
         guard let start = FirstExpansion(steps, context.references) else { return }
-        if !scanRelationships(start) { beginAtGroupedEnd(start) }
+        if !scanRelationships(start), !goByStartNodes(start) { beginAtGroupedEnd(start) }
     }
 
     /// A plan's beginning that finds all relationships between nodes with some labels.
@@ -20,6 +20,11 @@ extension Planner {
         var toLabels: [String] = []
         /// The index of the step after it.
         var end = 2
+
+        /// What must hold for a plan that leaves out the tests of these labels.
+        var assumptions: [Plan.Assumption] {
+            ([fromLabel].compactMap { $0 } + toLabels).map(Plan.Assumption.allNodesHave)
+        }
 
         init?(_ steps: [Step], _ references: References) {
             guard steps.count > 2, case .expand(let expansion) = steps[1], expansion.length == nil, !expansion.isInto
@@ -51,9 +56,8 @@ extension Planner {
     private func scanRelationships(_ start: FirstExpansion) -> Bool {
         let (expansion, rest) = (start.expansion, Array(steps[start.end...]))
         let live = rest.liveSlots(after: Set(columns.map(\.slot)))[0]
-        let assumptions = ([start.fromLabel].compactMap { $0 } + start.toLabels).map(Plan.Assumption.allNodesHave)
         guard expansion.direction != .both, expansion.types.count <= 1, live.isSubset(of: [expansion.relationship]),
-            assumptions.allSatisfy({ options.makesAssumptions && $0.holds(in: transaction) }),
+            mayAssume(start.assumptions),
             // Rows that leave as they are found keep the order of their nodes.
             case .aggregate(let keys, let aggregates)? = rest.first(where: { !$0.isRowByRow })
         else { return false }
@@ -66,7 +70,36 @@ extension Planner {
         }
         let scan = expansion.types.first.map { Step.relationshipsByType(expansion.relationship, type: $0) }
         steps = [scan ?? .allRelationships(expansion.relationship)] + rest
-        context.assumptions += assumptions
+        context.assumptions += start.assumptions
+        return true
+    }
+
+    private func mayAssume(_ assumptions: [Plan.Assumption]) -> Bool {
+        assumptions.allSatisfy { options.makesAssumptions && $0.holds(in: transaction) }
+    }
+
+    /// Meets incoming relationships at their start nodes where an aggregation reads their properties, which lie in that
+    /// order. Returns whether it has changed the plan.
+    private func goByStartNodes(_ start: FirstExpansion) -> Bool {
+        var expansion = start.expansion
+        let between = steps[start.end...].prefix { step in
+            switch step {
+            case .filter, .project: step.isRowByRow
+            default: false
+            }
+        }
+        guard expansion.direction != .outgoing, options.forcedStart == nil, mayAssume(start.assumptions),
+            case .aggregate(let keys, let aggregates)? = steps.dropFirst(between.endIndex).first,
+            // Groups of nodes are faster to find node by node, and a list would get another order.
+            !keys.contains(where: \.slot.isID),
+            !aggregates.contains(where: { $0.function == .collect || $0.isDistinct })
+        else { return false }
+        let computed = keys.map(\.expression) + aggregates.filter { $0.argumentSlot == nil }.compactMap(\.argument)
+        guard (computed.map(\.slots) + between.map(\.reads)).contains(where: { $0.contains(expansion.relationship) })
+        else { return false }
+        expansion.goesByStartNodes = true
+        steps[..<start.end] = [.allNodes(expansion.from), .expand(expansion)]
+        context.assumptions += start.assumptions
         return true
     }
 
@@ -128,14 +161,14 @@ extension Planner {
     }
 
     /// Tests the WHERE of a WITH before the values of the WITH are made, so that it can work on vectors.
-    private func filterBeforeProjecting() {
+    func filterBeforeProjecting() {
         var index = 0
         // A calculation may fail. So the first condition has to compute each one for all rows, as the projection would.
         var isFirst = true
         while index + 1 < steps.count {
             defer { index += 1 }
             guard case .project(let items) = steps[index], case .filter(let predicate, false) = steps[index + 1],
-                !isFirst || items.allSatisfy({ $0.expression.shape.isProperty || predicate.slots.contains($0.slot) }),
+                !isFirst || items.allSatisfy({ $0.expression.isLookUp || predicate.slots.contains($0.slot) }),
                 let moved = predicate.reading(through: items)
             else {
                 isFirst = true
@@ -143,22 +176,5 @@ extension Planner {
             }
             (steps[index], steps[index + 1], isFirst) = (.filter(moved, isLenient: false), .project(items), false)
         }
-    }
-}
-
-extension CompiledPredicate {
-    /// The same condition for rows that do not have the columns of a projection yet; nil unless it works on vectors.
-    fileprivate func reading(through items: [(expression: Compiled, slot: Slot)]) -> CompiledPredicate? {
-        let used = items.filter { slots.contains($0.slot) }
-        guard used.allSatisfy({ $0.expression.vector != nil && !$0.expression.isRandom }), !isRandom,
-            let vector = vector?.replacingColumns({ slot in used.first { $0.slot == slot }?.expression.vector })
-        else { return nil }
-        let test = test
-        return CompiledPredicate(
-            test: { frame, row throws(GraphError) in
-                for item in used { frame.batch.put(try item.expression.evaluate(frame, row), item.slot, row) }
-                return try test(frame, row)
-            }, slots: used.reduce(slots.subtracting(used.map(\.slot))) { $0.union($1.expression.slots) }, text: text,
-            vector: vector)
     }
 }

@@ -2,7 +2,10 @@ internal import Cypher
 internal import GraphModel
 
 extension [Step] {
-    /// Lets an aggregation read properties itself, if the projection before it does nothing else. `WITH n.age
+    /// Each projection that an aggregation takes over makes its expressions deeper.
+    private static let inlinedCountMaximum = 4
+
+    /// Lets an aggregation read properties itself, if the projections before it do nothing else. `WITH n.age
     /// AS age RETURN age, count(age)` then groups vectors, and makes no values.
     func inliningProjections() -> [Step] {
         var result: [Step] = []
@@ -11,14 +14,20 @@ extension [Step] {
                 result.removeLast()
                 step = merged
             }
-            guard case .aggregate(let keys, let aggregates) = step, case .project(let items)? = result.last,
-                let inlined = Self.inline(items, keys, aggregates)
-            else {
-                result.append(step)
+            // A copy of entities need not stand between projections.
+            if case .entity(let from, _) = step, from.isID {
+                let projections = result.reversed().prefix { if case .project = $0 { true } else { false } }
+                result.insert(step, at: result.count - projections.count)
                 continue
             }
-            result.removeLast()
-            result.append(inlined)
+            var depth = 0
+            while depth < Self.inlinedCountMaximum, case .aggregate(let keys, let aggregates) = step,
+                case .project(let items)? = result.last, let inlined = Self.inline(items, keys, aggregates)
+            {
+                result.removeLast()
+                (step, depth) = (inlined, depth + 1)
+            }
+            result.append(step)
         }
         return result
     }
@@ -33,7 +42,7 @@ extension [Step] {
             let isUsed = (keys.map(\.expression) + aggregates.compactMap(\.argument)).contains {
                 $0.slots.contains(item.slot)
             }
-            guard item.expression.shape.isProperty || isUsed && item.expression.isReadByVectors else { return nil }
+            guard item.expression.isLookUp || isUsed && item.expression.isReadByVectors else { return nil }
             known[item.slot] = item.expression
         }
         /// The expression, with the slots of the projection replaced by their expressions; nil when that is not
@@ -41,7 +50,7 @@ extension [Step] {
         func replaced(_ expression: Compiled) -> Compiled? {
             if expression.slots.isDisjoint(with: known.keys) { return expression }
             if case .slot(let slot) = expression.shape { return known[slot] }
-            return nil
+            return expression.reading(through: items)
         }
         var newKeys: [(expression: Compiled, slot: Slot)] = []
         for key in keys {

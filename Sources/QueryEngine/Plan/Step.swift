@@ -250,6 +250,8 @@ indirect enum Step: Sendable {
         var isReversed = false
         /// For a variable length from 0 or 1 on between two known nodes, whether it only matters that there is a path.
         var wantsOnePath = false
+        /// Whether it gets each node of the graph once, and may find its rows in any order: see ``TurnedExpandPlan``.
+        var goesByStartNodes = false
     }
 
     /// Expansions one after the other, of which only the distinct nodes at the end are needed.

@@ -107,7 +107,9 @@ extension Step {
         case .join(let join):
             let keys = zip(join.nodeKeys, join.rowKeys).map { "\($0.text) = \($1.text)" }.joined(separator: ", ")
             return "ValueHashJoin #\(join.slot.index) \(join.label.map { ":\($0) " } ?? "")\(keys)"
-        case .expand(let expansion): return expansion.text + (expansion.hopTests?.text ?? "")
+        case .expand(let expansion):
+            return expansion.text + (expansion.hopTests?.text ?? "")
+                + (expansion.goesByStartNodes ? " by start nodes" : "")
         case .distinctWalk(let walk): return walk.text + (walk.hopTests?.text ?? "")
         case .endpoints(let ends):
             return "ProjectEndpoints #\(ends.relationship.index) to #\(ends.from.index), #\(ends.to.index)"

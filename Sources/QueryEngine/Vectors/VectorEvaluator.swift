@@ -80,8 +80,9 @@ struct VectorEvaluator {
             frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
             return true
         case .ofKind: return false
-        case .degree(let slot, let number, let labels):
+        case .degree(let slot, let number, let labels, let used):
             frame.connections[number].degrees(frame, of: frame.batch.columns[slot.index].ids, labels, into: result)
+            for relationship in used { relationship.subtract(from: result, of: slot, labels, frame) }
             return true
         case .connected(let from, let to, let number):
             let columns = (from: frame.batch.columns[from.index].ids, to: frame.batch.columns[to.index].ids)

@@ -15,8 +15,8 @@ indirect enum VectorExpression: Sendable {
     /// A function of nothing but the labels of a node, or the type of a relationship. It has no vector, but a
     /// ``CodeMemory`` can remember it.
     case ofKind(Slot)
-    /// The number of a node's relationships to nodes with these labels.
-    case degree(Slot, connection: Int, labels: [Int])
+    /// The number of a node's relationships to nodes with these labels, without those that the row has used.
+    case degree(Slot, connection: Int, labels: [Int], less: [UsedRelationship] = [])
     /// 1 where a relationship leads from the one node to the other, else 0.
     case connected(Slot, Slot, connection: Int)
     case compare(Expression.Comparison, VectorExpression, VectorExpression)
