@@ -46,7 +46,8 @@ struct ConnectionTest {
     private var toCount = 0
     private var neighbours: ContiguousArray<UInt64> = []
     private lazy var hasLabel = Vector()
-    /// The degree of each node by its id, or -1. Empty until more degrees have been asked for than there are nodes.
+    /// The degree of each node by its id, or -1. Empty until four degrees have been asked for each node: a scan alone may
+    /// ask two or three times, and gains nothing from it.
     private var knownDegrees: ContiguousArray<Int32> = []
     private var askedCount = 0
 
@@ -88,7 +89,7 @@ struct ConnectionTest {
     mutating func degrees(_ frame: Frame, of nodes: ContiguousArray<UInt64>, _ labels: [Int], into result: Vector) {
         askedCount += nodes.count
         let end = Int(frame.transaction.nodeIDEnd)
-        if askedCount > 2 * end, end <= CodeMemory.nodeCountMaximum, frame.transaction.isReadOnly {
+        if askedCount > 4 * end, end <= CodeMemory.nodeCountMaximum, frame.transaction.isReadOnly {
             if knownDegrees.isEmpty { beginRemembering(frame, end, labels, using: result) }
             return rememberedDegrees(frame, of: nodes, labels, into: result)
         }
