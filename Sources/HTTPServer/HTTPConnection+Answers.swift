@@ -58,8 +58,7 @@ extension HTTPConnection {
         precondition(!exchange.hasBegun, "a request is answered once")
         // A client that was not told to send its body may do so or not. So it is not known what comes next on the
         // connection.
-        let isKept =
-            exchange.isKept && !isStopping && !isDraining() && !(exchange.isWaiting && incoming.isWithinRequest)
+        let isKept = exchange.isKept && !isDraining() && !(exchange.isWaiting && incoming.isWithinRequest)
         self.exchange?.isKept = isKept
         self.exchange?.hasBegun = true
         let length: HTTPResponse.Length =

@@ -11,7 +11,7 @@ package protocol HTTPShortcut: AnyObject {
 extension HTTPConnection {
     /// Answers the first requests that have come, as far as the shortcut can. Returns whether there were any.
     func takeShortcut() -> Bool {
-        guard exchange == nil, let shortcut, let context, !isStopping, !isDraining() else { return false }
+        guard exchange == nil, let shortcut, let context, !isDraining() else { return false }
         let before = writtenByteCount
         while let head = incoming.firstWithoutBody, head.method == .GET, context.channel.isWritable {
             let request = HTTPRequest(head)
