@@ -18,7 +18,9 @@ final class PatternSearch {
         let place: Place
         /// In relationships.
         var distance: Int
-        var lastArc: Int?
+        /// The arcs that lead to it, in the order in which they were found. So one on a shortest way comes early.
+        var firstArc: Int?
+        fileprivate var lastArc: Int?
     }
 
     struct Arc {
@@ -26,8 +28,8 @@ final class PatternSearch {
         let source: Int
         /// A match of the source's stretch; nil where the arc goes on to the next stretch.
         let match: Int?
-        /// The arc to the same state that was found before.
-        let previous: Int?
+        /// The arc to the same state that was found next.
+        var next: Int?
     }
 
     let frame: Frame
@@ -131,7 +133,12 @@ final class PatternSearch {
             states.append(State(place: place, distance: .max))
             try frame.hold(Self.byteCounts.state)
         }
-        arcs.append(Arc(source: source, match: match, previous: states[state].lastArc))
+        if let last = states[state].lastArc {
+            arcs[last].next = arcs.count
+        } else {
+            states[state].firstArc = arcs.count
+        }
+        arcs.append(Arc(source: source, match: match))
         try frame.hold(Self.byteCounts.arc)
         try frame.step()
         states[state].lastArc = arcs.count - 1

@@ -29,7 +29,7 @@ struct TrailSearch {
         self.length = length
         mayBeLonger = length <= search.states[end].distance + Self.detourWithoutProof
         try search.explore(through: mayBeLonger ? length : .max)
-        levels = [Level(state: end, match: nil, nextArc: search.states[end].lastArc)]
+        levels = [Level(state: end, match: nil, nextArc: search.states[end].firstArc)]
     }
 
     /// The matches of each stretch in the path that was found last, in the order in which they are followed.
@@ -52,7 +52,7 @@ struct TrailSearch {
                 continue
             }
             let arc = search.arcs[index]
-            levels[levels.count - 1].nextArc = arc.previous
+            levels[levels.count - 1].nextArc = arc.next
             let hopCount = arc.match == nil ? 0 : matcher(at: arc.source).step.hopCount
             guard trail.count + hopCount + search.states[arc.source].distance <= length else {
                 if !mayBeLonger, isFree(arc) { mayBeLonger = try leadsToStart(arc.source) }
@@ -65,7 +65,7 @@ struct TrailSearch {
                 levels.append(Level(state: arc.source, match: arc.match, nextArc: nil))
                 continue
             }
-            levels.append(Level(state: arc.source, match: arc.match, nextArc: search.states[arc.source].lastArc))
+            levels.append(Level(state: arc.source, match: arc.match, nextArc: search.states[arc.source].firstArc))
             if arc.source == 0, trail.count == length { return true }
         }
         return false
@@ -87,12 +87,14 @@ struct TrailSearch {
         while let state = open.popLast() {
             if state == 0 { return true }
             guard !cutOff.contains(state), seen.insert(state).inserted else { continue }
-            var next = search.states[state].lastArc
+            var next = search.states[state].firstArc
+            let start = open.count
             while let index = next {
                 try search.frame.step()
                 if isFree(search.arcs[index]) { open.append(search.arcs[index].source) }
-                next = search.arcs[index].previous
+                next = search.arcs[index].next
             }
+            open[start...].reverse()
         }
         cutOff.formUnion(seen)
         return false
