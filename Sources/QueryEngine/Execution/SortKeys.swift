@@ -156,6 +156,11 @@ struct SortKeys {
         let inexact = keys.indices.first { index in
             !keys[index].rank(textUnit, into: .init(rebasing: ranks[index * rowCount..<(index + 1) * rowCount]))
         }
+        if inexact == nil, wanted - min(start, wanted) > rowCount / 4,
+            let radix = RadixSort(.init(ranks), rowCount: rowCount)
+        {
+            return radix.order(first: wanted, isOver: isOver)
+        }
         let (count, rankedCount) = (rowCount, inexact.map { $0 + 1 } ?? keys.count)
         // Two integers fit one rank.
         let arePaired = keys.count > 1 && keys[0].isPlain && keys[1].isPlain
