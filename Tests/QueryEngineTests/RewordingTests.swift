@@ -21,7 +21,9 @@ import Testing
             "(£ IS NULL OR ¿)", "(£ IS NOT NULL AND ¿)", "§.k = coalesce(£, §.k)", "§.i = £",
             "EXISTS { (§)-->(x)-[:R]-(y) WHERE y.k = № OR y.i = 4 AND x.g = 'x' }", "(§)<-[:R]-({k: №})",
             "EXISTS { (§:P)-[r]->(x {rare: 'u', i: 8}) WHERE r.w > 0.3 }",
-            "CASE WHEN £ IS NULL THEN §.k > № ELSE §.i = £ END",
+            "CASE WHEN £ IS NULL THEN §.k > № ELSE §.i = £ END", "№ IN [(§)↔(x) WHERE ¿ | x.i]",
+            "§.i IN [x IN range(1, 9) | x * £]", "§ IN COLLECT { MATCH (x:P) WHERE x.i > № RETURN x }",
+            "COUNT { MATCH (x:P) WHERE x.c = §.c AND x.i = № } > 4", "EXISTS { MATCH (x:P {rare: §.rare, i: №}) }",
         ],
         "‡": [
             "type(r) = 'S'", "'R' = type(r)", "type(r) IN ['R', 'T', 'R']", "type(r) IN ['S', null]", "type(r) <> 'R'",
@@ -53,6 +55,9 @@ import Testing
             "WITH a MATCH (a)⇒(b) WHERE ‡ WITH a, b", "WITH a OPTIONAL MATCH (a)⇒(b) WHERE ‡ WITH a, b",
             "WITH a OPTIONAL MATCH (a)⇒(b) WITH a, b, r WHERE ‡ WITH a, b",
             "OPTIONAL MATCH (a)⇒(b) WITH DISTINCT a, b, r WHERE ‡ WITH a, b",
+            "WITH a, b ORDER BY b.i DESC, id(b) WITH a, collect(b)[..2] AS first UNWIND first AS b WITH a, b",
+            "CALL () { MATCH (x:P) WHERE x.i = № RETURN max(x.k) AS o } WITH a, b WHERE §.k < o",
+            "WITH a MATCH p = (a)⇒(b) WITH a, b WHERE endNode(r).i > startNode(r).i OR last(nodes(p)).k < №",
             "WITH a, b ORDER BY id(b) WITH a, collect(b)[1..] AS rest UNWIND rest AS b WITH a, b WHERE ¿",
         ],
     ]

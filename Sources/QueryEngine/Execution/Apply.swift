@@ -6,6 +6,8 @@ struct ApplyPlan: OperatorPlan {
     let subplan: Subplan
     let outputs: [Slot]
     let isUnit: Bool
+    /// Whether the subplan reads nothing of the row, changes nothing, and finds the same each time.
+    let isSameForAllRows: Bool
     let carried: [Slot]
 
     func make(_ frame: Frame, next: Operator) -> Operator { ApplyOperator(frame, next: next, self) }
@@ -20,20 +22,15 @@ private final class ApplyOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        if plan.isSameForAllRows, let found = frame.rows(of: plan.subplan, produced, for: batch) {
+            for row in 0..<batch.rowCount where try !emit(found, row, of: batch) { return false }
+            return true
+        }
         var wantsMore = true
         for row in 0..<batch.rowCount {
             try frame.run(plan.subplan, row, of: batch) { found throws(GraphError) in
-                if plan.isUnit { return true }
-                for index in 0..<found.rowCount {
-                    output.append(row, of: batch, carried)
-                    output.append(index, of: found, produced)
-                    output.rowCount += 1
-                    if try !flushIfFull() {
-                        wantsMore = false
-                        return false
-                    }
-                }
-                return true
+                if !plan.isUnit { wantsMore = try emit(found, row, of: batch) }
+                return wantsMore
             }
             if plan.isUnit {
                 output.append(row, of: batch, carried)
@@ -41,6 +38,17 @@ private final class ApplyOperator: BatchingOperator {
                 wantsMore = try flushIfFull()
             }
             if !wantsMore { return false }
+        }
+        return true
+    }
+
+    /// Passes on a row with each row that was found for it.
+    private func emit(_ found: Batch, _ row: Int, of batch: Batch) throws(GraphError) -> Bool {
+        for index in 0..<found.rowCount {
+            output.append(row, of: batch, carried)
+            output.append(index, of: found, produced)
+            output.rowCount += 1
+            if try !flushIfFull() { return false }
         }
         return true
     }

@@ -28,6 +28,8 @@ struct DistinctWalkPlan: OperatorPlan {
     /// batch of rows.
     let gathers: Bool
     let isEndNeeded: Bool
+    /// For a variable length, the slot that gets the least length of the paths to each node.
+    let distance: Slot?
     let carried: [Slot]
 
     struct Reach: Sendable {
@@ -47,7 +49,7 @@ private final class DistinctWalkOperator: BatchingOperator {
         self.plan = plan
         walk = LevelWalk(frame, plan)
         column = plan.to.index
-        super.init(frame, next: next, carried: plan.carried, produced: [plan.to])
+        super.init(frame, next: next, carried: plan.carried, produced: [plan.to, plan.distance].compactMap { $0 })
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
@@ -72,7 +74,7 @@ private final class DistinctWalkOperator: BatchingOperator {
         try walk.run()
         defer { walk.clear() }
         let count = walk.resultCount
-        if !plan.isEndNeeded && carried.isEmpty {
+        if !plan.isEndNeeded && plan.distance == nil && carried.isEmpty {
             output.rowCount += count
             return try flush()
         }
@@ -80,6 +82,7 @@ private final class DistinctWalkOperator: BatchingOperator {
         while place < count {
             let end = min(count, place + max(1, frame.batchRowCount - output.rowCount))
             if plan.isEndNeeded { walk.appendResult(place..<end, to: &output.columns[column].ids) }
+            if let slot = plan.distance { walk.appendDistances(place..<end, to: &output.columns[slot.index].values) }
             if let batch { output.append(row, of: batch, carried, count: end - place) }
             output.rowCount += end - place
             place = end

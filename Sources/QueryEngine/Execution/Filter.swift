@@ -69,7 +69,8 @@ struct RowFilter {
             truths.select(into: &selection)
         } else {
             selection.removeAll(keepingCapacity: true)
-            let test = predicate.test
+            let (test, listByteCount) = (predicate.test, frame.makeLists(predicate.lists))
+            defer { frame.dropLists(predicate.lists, listByteCount) }
             for row in 0..<batch.rowCount {
                 do throws(GraphError) {
                     if try test(frame, row) == .true { selection.append(row) }

@@ -5,12 +5,14 @@ extension Frame {
     /// `.queryMemory` when the query keeps more than it may.
     func hold(_ byteCount: Int) throws(GraphError) {
         heldByteCount = addSaturating(heldByteCount, byteCount)
-        if heldByteCount > control.byteCountMaximum { throw tooMuchMemory() }
+        if addSaturating(heldByteCount, lastFindings?.byteCount ?? 0) > control.byteCountMaximum {
+            throw tooMuchMemory()
+        }
     }
 
     /// Records that memory counted by ``hold(_:)`` is free again.
     func release(_ byteCount: Int) {
-        heldByteCountPeak = max(heldByteCountPeak, heldByteCount)
+        heldByteCountPeak = max(heldByteCountPeak, addSaturating(heldByteCount, lastFindings?.byteCount ?? 0))
         heldByteCount -= byteCount
     }
 
@@ -48,10 +50,29 @@ extension Batch {
             if slot.isID {
                 sum = addSaturating(sum, rowCount * MemoryLayout<UInt64>.stride)
             } else {
-                for value in columns[slot.index].values { sum = addSaturating(sum, value.byteCount) }
+                // Rows that were made of one row share its lists and maps.
+                var last: AnyObject?
+                for value in columns[slot.index].values {
+                    let container = value.container
+                    let isShared = container != nil && container === last
+                    sum = addSaturating(sum, isShared ? MemoryLayout<Value>.stride : value.byteCount)
+                    last = container
+                }
             }
         }
         return sum
+    }
+}
+
+extension Value {
+    /// The object of a list or map.
+    @inline(__always)
+    var container: AnyObject? {
+        switch self {
+        case .list(let list): list
+        case .map(let map): map
+        default: nil
+        }
     }
 }
 

@@ -3,7 +3,7 @@ internal import FileSystem
 internal import GraphModel
 internal import Storage
 
-/// The parameters, names and constant sets that a plan refers to by number. They are collected while the plan is made.
+/// The parameters, names, searches in lists and remembered values that a plan refers to by number. They are collected while the plan is made.
 /// Each execution looks the names up once.
 struct References: Sendable {
     struct Name: Sendable {
@@ -14,7 +14,8 @@ struct References: Sendable {
     private(set) var names: [Name] = []
     private var parameterIndexes: [CodeUnitKey: Int] = [:]
     private var nameIndexes: [TokenKind: [CodeUnitKey: Int]] = [:]
-    private(set) var constantSetCount = 0
+    private(set) var listSearchCount = 0
+    private(set) var rememberedValueCount = 0
 
     mutating func parameter(_ name: String) -> Int {
         if let index = parameterIndexes[CodeUnitKey(name)] { return index }
@@ -30,9 +31,14 @@ struct References: Sendable {
         return names.count - 1
     }
 
-    mutating func constantSet() -> Int {
-        defer { constantSetCount += 1 }
-        return constantSetCount
+    mutating func listSearch() -> Int {
+        defer { listSearchCount += 1 }
+        return listSearchCount
+    }
+
+    mutating func rememberedValue() -> Int {
+        defer { rememberedValueCount += 1 }
+        return rememberedValueCount
     }
 }
 
@@ -79,8 +85,8 @@ final class Frame {
     var skippedInIndexCount = 0
     /// For the slot of a hash join, whether its equalities are true for all rows that it has made so far.
     var isJoinExact: [Slot: Bool] = [:]
-    /// By the numbers of their subplans.
-    var semiJoins: [Int: SemiJoin.State] = [:]
+    /// nil until something asks for ``findings``.
+    var lastFindings: Findings?
     var statistics = QueryStatistics()
     /// Set when the query is profiled.
     var profile: Profile?
@@ -92,8 +98,9 @@ final class Frame {
     var heldByteCountPeak = 0
     /// Steps of loops within expressions since the last check whether the query must end.
     var stepCount = 0
-    /// The elements of lists that stay the same during an execution. Each IN that uses such a list has a number.
-    var constantSets: ContiguousArray<ConstantSet?>
+    /// One for each IN.
+    var listSearches: ContiguousArray<ListSearch>
+    var rememberedValues: ContiguousArray<RememberedValue?>
     var patterns = PatternCache()
     /// Variables that expressions bind while they run, such as the x of `[x IN list | …]`.
     var locals: ContiguousArray<Value>
@@ -101,6 +108,8 @@ final class Frame {
     var connections: ContiguousArray<ConnectionTest>
     /// The subplans of expressions and operators, by number. Each is made when it is first run.
     var subplans: ContiguousArray<SubplanInstance?>
+    /// For each ``ListSubquery`` by the number of its subplan, the lists of all rows of the batch. Mostly empty.
+    var batchLists: ContiguousArray<ContiguousArray<Value>>
     /// The statements that procedures run on behalf of this one.
     var innerStatements = InnerStatements()
     /// The current time for `datetime()` and similar functions. It stays the same for the whole execution.
@@ -124,9 +133,11 @@ final class Frame {
         batch = noBatch
         locals = ContiguousArray(repeating: .null, count: plan.localCount)
         subplans = ContiguousArray(repeating: nil, count: plan.subplanCount)
+        batchLists = ContiguousArray(repeating: [], count: plan.subplanCount)
         connections = ContiguousArray(plan.connections.map { ConnectionTest($0.direction, $0.types) })
         tokens = ContiguousArray(repeating: noToken, count: plan.references.names.count)
-        constantSets = ContiguousArray(repeating: nil, count: plan.references.constantSetCount)
+        rememberedValues = ContiguousArray(repeating: nil, count: plan.references.rememberedValueCount)
+        listSearches = ContiguousArray(repeating: ListSearch(), count: plan.references.listSearchCount)
     }
 
     /// Begins an execution. Throws `.parameterMissing`.
@@ -170,9 +181,15 @@ final class Frame {
         let before = self.transaction
         if before === transaction { return before }
         use(transaction)
-        semiJoins = [:]
-        for index in connections.indices { connections[index].reset() }
+        forgetGraph()
         return before
+    }
+
+    /// Forgets what holds only in one transaction.
+    private func forgetGraph() {
+        lastFindings = nil
+        for index in connections.indices { connections[index].reset() }
+        for index in rememberedValues.indices { rememberedValues[index] = nil }
     }
 
     /// What commits parts of the query. Throws `.transactionStartFailed` in an open transaction.
@@ -205,14 +222,13 @@ final class Frame {
         statistics = QueryStatistics()
         heldByteCount = 0
         heldByteCountPeak = 0
-        for index in constantSets.indices { constantSets[index] = nil }
+        for index in listSearches.indices { listSearches[index] = ListSearch() }
         patterns = PatternCache()
         batch = noBatch
         for index in locals.indices { locals[index] = .null }
         for index in subplans.indices { subplans[index]?.argument.trim() }
-        for index in connections.indices { connections[index].reset() }
+        forgetGraph()
         if !isJoinExact.isEmpty { isJoinExact = [:] }
-        if !semiJoins.isEmpty { semiJoins = [:] }
         instant = nil
         innerStatements.removeAll()
     }

@@ -14,27 +14,30 @@ struct JoinedScanPlan: OperatorPlan {
     let part: Subplan?
     /// The slots of nodes and relationships that it fills.
     let produced: [Slot]
+    /// Its place among the frame's ``Findings``. So one table serves all runs of a subquery.
+    let number: Int
+
+    /// What an execution knows of a join.
+    final class State {
+        fileprivate var table: Table?
+        fileprivate var hasFailed = false
+        fileprivate var rowCount = 0
+    }
 
     func make(_ frame: Frame, next: Operator) -> Operator { JoinedScanOperator(frame, next: next, self) }
 }
 
-private final class JoinedScanOperator: BatchingOperator {
-    private struct Table {
-        /// Clauses behind `CALL { … } IN TRANSACTIONS` see one transaction after the other.
-        let transaction: Transaction
-        var keys: RowNumbering
-        /// The ids for each slot, sorted by the number of their keys, and where those of each number begin.
-        var columns: [ContiguousArray<UInt64>] = []
-        var starts: ContiguousArray<Int> = []
-        var byteCount = 0
-        /// Whether nodes with the number of a row's keys are sure to fulfil the equalities.
-        var isExact = false
-    }
+private struct Table {
+    var keys: RowNumbering
+    /// The ids for each slot, sorted by the number of their keys, and where those of each number begin.
+    var columns: [ContiguousArray<UInt64>] = []
+    var starts: ContiguousArray<Int> = []
+    /// Whether nodes with the number of a row's keys are sure to fulfil the equalities.
+    var isExact = false
+}
 
+private final class JoinedScanOperator: BatchingOperator {
     private let plan: JoinedScanPlan
-    private var table: Table?
-    private var hasFailed = false
-    private var rowCount = 0
     private var vectors = VectorEvaluator()
     private static let sameForAll = [Compiled(evaluate: { _, _ in .integer(0) }, slots: [], text: "0")]
     private var nodeKeys: [Compiled] { plan.join.nodeKeys.isEmpty ? Self.sameForAll : plan.join.nodeKeys }
@@ -48,8 +51,7 @@ private final class JoinedScanOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        rowCount += batch.rowCount
-        guard rowCount > Self.plainRowCountMaximum, findKeys(of: batch), let table else {
+        guard let table = table(for: batch) else {
             frame.isJoinExact[plan.scan.slot] = false
             guard let part = plan.part else { return try scan(plan.scan, for: batch) }
             return try run(part, forEachRowOf: batch)
@@ -86,25 +88,19 @@ private final class JoinedScanOperator: BatchingOperator {
         return wantsMore
     }
 
-    /// Numbers the keys of the rows. Returns false when there is no table.
-    private func findKeys(of batch: Batch) -> Bool {
-        if hasFailed { return false }
-        let heldByOthers = frame.heldByteCount - (table?.byteCount ?? 0)
-        do throws(GraphError) {
-            if table?.transaction !== frame.transaction {
-                frame.release(table.take()?.byteCount ?? 0)
-                table = try makeTable()
-                table?.byteCount = frame.heldByteCount - heldByOthers
-            }
-            frame.batch = batch
-            vectors.begin()
-            try table?.keys.number(rowKeys, frame, &vectors)
-        } catch {
-            // The filters meet the same error if it concerns a row that they get.
-            frame.release(frame.heldByteCount - heldByOthers)
-            (table, hasFailed) = (nil, true)
-        }
-        return !hasFailed
+    /// The table, with the numbers of the rows' keys; nil when there is none.
+    private func table(for batch: Batch) -> Table? {
+        let state = frame.findings.joins[plan.number] ?? JoinedScanPlan.State()
+        if state.rowCount == 0 { frame.findings.joins[plan.number] = state }
+        state.rowCount += batch.rowCount
+        guard state.rowCount > Self.plainRowCountMaximum, !state.hasFailed else { return nil }
+        if state.table == nil { state.table = frame.find(makeTable) }
+        frame.batch = batch
+        vectors.begin()
+        // The filters meet the same error if it concerns a row that they get.
+        do throws(GraphError) { try state.table?.keys.number(rowKeys, frame, &vectors) } catch { state.table = nil }
+        state.hasFailed = state.table == nil
+        return state.table
     }
 
     /// Calls `take` with batches of all that the scan or the part finds.
@@ -131,7 +127,7 @@ private final class JoinedScanOperator: BatchingOperator {
 
     private func makeTable() throws(GraphError) -> Table {
         let keys = nodeKeys
-        var table = Table(transaction: frame.transaction, keys: RowNumbering(keyCount: keys.count))
+        var table = Table(keys: RowNumbering(keyCount: keys.count))
         let rows = Batch(slotCount: frame.slotCount)
         // The rows without a null among their keys.
         var entries: ContiguousArray<(row: Int, number: Int)> = []
@@ -164,7 +160,6 @@ private final class JoinedScanOperator: BatchingOperator {
     }
 
     override func reset() {
-        (table, hasFailed, rowCount) = (nil, false, 0)
         vectors.reset()
         super.reset()
     }

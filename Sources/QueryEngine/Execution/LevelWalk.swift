@@ -29,6 +29,8 @@ final class LevelWalk {
     /// All reported levels together, when there are several.
     private var union = NodeSet()
     private let usesUnion: Bool
+    /// For each distance from 0 on, the number of nodes in `union` that are no further away. Only if the plan asks.
+    private var distanceEnds: ContiguousArray<Int> = []
     private var doubtful: ContiguousArray<UInt64> = []
     private var neighbours: ContiguousArray<UInt64> = []
     private var frontier = NodeSet()
@@ -68,7 +70,19 @@ final class LevelWalk {
         }
     }
 
+    /// The least lengths of the paths to the same nodes.
+    func appendDistances(_ places: Range<Int>, to target: inout ContiguousArray<Value>) {
+        var distance = 0
+        for place in places {
+            while distanceEnds[distance] <= place { distance += 1 }
+            target.append(.integer(Int64(distance)))
+        }
+    }
+
+    private func endDistance() { if plan.distance != nil { distanceEnds.append(union.count) } }
+
     func clear() {
+        distanceEnds = []
         for level in levels {
             level.nodes.removeAll()
             level.ends.removeAll(keepingCapacity: true)
@@ -89,9 +103,10 @@ final class LevelWalk {
     }
 
     func run() throws(GraphError) {
+        if plan.reportsStart { report(levels[0]) }
+        endDistance()
         if plan.reach != nil { return try reach() }
         levels[0].certainCount = levels[0].nodes.count
-        if plan.reportsStart { report(levels[0]) }
         for (index, hop) in plan.hops.enumerated() {
             guard let types = types[index].resolve(frame) else { break }
             resolved[index] = types
@@ -100,6 +115,7 @@ final class LevelWalk {
             try expand(index, hop, types)
             try filter(index)
             if usesUnion && hop.isReported { report(levels[index + 1]) }
+            endDistance()
         }
     }
 
@@ -259,11 +275,7 @@ final class LevelWalk {
     /// Adds all nodes at a distance of 1 up to the maximum from any start. The shortest path to a node never repeats a
     /// relationship, so that need not be checked.
     private func reach() throws(GraphError) {
-        guard let reach = plan.reach, let hop = plan.hops.first, let types = types[0].resolve(frame) else {
-            if plan.reportsStart { reportStarts() }
-            return
-        }
-        if plan.reportsStart { reportStarts() }
+        guard let reach = plan.reach, let hop = plan.hops.first, let types = types[0].resolve(frame) else { return }
         frontier.removeAll()
         for place in 0..<levels[0].nodes.count { frontier.insert(NodeID(levels[0].nodes[place])) }
         var depth = 0
@@ -278,6 +290,7 @@ final class LevelWalk {
             frontier.removeAll()
             for place in before..<union.count { frontier.insert(NodeID(union[place])) }
             depth += 1
+            endDistance()
         }
     }
 
@@ -294,6 +307,4 @@ final class LevelWalk {
             relationships.removeAll(keepingCapacity: true)
         }
     }
-
-    private func reportStarts() { report(levels[0]) }
 }

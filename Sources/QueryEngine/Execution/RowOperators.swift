@@ -14,6 +14,7 @@ private final class ProjectOperator: Operator {
     private struct Item {
         let evaluate: Evaluator
         let vector: VectorExpression?
+        let lists: [ListSubquery]
         let target: Int
     }
     private let parts: [[Item]]
@@ -27,7 +28,7 @@ private final class ProjectOperator: Operator {
             items.map { expression, slot in
                 Item(
                     evaluate: expression.evaluate, vector: expression.vector.flatMap { $0.isGiven ? nil : $0 },
-                    target: slot.index)
+                    lists: expression.lists, target: slot.index)
             }
         }
         super.init(frame, next: next)
@@ -62,7 +63,8 @@ private final class ProjectOperator: Operator {
                 vector.append(to: &values)
                 continue
             }
-            let evaluate = item.evaluate
+            let (evaluate, listByteCount) = (item.evaluate, frame.makeLists(item.lists))
+            defer { frame.dropLists(item.lists, listByteCount) }
             var texts = SharedTexts()
             for row in 0..<batch.rowCount {
                 let value =

@@ -35,24 +35,21 @@ struct SemiJoin: Sendable {
 extension Frame {
     /// The set for so many more rows; nil when they have to run the subquery.
     func nodes(of join: SemiJoin, forRowCount rowCount: Int) -> SemiJoin.State? {
-        // The set would not follow the transaction's own changes.
-        guard transaction.isReadOnly else { return nil }
-        let state = semiJoins[join.subplan.number] ?? makeState(join)
+        let state = findings.semiJoins[join.subplan.number] ?? makeState(join)
         if state.isMade { return state }
         state.rowCount += rowCount
         if state.rowCount < join.rowCountMinimum { return nil }
-        let heldBefore = heldByteCount
-        var nodes = IDSet(expectedMaximum: Int(transaction.nodeIDEnd))
-        do throws(GraphError) {
+        let nodes = find { () throws(GraphError) -> IDSet? in
+            var nodes = IDSet(expectedMaximum: Int(transaction.nodeIDEnd))
             // The subplan reads nothing of the row.
             try run(join.subplan, 0) { batch in
                 nodes.insert(contentsOf: batch.columns[join.found.index].ids, count: batch.rowCount)
                 return true
             }
             try hold(nodes.byteCount)
-        } catch {
-            // The subquery meets the same error if it concerns a row.
-            release(heldByteCount - heldBefore)
+            return nodes
+        }
+        guard let nodes else {
             state.rowCount = .min
             return nil
         }
@@ -62,7 +59,7 @@ extension Frame {
 
     private func makeState(_ join: SemiJoin) -> SemiJoin.State {
         let state = SemiJoin.State()
-        semiJoins[join.subplan.number] = state
+        findings.semiJoins[join.subplan.number] = state
         return state
     }
 }

@@ -2,7 +2,7 @@ internal import GraphModel
 
 /// UNWIND: makes a row for each element of a list.
 struct UnwindPlan: OperatorPlan {
-    let list: Evaluator
+    let list: Compiled
     let slot: Slot
     let carried: [Slot]
 
@@ -18,9 +18,12 @@ private final class UnwindOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        frame.batch = batch
+        let listByteCount = frame.makeLists(plan.list.lists)
+        defer { frame.dropLists(plan.list.lists, listByteCount) }
         for row in 0..<batch.rowCount {
             frame.batch = batch
-            switch try plan.list(frame, row) {
+            switch try plan.list.evaluate(frame, row) {
             case .null: continue
             case .list(let list):
                 if try !emit(list.elements[...], row, batch) { return false }

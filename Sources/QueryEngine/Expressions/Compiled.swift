@@ -17,12 +17,14 @@ struct Compiled: Sendable {
         case relationshipProperty(Slot, Int)
         /// The size of a list that an aggregation has just collected.
         case size
+        /// The number of the relationships that a variable length has put into a slot.
+        case length(Slot)
         case other
 
         var isProperty: Bool {
             switch self {
             case .nodeProperty, .relationshipProperty: true
-            case .slot, .size, .other: false
+            case .slot, .size, .length, .other: false
             }
         }
     }
@@ -37,6 +39,8 @@ struct Compiled: Sendable {
     var isRandom = false
     /// Its parts, if it is a list or a map that the query writes out.
     var composite: Composite?
+    /// The lists within it that an operator may find for a whole batch beforehand.
+    var lists: [ListSubquery] = []
 
     /// Whether it has a form for vectors, or consists of columns and of parts that have one.
     var isReadByVectors: Bool {
@@ -85,6 +89,8 @@ struct CompiledPredicate: Sendable {
     var isRandom = false
     /// Set for an equality by which a hash join finds the nodes of this slot.
     var joinedSlot: Slot?
+    /// As for ``Compiled``.
+    var lists: [ListSubquery] = []
 
     /// One condition for two that compare the same property with constants, which then is read once; nil for others.
     func and(_ other: CompiledPredicate) -> CompiledPredicate? {

@@ -45,6 +45,7 @@ extension ExpressionCompiler {
         _ quantifier: Expression.Quantifier, _ variable: String, _ list: Expression, _ predicate: Expression
     ) throws(GraphError) -> Predicate {
         let kinds = elementTypes(of: list)
+        let search = quantifier == .any || quantifier == .none ? try membership(variable, list, predicate) : nil
         let list = try evaluator(list)
         let local = bind(variable, kinds)
         defer { unbind() }
@@ -52,6 +53,7 @@ extension ExpressionCompiler {
         let test = try self.predicate(predicate)
         return { frame, row throws(GraphError) in
             guard let elements = try Self.elements(try list(frame, row)) else { return .unknown }
+            if elements.count > 32, let truth = try? search?(frame, row) { return quantifier == .any ? truth : !truth }
             var trueCount = 0
             var hasUnknown = false
             for element in elements {

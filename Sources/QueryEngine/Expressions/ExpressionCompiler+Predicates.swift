@@ -3,21 +3,6 @@ internal import FileSystem
 internal import GraphModel
 internal import Storage
 
-/// The elements of a list that stays the same for a whole execution, for IN.
-struct ConstantSet {
-    let elements: Set<Value>
-    let containsNull: Bool
-    /// Whether comparing an element with a value is never unknown and gives the same answer as the set. null is left
-    /// out of account.
-    let isPlain: Bool
-
-    init(_ list: [Value]) {
-        elements = Set(list)
-        containsNull = list.contains { $0.isNull }
-        isPlain = list.allSatisfy { $0.isNull || Comparing.isPlain($0) }
-    }
-}
-
 extension ExpressionCompiler {
     mutating func predicate(_ expression: Expression) throws(GraphError) -> Predicate {
         if substitution(expression) == nil {
@@ -200,48 +185,18 @@ extension ExpressionCompiler {
     private mutating func contained(_ element: Expression, _ list: Expression) throws(GraphError) -> Predicate {
         let value = try evaluator(element)
         let listValue = try evaluator(list)
-        let isConstant: Bool =
-            switch list.kind {
-            case .parameter: true
-            case .list(let elements): Self.constants(elements) != nil
-            default: false
-            }
-        let test: Predicate
-        if isConstant {
-            let number = context.references.constantSet()
-            test = { frame, row throws(GraphError) in
-                let value = try value(frame, row)
-                if frame.constantSets[number] == nil {
-                    switch try listValue(frame, row) {
-                    case .list(let list): frame.constantSets[number] = ConstantSet(list.elements)
-                    case .null: return .unknown
-                    case let other: throw Self.notAList(other)
-                    }
+        let number = context.references.listSearch()
+        let test: Predicate = { frame, row throws(GraphError) in
+            let value = try value(frame, row)
+            switch try listValue(frame, row) {
+            case .list(let list):
+                if list.elements.count > 4, let truth = frame.listSearches[number].set(of: list)?.contains(value) {
+                    return truth
                 }
-                guard let set = frame.constantSets[number] else { return .unknown }
-                switch value {
-                case .null: return set.elements.isEmpty ? .false : .unknown
-                case .list, .map, .float:
-                    if set.isPlain, Comparing.isPlain(value) {
-                        return set.elements.contains(value) ? .true : (set.containsNull ? .unknown : .false)
-                    }
-                    // With NaN, or nulls in lists and maps, the elements are compared one by one.
-                    if case .list(let list) = try listValue(frame, row) { return Self.isContained(value, list) }
-                    return .unknown
-                default:
-                    return set.elements.contains(value) ? .true : (set.containsNull ? .unknown : .false)
-                }
-            }
-        } else {
-            test = { frame, row throws(GraphError) in
-                let value = try value(frame, row)
-                switch try listValue(frame, row) {
-                case .list(let list):
-                    try frame.step(list.elements.count)
-                    return Self.isContained(value, list)
-                case .null: return .unknown
-                case let other: throw Self.notAList(other)
-                }
+                try frame.step(list.elements.count)
+                return Self.isContained(value, list)
+            case .null: return .unknown
+            case let other: throw Self.notAList(other)
             }
         }
         return try withMissingRule(test, element, list)

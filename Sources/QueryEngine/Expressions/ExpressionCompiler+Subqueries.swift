@@ -40,6 +40,14 @@ extension ExpressionCompiler {
         return subplan
     }
 
+    /// Lets a subquery run only once if it is the same for all rows.
+    private func once(_ planner: Planner, _ subplan: Subplan, _ evaluate: @escaping Evaluator) -> Evaluator {
+        guard context.rewords, planner.isRepeatable, subplan.imports.isEmpty, subplan.locals.isEmpty else {
+            return evaluate
+        }
+        return once(evaluate)
+    }
+
     /// Lets the steps of a pattern or subquery run for a whole batch, if they take each row on its own.
     ///
     /// - Parameter endsAtFirst: whether one match is enough. A batch looks for all, so it may follow only one relationship.
@@ -51,6 +59,7 @@ extension ExpressionCompiler {
             switch step {
             case .filter: guard step.isRowByRow else { return }
             case .expand(let expansion) where expansion.length == nil: hopCount += expansion.isInto ? 0 : 1
+            case .join(let join) where !endsAtFirst && !join.rowKeys.isEmpty: continue
             default: return
             }
         }
@@ -137,16 +146,20 @@ extension ExpressionCompiler {
         prepareBatches(planner, endsAtFirst: true, offset, join)
         if context.rewords { planner.steps = RowMerging.rewrite(inner: planner.steps, needed: []) }
         let subplan = subplan(planner, needed: [], locals)
-        return { frame, row throws(GraphError) in
-            if let join, let nodes = frame.nodes(of: join, forRowCount: 1) {
-                return Truth(nodes.contains(frame.batch.columns[join.node.index].ids[row]))
-            }
+        let search = once(planner, subplan) { frame, row throws(GraphError) in
             var found = false
             try frame.run(subplan, row) { batch throws(GraphError) in
                 found = found || batch.rowCount > 0
                 return !found
             }
-            return Truth(found)
+            return .boolean(found)
+        }
+        return { frame, row throws(GraphError) in
+            if let join, let nodes = frame.nodes(of: join, forRowCount: 1) {
+                return Truth(nodes.contains(frame.batch.columns[join.node.index].ids[row]))
+            }
+            guard case .boolean(true) = try search(frame, row) else { return .false }
+            return .true
         }
     }
 
@@ -172,7 +185,7 @@ extension ExpressionCompiler {
         // This also notes what a client needs, which a stored count needs too.
         let subplan = subplan(planner, needed: planner.columns.map(\.slot), locals)
         if context.rewords, let stored = planner.storedRowCount { return { frame, _ in frame.count(stored) } }
-        return { frame, row throws(GraphError) in
+        return once(planner, subplan) { frame, row throws(GraphError) in
             var count = 0
             try frame.run(subplan, row) { batch throws(GraphError) in
                 count += batch.rowCount
@@ -182,12 +195,40 @@ extension ExpressionCompiler {
         }
     }
 
-    mutating func collect(_ body: QueryBody) throws(GraphError) -> Evaluator {
+    mutating func collect(_ body: QueryBody, _ offset: Int) throws(GraphError) -> Evaluator {
         let (planner, locals) = try plan(body)
         guard planner.columns.count == 1 else {
             throw context.fail("COLLECT takes a subquery that returns one column", at: body.offset)
         }
-        return collect(planner.columns[0].slot, subplan(planner, needed: [planner.columns[0].slot], locals))
+        return collect(planner.columns[0].slot, planner, locals, offset)
+    }
+
+    /// The list of what the steps find in a slot. It comes from the frame where an operator has run a ``ListSubquery``.
+    private mutating func collect(_ slot: Slot, _ planner: Planner, _ locals: [Subplan.Local], _ offset: Int)
+        -> Evaluator
+    {
+        let subplan = subplan(planner, needed: [slot], locals)
+        let alone = once(planner, subplan, collect(slot, subplan))
+        guard context.rewords, locals.isEmpty, !subplan.imports.isEmpty, planner.isRepeatable,
+            planner.steps.allSatisfy(\.keepsRowsApart)
+        else { return alone }
+        let row = context.slot(.node)
+        let together = Subplan(planner.steps, needed: [row, slot], context: context)
+        listSubqueries[offset] = ListSubquery(subplan: together, row: row, element: slot)
+        return { [number = together.number] frame, row throws(GraphError) in
+            frame.batchLists[number].isEmpty ? try alone(frame, row) : frame.batchLists[number][row]
+        }
+    }
+
+    /// Those that every row of an expression needs.
+    func neededLists(_ expression: Expression) -> [ListSubquery] {
+        guard !listSubqueries.isEmpty, substitution(expression) == nil else { return [] }
+        switch expression.kind {
+        case .patternComprehension, .subquery(.collect, _): return listSubqueries[expression.offset].map { [$0] } ?? []
+        case .conditional, .pattern: return []
+        case .and, .or, .function("coalesce", _, _): return expression.children.prefix(1).flatMap(neededLists)
+        default: return expression.children.flatMap(neededLists)
+        }
     }
 
     private func collect(_ slot: Slot, _ subplan: Subplan) -> Evaluator {
@@ -252,6 +293,6 @@ extension ExpressionCompiler {
         let compiled = try compiler.compile(result)
         let slot = context.slot(.value)
         planner.steps.append(.project([(compiled, slot)]))
-        return collect(slot, subplan(planner, needed: [slot], locals))
+        return collect(slot, planner, locals, offset)
     }
 }

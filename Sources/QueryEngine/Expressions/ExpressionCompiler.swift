@@ -15,6 +15,11 @@ struct ExpressionCompiler {
     /// For the patterns and subqueries that can run for a whole batch, by their offset: what counts their rows. For a
     /// condition the count only has to tell none from some.
     var rowCounts: [Int: VectorExpression] = [:]
+    /// The same for those that make lists.
+    var listSubqueries: [Int: ListSubquery] = [:]
+    /// The computed expressions that are the same for all rows.
+    var constants: [(expression: Expression, evaluate: Evaluator)] = []
+    var isWithinConstant = false
     /// The variables that expressions around this one bind. The innermost one is last.
     var locals: [(name: String, index: Int, types: TypeSet)] = []
 
@@ -31,7 +36,8 @@ struct ExpressionCompiler {
         let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
-            vector: vector(expression), isRandom: context.randomCallCount > randomCallCount, composite: composite)
+            vector: vector(expression), isRandom: context.randomCallCount > randomCallCount, composite: composite,
+            lists: neededLists(expression))
     }
 
     mutating func compilePredicate(_ expression: Expression) throws(GraphError) -> CompiledPredicate {
@@ -40,7 +46,7 @@ struct ExpressionCompiler {
         let test = try predicate(expression)
         return CompiledPredicate(
             test: test, slots: slots, text: expression.text, vector: vector(expression),
-            isRandom: context.randomCallCount > randomCallCount)
+            isRandom: context.randomCallCount > randomCallCount, lists: neededLists(expression))
     }
 
     private func shape(_ expression: Expression) throws(GraphError) -> Compiled.Shape {
@@ -51,13 +57,18 @@ struct ExpressionCompiler {
             guard let slot = try entitySlot(entity) else { return .other }
             let name = context.references.name(.propertyKey, key)
             return slot.holding == .node ? .nodeProperty(slot, name) : .relationshipProperty(slot, name)
+        case .function("length", _, let arguments), .function("size", _, let arguments):
+            guard let own = onlyVariable(arguments) else { return .other }
+            let parts = own.type == .relationships ? [own.slot] : own.path?.relationships ?? []
+            return parts.count == 1 && !parts[0].isID ? .length(parts[0]) : .other
         default: return .other
         }
     }
 
     // MARK: Values
 
-    mutating func evaluator(_ expression: Expression) throws(GraphError) -> Evaluator {
+    /// Compiles the expression itself to be computed for each row. Call ``evaluator(_:)``.
+    mutating func plainEvaluator(_ expression: Expression) throws(GraphError) -> Evaluator {
         if let slot = substitution(expression) { return read(slot) }
         try refuseWrongTypes(expression)
         switch expression.kind {
@@ -92,7 +103,7 @@ struct ExpressionCompiler {
         case .patternComprehension(let part, let predicate, let result):
             return try patternComprehension(part, predicate, result, expression.offset)
         case .subquery(.count, let body): return try count(body, expression.offset)
-        case .subquery(.collect, let body): return try collect(body)
+        case .subquery(.collect, let body): return try collect(body, expression.offset)
         case .not, .and, .or, .xor, .compare, .in, .stringMatch, .isNull, .hasLabels, .quantifier,
             .subquery(.exists, _):
             let test = try predicate(expression)
@@ -171,11 +182,12 @@ struct ExpressionCompiler {
         }
     }
 
-    /// The slot of a variable that is a node or relationship; nil for other expressions. Its id can be read without
-    /// making a `Value`.
+    /// The slot of a variable that is a node or relationship, or of a pattern's element; nil for other expressions. Its id
+    /// can be read without making a `Value`.
     func entitySlot(_ expression: Expression) throws(GraphError) -> Slot? {
         if let slot = substitution(expression) { return slot.isID ? slot : nil }
-        guard case .variable(let name) = expression.kind, local(name) == nil else { return nil }
+        guard case .variable(let name) = expression.kind else { return patternElement(expression) }
+        guard local(name) == nil else { return nil }
         let slot = try variable(name, expression.offset).slot
         return slot.isID ? slot : nil
     }

@@ -6,9 +6,11 @@ extension MatchPlanner {
     typealias Equality = (condition: Int, own: Expression, other: Expression)
 
     /// The equalities between a vertex alone and what the rows have by now: `b.day = a.day`.
-    func equalities(of vertex: Int) -> [Equality] {
+    func equalities(of vertex: Int) -> [Equality] { equalities(reading: graph.vertices[vertex].name) }
+
+    /// The same for a vertex or an edge by its name.
+    private func equalities(reading name: String) -> [Equality] {
         guard planner.options.usesIndexes, planner.context.dialect == .cypher9 else { return [] }
-        let name = graph.vertices[vertex].name
         return conditions.enumerated().flatMap { index, condition -> [Equality] in
             guard !condition.isSettled, condition.names.subtracting(available) == [name],
                 case .compare(.equal, let left, let right) = condition.expression.kind
@@ -38,6 +40,30 @@ extension MatchPlanner {
             !equalities(of: vertex).isEmpty, !own.contains(where: { isBound(edge: $0) }),
             graph.edges.allSatisfy({ $0.pattern.length == nil && $0.shortest == .none })
         else { return false }
+        let most = 2 * population(vertex).count
+        return try joinPart(vertices, own, by: graph.vertices[vertex].name, graph.vertices[vertex].slot) {
+            $0.leastWork(vertices.sorted(), own) < most
+        }
+    }
+
+    /// The same for a part with a single relationship, by the equalities of that: `r.id = row.id`. Each row would go through
+    /// all relationships otherwise.
+    mutating func joinRelationship(at vertex: Int, _ edges: Set<Int>) throws(GraphError) -> Bool {
+        let vertices = graph.connected(with: [vertex])
+        let own = edges.filter { vertices.contains(graph.edges[$0].from) }
+        guard planner.context.rewords, own.count == 1, let edge = own.first.map({ graph.edges[$0] }), !edge.isBound,
+            vertices.count <= 2, vertices.isDisjoint(with: bound), vertices.allSatisfy({ equalities(of: $0).isEmpty }),
+            !equalities(reading: edge.name).isEmpty,
+            graph.edges.allSatisfy({ $0.pattern.length == nil && $0.shortest == .none }),
+            // Other conditions may leave few nodes for each row.
+            conditions.allSatisfy({ $0.isSettled || $0.names.contains(edge.name) || $0.isOnlyOfItsNames })
+        else { return false }
+        return try joinPart(vertices, own, by: edge.name, edge.slot) { _ in true }
+    }
+
+    private mutating func joinPart(
+        _ vertices: Set<Int>, _ own: Set<Int>, by name: String, _ slot: Slot, if isWorthIt: (inout MatchPlanner) -> Bool
+    ) throws(GraphError) -> Bool {
         let names = Set(vertices.map { graph.vertices[$0].name } + own.map { graph.edges[$0].name })
         let moved = conditions.indices.filter { index in
             let condition = conditions[index].expression
@@ -46,9 +72,9 @@ extension MatchPlanner {
         var part = self
         (part.conditions, part.bound, part.available, part.done) = (moved.map { conditions[$0] }, [], [], [])
         (part.sampledShares, part.scannedCount) = ([:], 0)
-        guard part.leastWork(vertices.sorted(), own) < 2 * population(vertex).count,
-            var join = try join(vertex, label: nil, takesTests: false)
-        else { return false }
+        guard isWorthIt(&part) else { return false }
+        var join = try join(by: name, slot, label: nil)
+        guard !join.nodeKeys.isEmpty else { return false }
         let outside = planner.steps
         planner.steps = []
         try part.follow(own)
@@ -66,11 +92,10 @@ extension MatchPlanner {
         return true
     }
 
-    /// A table of nodes in place of the scan for a vertex; nil when no equality connects it with the rows, and it has no
-    /// conditions of its own that each row would test again.
-    mutating func join(_ vertex: Int, label: String?, takesTests: Bool = true) throws(GraphError) -> Step.Join? {
-        var join = Step.Join(slot: graph.vertices[vertex].slot, label: label)
-        for equality in equalities(of: vertex) {
+    /// A join with the equalities of a vertex or an edge as its keys.
+    private mutating func join(by name: String, _ slot: Slot, label: String?) throws(GraphError) -> Step.Join {
+        var join = Step.Join(slot: slot, label: label)
+        for equality in equalities(reading: name) {
             let (own, other) = (try planner.compile(equality.own), try planner.compile(equality.other))
             // Entities are numbered by their ids, but values that hold entities are not.
             if case .slot(let slot) = other.shape, slot.isID { continue }
@@ -79,7 +104,14 @@ extension MatchPlanner {
             join.rowKeys.append(other)
             conditions[equality.condition].joinedSlot = join.slot
         }
-        for index in takesTests && (!join.nodeKeys.isEmpty || scannedCount > 4) ? ownConditions(of: vertex) : [] {
+        return join
+    }
+
+    /// A table of nodes in place of the scan for a vertex; nil when no equality connects it with the rows, and it has no
+    /// conditions of its own that each row would test again.
+    mutating func join(_ vertex: Int, label: String?) throws(GraphError) -> Step.Join? {
+        var join = try join(by: graph.vertices[vertex].name, graph.vertices[vertex].slot, label: label)
+        for index in !join.nodeKeys.isEmpty || scannedCount > 4 ? ownConditions(of: vertex) : [] {
             var compiler = planner.compiler()
             let test = try compiler.compilePredicate(conditions[index].expression)
             guard test.slots == [join.slot], !test.isRandom else { continue }
@@ -88,4 +120,9 @@ extension MatchPlanner {
         }
         return join.nodeKeys.isEmpty && join.tests.isEmpty ? nil : join
     }
+}
+
+extension MatchPlanner.Condition {
+    /// Whether it is plain, and reads nothing from before the MATCH.
+    fileprivate var isOnlyOfItsNames: Bool { expression.isPlainCondition && expression.variables == names }
 }

@@ -323,6 +323,7 @@ struct MatchPlanner {
             if try joinPart(around: vertex, edges) { return }
         }
         if bestSeek?.seek.rowCount ?? 0 > best.cost { bestSeek = nil }
+        if bestSeek == nil, try joinRelationship(at: best.vertex, edges) { return }
         if bestSeek?.seek.isGuessed != true,
             let other = betterStart(than: bestSeek?.vertex ?? best.vertex, finding: limit, among: candidates, edges)
         {

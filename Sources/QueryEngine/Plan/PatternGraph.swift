@@ -24,6 +24,12 @@ struct PatternGraph {
         /// The `matchNumber` of its part.
         var matchNumber = 0
 
+        /// The vertices at which a single relationship starts and ends; nil when the pattern does not tell.
+        var ends: (start: Int, end: Int)? {
+            guard shortest == .none, pattern.isSingle(named: name), pattern.direction != .both else { return nil }
+            return pattern.direction == .outgoing ? (from, to) : (to, from)
+        }
+
         func other(than vertex: Int) -> Int { vertex == from ? to : from }
     }
 

@@ -153,7 +153,8 @@ struct PhysicalPlanner {
             let produced = Self.sorted(after.intersection(step.writes).union([join.slot]))
             return JoinedScanPlan(
                 scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join,
-                part: join.part.isEmpty ? nil : subplan(join.part, produced), produced: produced)
+                part: join.part.isEmpty ? nil : subplan(join.part, produced), produced: produced,
+                number: context.join())
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
             return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
@@ -181,7 +182,7 @@ struct PhysicalPlanner {
             if let parts = list.composite, parts.keys == nil {
                 return UnwindPartsPlan(list: parts, slot: slot, carried: carried)
             }
-            return UnwindPlan(list: list.evaluate, slot: slot, carried: carried)
+            return UnwindPlan(list: list, slot: slot, carried: carried)
         case .unwindRange(let bounds, let slot):
             return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
         case .project(let items): return ProjectPlan(parts: [items])
@@ -195,6 +196,7 @@ struct PhysicalPlanner {
             return SortPlan(
                 keys: keys, skip: skip?.evaluate, limit: limit?.evaluate,
                 slots: Self.sorted(after.union(keys.map(\.slot))), carried: all)
+        case .groupLeaders(let leaders): return GroupLeadersPlan(step: leaders, slots: all)
         case .skip(let count): return SkipPlan(count: count.evaluate, slots: all)
         case .limit(let count): return LimitPlan(count: count.evaluate, slots: all)
         case .eager: return EagerPlan(slots: all)
@@ -204,9 +206,11 @@ struct PhysicalPlanner {
         case .update(let updates): return UpdatePlan(updates: updates)
         case .delete(let targets, let detach): return DeletePlan(targets: targets.map(\.evaluate), detaches: detach)
         case .count(let count, let slots): return StoredCountPlan(count: count, slots: slots)
-        case .apply(let inner, let outputs, let isUnit):
+        case .apply(let inner, let outputs, let isUnit, let isSameForAllRows):
             let needed = outputs.filter { after.contains($0) }
-            return ApplyPlan(subplan: subplan(inner, needed), outputs: needed, isUnit: isUnit, carried: carried)
+            return ApplyPlan(
+                subplan: subplan(inner, needed), outputs: needed, isUnit: isUnit, isSameForAllRows: isSameForAllRows,
+                carried: carried)
         case .inTransactions(let call):
             let needed = call.outputs.filter { after.contains($0) }
             return InTransactionsPlan(
@@ -265,7 +269,7 @@ struct PhysicalPlanner {
             },
             reportsStart: walk.reportsStart, reach: walk.reach.map { .init(maximum: $0, hopTests: walk.hopTests) },
             gathers: walk.gathers,
-            isEndNeeded: after.contains(walk.to), carried: carried)
+            isEndNeeded: after.contains(walk.to), distance: walk.distance, carried: carried)
     }
 
     private func merge(_ merge: Step.Merge, _ after: Set<Slot>) -> MergePlan {

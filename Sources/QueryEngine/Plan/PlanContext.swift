@@ -30,7 +30,7 @@ final class PlanContext {
     var partsWrite = false
     /// Behind LOAD CSV, the slots with the results of `linenumber()` and `file()`, by these names.
     var loadedRow: [String: Slot] = [:]
-    /// Counts calls of functions that return another value each time.
+    /// Counts calls of functions and procedures that may return something else each time.
     var randomCallCount = 0
     private(set) var slotCount = 0
     private(set) var localCount = 0
@@ -83,6 +83,14 @@ final class PlanContext {
     func subplan() -> Int {
         defer { subplanCount += 1 }
         return subplanCount
+    }
+
+    private var joinCount = 0
+
+    /// A number for a new hash join.
+    func join() -> Int {
+        defer { joinCount += 1 }
+        return joinCount
     }
 
     func slot(_ holding: Slot.Holding) -> Slot {

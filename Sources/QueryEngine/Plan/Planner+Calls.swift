@@ -28,6 +28,7 @@ extension Planner {
             }
         }
         if procedure.isWrite { context.isWrite = true }
+        context.randomCallCount += 1
         steps.append(
             .call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)))
         if call.yields == nil { standAlone(outputs.map { (fields[$0.field].name, $0.slot) }) }
@@ -39,6 +40,7 @@ extension Planner {
         let (line, file) = (context.slot(.value), context.slot(.value))
         var outputs = [(field: 1, slot: line), (field: 2, slot: file)]
         for row in call.yields ?? [] { outputs.append((0, try declare(row.variable, .any, at: row.offset))) }
+        context.randomCallCount += 1
         steps.append(.call(.init(procedure: .loadCSV, arguments: arguments, outputs: outputs, isUnit: false)))
         context.loadedRow = ["linenumber": line, "file": file]
     }

@@ -33,8 +33,12 @@ extension Planner {
         } else if context.dialect == .cypher9 {
             for path in graph.paths {
                 for case .path(path.slot, let shape) in steps[outside.count...] {
-                    scope.describePath(named: path.name, by: shape.relationships)
+                    scope.describe(path.name) { $0.path = shape }
                 }
+            }
+            for edge in graph.edges {
+                guard let (start, end) = edge.ends else { continue }
+                scope.describe(edge.name) { $0.ends = (graph.vertices[start].slot, graph.vertices[end].slot) }
             }
         }
         found = Scope()

@@ -170,7 +170,7 @@ extension Planner {
         switch (name, arguments[0].kind) {
         case ("sum", .literal(.integer(1))): return true
         case ("count", .literal(let value)): return !value.isNull
-        case ("count", .variable(let name)): return scope.find(name)?.pathParts != nil
+        case ("count", .variable(let name)): return scope.find(name)?.path != nil
         default: return false
         }
     }

@@ -8,26 +8,32 @@ extension Planner {
     /// or by the list before its brace.
     func subquery(_ body: QueryBody, _ imports: [String]?, _ offset: Int) throws(GraphError) {
         let inner = try planInside(body, imports, offset)
-        if let own = withoutApply(inner) {
+        let isSameForAllRows =
+            context.rewords && !body.isUpdating && !inner.columns.isEmpty && inner.isRepeatable
+            && inner.steps.liveSlots(after: Set(inner.columns.map(\.slot)))[0].isEmpty
+        if let own = withoutApply(inner, isSameForAllRows) {
             steps += own
             for column in inner.columns { add(column.name, in: column.slot) }
             return
         }
         let (step, outputs) = addColumns(of: inner)
-        steps.append(.apply([step], outputs: outputs, isUnit: outputs.isEmpty))
+        steps.append(.apply([step], outputs: outputs, isUnit: outputs.isEmpty, isSameForAllRows: isSameForAllRows))
     }
 
     /// Steps that do for whole batches what the subquery does for each row; nil when there are none.
-    private func withoutApply(_ inner: Planner) -> [Step]? {
+    private func withoutApply(_ inner: Planner, _ isSameForAllRows: Bool) -> [Step]? {
         guard context.rewords, !context.isWrite, !context.commitsParts, !inner.columns.isEmpty else { return nil }
         // At the beginning of a query there is only one row.
         if isOutermost, steps.isEmpty { return inner.steps }
-        func isPlain(_ step: Step) -> Bool { if case .sort = step { false } else { step.isRowByRow } }
-        guard let end = inner.steps.firstIndex(where: { !isPlain($0) }) else { return inner.steps }
+        func dropsRows(_ step: Step) -> Bool { if case .filter = step { true } else { !step.keepsRowsApart } }
+        // To find such rows takes longer than to pass them on again.
+        if isSameForAllRows, inner.steps.contains(where: dropsRows) { return nil }
+        guard let end = inner.steps.firstIndex(where: { !$0.keepsRowsApart }) else { return inner.steps }
         let (before, behind) = (Array(inner.steps[..<end]), inner.steps[(end + 1)...])
-        guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty, behind.allSatisfy(isPlain),
-            // These would keep the values of a whole batch at once.
-            aggregates.allSatisfy({ !$0.isDistinct && $0.function != .collect && $0.parameter == nil }),
+        guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty,
+            behind.allSatisfy(\.keepsRowsApart),
+            // These would keep the values of a whole batch at once, although the results do not have them.
+            aggregates.allSatisfy({ !$0.isDistinct && $0.parameter == nil }),
             // On its own, a row's search for extremes need not follow every path.
             !aggregates.allSatisfy(\.ignoresEqualRows)
                 || before.count(where: { !$0.writes.isEmpty }) <= 1

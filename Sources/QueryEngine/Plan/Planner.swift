@@ -27,6 +27,7 @@ final class Planner {
     var found = Scope()
     /// Whether it plans the clauses of the statement itself, not those of a subquery or of one branch of a UNION.
     private(set) var isOutermost = false
+    private let earlierRandomCallCount: Int
 
     var transaction: Transaction { context.transaction }
     var options: QueryEngine.Options { context.options }
@@ -34,7 +35,11 @@ final class Planner {
     init(_ context: PlanContext, scope: Scope = Scope()) {
         self.context = context
         self.scope = scope
+        earlierRandomCallCount = context.randomCallCount
     }
+
+    /// Whether its steps find the same each time. Ask before anything behind them is planned.
+    var isRepeatable: Bool { context.randomCallCount == earlierRandomCallCount }
 
     static func plan(
         _ query: Query, over transaction: Transaction, _ options: QueryEngine.Options
@@ -194,6 +199,9 @@ final class Planner {
             }
             if let created { try create(created) } else { try plan(clause, filter) }
             if !writes { recordReads(clause, filter) }
+            if context.rewords {
+                sortOnlyGroupLeaders(for: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])
+            }
         }
     }
 

@@ -45,16 +45,9 @@ extension [Step] {
             guard item.expression.isLookUp || isUsed && item.expression.isReadByVectors else { return nil }
             known[item.slot] = item.expression
         }
-        /// The expression, with the slots of the projection replaced by their expressions; nil when that is not
-        /// possible.
-        func replaced(_ expression: Compiled) -> Compiled? {
-            if expression.slots.isDisjoint(with: known.keys) { return expression }
-            if case .slot(let slot) = expression.shape { return known[slot] }
-            return expression.reading(through: items)
-        }
         var newKeys: [(expression: Compiled, slot: Slot)] = []
         for key in keys {
-            guard let expression = replaced(key.expression) else { return nil }
+            guard let expression = key.expression.inlining(items) else { return nil }
             newKeys.append((expression, key.slot))
         }
         var newAggregates: [Step.Aggregate] = []
@@ -62,7 +55,7 @@ extension [Step] {
             if let parameter = aggregate.parameter, !parameter.slots.isDisjoint(with: known.keys) { return nil }
             var argument: Compiled?
             if let old = aggregate.argument {
-                guard let new = replaced(old) else { return nil }
+                guard let new = old.inlining(items) else { return nil }
                 argument = new
             }
             newAggregates.append(

@@ -15,8 +15,15 @@ extension CompiledPredicate {
 }
 
 extension Compiled {
+    /// The expression, with the slots of a projection replaced by their expressions; nil when that is not possible.
+    func inlining(_ items: [(expression: Compiled, slot: Slot)]) -> Compiled? {
+        guard let item = items.first(where: { slots.contains($0.slot) }) else { return self }
+        if case .slot = shape { return item.expression }
+        return reading(through: items)
+    }
+
     /// nil unless it works on vectors, and the columns take little time. Other expressions may compute them too.
-    func reading(through items: [(expression: Compiled, slot: Slot)]) -> Compiled? {
+    private func reading(through items: [(expression: Compiled, slot: Slot)]) -> Compiled? {
         guard !isRandom, composite == nil, let inputs = ProjectedInputs(items, readBy: vector, slots),
             inputs.items.allSatisfy(\.expression.isLookUp)
         else { return nil }

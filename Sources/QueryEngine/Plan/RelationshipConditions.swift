@@ -19,7 +19,7 @@ extension [PatternPart] {
 }
 
 extension PatternRelationship {
-    fileprivate func isSingle(named name: String) -> Bool {
+    func isSingle(named name: String) -> Bool {
         length == nil && repeated == nil && variable.map { codeUnitsEqual($0, name) } == true
     }
 }
@@ -35,10 +35,9 @@ extension Expression {
     private func vertex(in graph: PatternGraph) -> Int? {
         let start = variable(in: "startnode")
         guard let name = start ?? variable(in: "endnode"),
-            let edge = graph.edges.first(where: { $0.shortest == .none && $0.pattern.isSingle(named: name) }),
-            edge.pattern.direction != .both
+            let ends = graph.edges.first(where: { codeUnitsEqual($0.name, name) })?.ends
         else { return nil }
-        return (start != nil) == (edge.pattern.direction == .outgoing) ? edge.from : edge.to
+        return start != nil ? ends.start : ends.end
     }
 
     /// The name of the variable, if this is a call of the function with nothing but a variable.

@@ -11,7 +11,7 @@ struct RowMerging {
     private let merges: [Bool]
 
     static func rewrite(_ steps: [Step], needed: Set<Slot>) -> [Step] {
-        let rewriter = RowMerging(steps, needed)
+        let rewriter = RowMerging(withDistances(steps, needed), needed)
         return rewriter.merges.contains(true) ? rewriter.rewritten() : steps
     }
 
@@ -24,6 +24,33 @@ struct RowMerging {
         // The limit keeps a walk from gathering its rows.
         let ending: [Step] = [.distinct(Array(needed)), .limit(.one)]
         return rewrite(steps + ending, needed: needed).dropLast(ending.count)
+    }
+
+    /// Lets a walk tell the distance of each node, where `min(length(p))` is all that is asked of its paths.
+    private static func withDistances(_ steps: [Step], _ needed: Set<Slot>) -> [Step] {
+        var steps = steps
+        for end in steps.indices {
+            guard case .aggregate(let keys, let aggregates) = steps[end],
+                let least = aggregates.firstIndex(where: { $0.leastLength != nil }),
+                let list = aggregates[least].leastLength,
+                let start = steps[..<end].firstIndex(where: { $0.writes.contains(list) }),
+                steps[start..<end].allSatisfy(\.isRowByRow)
+            else { continue }
+            func with(_ argument: Compiled) -> [Step] {
+                var (steps, aggregates) = (steps, aggregates)
+                aggregates[least].argument = argument
+                steps[end] = .aggregate(keys: keys, aggregates: aggregates)
+                return steps
+            }
+            guard case (var walk, let next)? = RowMerging(with(.one), needed).walk(from: start), next == start + 1,
+                walk.reach != nil || walk.hasSeveralLevels
+            else { continue }
+            // The slot of the list is free now.
+            walk.distance = list
+            steps = with(.reading(list))
+            steps[start] = .distinctWalk(walk)
+        }
+        return steps
     }
 
     private init(_ steps: [Step], _ needed: Set<Slot>) {
@@ -288,11 +315,19 @@ extension Step {
         default: false
         }
     }
+
+    /// Whether the step makes the same of each row, in the same order, whatever other rows come with it.
+    var keepsRowsApart: Bool { if case .sort = self { false } else { isRowByRow } }
 }
 
 extension Step.Aggregate {
     /// Whether the number of equal rows makes no difference to it.
     var ignoresEqualRows: Bool { isDistinct || function == .min || function == .max }
+
+    /// The slot of the list of relationships, if it asks for their least number.
+    fileprivate var leastLength: Slot? {
+        if function == .min, case .length(let list)? = argument?.shape { list } else { nil }
+    }
 }
 
 extension CompiledPredicate {

@@ -34,9 +34,11 @@ struct Variable: Sendable {
     let types: TypeSet
     /// Whether it stands for an element that the query does not name. `*` leaves such variables out.
     let isHidden: Bool
-    /// For a path that is never null, the slots of its relationships and of its lists of them. They tell its length, so
-    /// the path itself may not be needed.
-    var pathParts: [Slot]?
+    /// For a path that is never null, the slots of its parts. They tell its length and its ends, so the path itself may not
+    /// be needed.
+    var path: Step.PathShape?
+    /// For a relationship that is never null, the slots of its nodes.
+    var ends: (start: Slot, end: Slot)?
     /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
     let size: Slot?
     /// For a list of nothing but nodes, or of nothing but relationships, which of them it has.
@@ -100,9 +102,9 @@ struct Scope: Sendable {
         }
     }
 
-    /// Sets ``Variable/pathParts``.
-    mutating func describePath(named name: String, by parts: [Slot]) {
-        if let place = place(of: name) { variables[place].pathParts = parts }
+    /// Adds what a MATCH knows of a variable.
+    mutating func describe(_ name: String, _ change: (inout Variable) -> Void) {
+        if let place = place(of: name) { change(&variables[place]) }
     }
 
     var visible: [Variable] { hiddenCount == 0 ? variables : variables.filter { !$0.isHidden } }

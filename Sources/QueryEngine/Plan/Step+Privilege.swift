@@ -10,10 +10,11 @@ extension Step {
             .pathSelection, .startIndex:
             return .read
         // These only work with the values of their rows.
-        case .filter, .unwind, .unwindRange, .project, .aggregate, .distinct, .sort, .skip, .limit, .eager:
+        case .filter, .unwind, .unwindRange, .project, .aggregate, .distinct, .sort, .groupLeaders, .skip, .limit,
+            .eager:
             return .anyUser
         case .create, .update, .delete, .createUnique, .merge: return .write
-        case .optional(let inner, _, _), .apply(let inner, _, _), .aggregateEach(let inner, _, _),
+        case .optional(let inner, _, _), .apply(let inner, _, _, _), .aggregateEach(let inner, _, _),
             .forEach(_, _, let inner):
             return inner.privilege
         case .inTransactions(let part): return part.steps.privilege

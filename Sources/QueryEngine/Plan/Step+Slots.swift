@@ -59,6 +59,7 @@ extension Step {
             }
         case .distinct(let slots): return Set(slots)
         case .sort(let keys, _, _): return Set(keys.map(\.slot))
+        case .groupLeaders(let step): return Set((step.keys + step.values + [step.order]).flatMap(\.slots))
         case .skip(let count), .limit(let count): return count.slots
         case .create(let creations): return creations.reduce(into: []) { $0.formUnion($1.reads) }
         case .update(let updates): return updates.reduce(into: []) { $0.formUnion($1.reads) }
@@ -73,7 +74,7 @@ extension Step {
             .relationshipsByType(let slot, _), .relationshipsByID(let slot, _, _), .entity(_, let slot),
             .path(let slot, _), .unwind(_, let slot), .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
             return [slot]
-        case .apply(_, let outputs, _), .union(_, let outputs): return Set(outputs)
+        case .apply(_, let outputs, _, _), .union(_, let outputs): return Set(outputs)
         case .inTransactions(let call): return Set(call.outputs + [call.status].compactMap { $0 })
         case .merge(let merge): return Set(merge.produced)
         case .createUnique(let pattern):
@@ -86,7 +87,7 @@ extension Step {
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
         case .join(let join): return join.part.reduce(into: [join.slot]) { $0.formUnion($1.writes) }
-        case .distinctWalk(let walk): return [walk.to]
+        case .distinctWalk(let walk): return walk.distance.map { [walk.to, $0] } ?? [walk.to]
         case .expand(let expansion):
             return expansion.isInto ? [expansion.relationship] : [expansion.relationship, expansion.to]
         case .endpoints(let ends):
@@ -94,7 +95,8 @@ extension Step {
             if !ends.isFromBound { slots.insert(ends.from) }
             if !ends.isToBound { slots.insert(ends.to) }
             return slots
-        case .filter, .distinct, .sort, .skip, .limit, .eager, .update, .delete, .schema, .accounts: return []
+        case .filter, .distinct, .sort, .groupLeaders, .skip, .limit, .eager, .update, .delete, .schema, .accounts:
+            return []
         case .optional(_, let nulls, _): return Set(nulls)
         case .project(let items): return Set(items.map(\.slot))
         case .aggregate(let keys, let aggregates): return Set(keys.map(\.slot) + aggregates.map(\.slot))
@@ -159,7 +161,7 @@ extension Step {
         case .optional(let inner, let nulls, let row):
             // Only slots that are filled inside matter there. The rest of the row waits outside.
             return live(inner, after.intersection(nulls).union([row])).subtracting([row])
-        case .apply(let inner, let outputs, _): return live(inner, after.intersection(outputs))
+        case .apply(let inner, let outputs, _, _): return live(inner, after.intersection(outputs))
         case .aggregateEach(let inner, let aggregates, let row):
             return live(inner, Step.aggregate(keys: [], aggregates: aggregates).reads).subtracting([row])
         case .inTransactions(let call): return live(call.steps, after.intersection(call.outputs))

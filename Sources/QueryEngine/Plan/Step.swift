@@ -35,6 +35,7 @@ indirect enum Step: Sendable {
     case distinct([Slot])
     /// With a limit it leaves out the rows of SKIP itself.
     case sort([SortKey], skip: Compiled?, limit: Compiled?)
+    case groupLeaders(GroupLeaders)
     case skip(Compiled)
     case limit(Compiled)
     /// Collects all rows before the first one goes on.
@@ -46,7 +47,7 @@ indirect enum Step: Sendable {
     case count(StoredCount, [Slot])
     /// Runs a part of the plan for each row, and passes on a row for each row that it returns. With `isUnit` the part
     /// only makes changes, and the row itself goes on.
-    case apply([Step], outputs: [Slot], isUnit: Bool)
+    case apply([Step], outputs: [Slot], isUnit: Bool, isSameForAllRows: Bool)
     /// The same in transactions of its own.
     case inTransactions(InTransactions)
     /// The rows of several plans, one after the other, in the same columns.
@@ -91,7 +92,7 @@ indirect enum Step: Sendable {
         var rowKeys: [Compiled] = []
         /// Conditions that read nothing but the node.
         var tests: [CompiledPredicate] = []
-        /// Steps in place of the scan, which find the node with a whole part of the pattern. They read nothing of the row.
+        /// Steps in place of the scan, which find the node, or a relationship, with a whole part of the pattern. They read nothing of the row.
         var part: [Step] = []
     }
 
@@ -281,6 +282,8 @@ indirect enum Step: Sendable {
         let carriesNothing: Bool
         /// With a `reach`, what every hop must meet. These tests read nothing of the rows.
         var hopTests: HopTests?
+        /// For a variable length, the slot that gets the least length of the paths to each node.
+        var distance: Slot?
     }
 
     /// A relationship of the same MATCH, or a list of them, that must not be used again.
@@ -325,7 +328,7 @@ indirect enum Step: Sendable {
         }
         let function: Function
         /// nil for `count(*)`.
-        let argument: Compiled?
+        var argument: Compiled?
         /// The slot of the argument, if it is just a variable.
         let argumentSlot: Slot?
         var isDistinct: Bool

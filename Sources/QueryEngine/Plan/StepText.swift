@@ -150,6 +150,7 @@ extension Step {
             let by = keys.map { $0.text + ($0.isDescending ? " DESC" : "") }.joined(separator: ", ")
             let skipped = skip.map { " after \($0.text)" } ?? ""
             return limit.map { "Top \($0.text)\(skipped) by \(by)" } ?? "Sort by \(by)"
+        case .groupLeaders(let step): return "TopOfGroups \(step.count) by \(step.order.text)"
         case .skip(let count): return "Skip \(count.text)"
         case .limit(let count): return "Limit \(count.text)"
         case .eager: return "Eager"
@@ -187,6 +188,7 @@ extension Step.DistinctWalk {
         }
         let reach = reach.map { $0 == .max ? " any distance" : " up to distance \($0)" } ?? ""
         return "DistinctWalk #\(from.index)\(hops.joined(separator: "()"))#\(to.index)\(reach)"
+            + (distance.map { ", distance as #\($0.index)" } ?? "")
     }
 }
 

@@ -50,7 +50,8 @@ extension Step.Aggregate {
 }
 
 extension Compiled {
-    fileprivate var mayFail: Bool {
+    /// Whether it may give an error in a query in openCypher that only reads.
+    var mayFail: Bool {
         guard case .other = shape else { return false }
         return composite?.parts.contains(where: \.mayFail) ?? true
     }

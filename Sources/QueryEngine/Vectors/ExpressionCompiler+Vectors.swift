@@ -162,7 +162,10 @@ extension ExpressionCompiler {
         if case .variable(let name) = expression.kind, let index = local(name) {
             return { frame, _ in frame.locals[index] }
         }
-        guard let value = Self.constants([expression])?.first else { return nil }
+        guard let value = Self.constants([expression])?.first else {
+            return constants.last { $0.expression.offset == expression.offset && $0.expression.isSame(as: expression) }?
+                .evaluate
+        }
         return { _, _ in value }
     }
 }

@@ -18,6 +18,8 @@ struct ValueNumbering {
     private var hasRunsEnded = false
     private var others: [Value: Int] = [:]
     private var otherByteCount = 0
+    /// Many rows may share one long list. It is hashed only for the first of them.
+    private var last: (container: AnyObject, number: Int)?
     /// The numbers of false, true and null.
     private var constants = SIMD3<Int>(repeating: -1)
 
@@ -38,12 +40,20 @@ struct ValueNumbering {
             var text = string.text
             return text.withUTF8 { number(UnsafeRawBufferPointer($0)) }
         default:
-            if let number = others[value] { return number }
-            if isClosed { return -1 }
-            others[value] = count
-            otherByteCount = addSaturating(otherByteCount, value.byteCount)
-            return takeNumber()
+            guard let container = value.container else { return number(other: value) }
+            if let last, last.container === container { return last.number }
+            let number = number(other: value)
+            last = (container, number)
+            return number
         }
+    }
+
+    private mutating func number(other value: Value) -> Int {
+        if let number = others[value] { return number }
+        if isClosed { return -1 }
+        others[value] = count
+        otherByteCount = addSaturating(otherByteCount, value.byteCount)
+        return takeNumber()
     }
 
     /// Replaces `numbers` by those of all rows.
@@ -183,7 +193,7 @@ struct ValueNumbering {
     }
 
     mutating func removeAll() {
-        (isClosed, hasRunsEnded) = (false, false)
+        (isClosed, hasRunsEnded, last) = (false, false, nil)
         if count == 0 { return }
         runs.removeAll()
         integers.removeAll()

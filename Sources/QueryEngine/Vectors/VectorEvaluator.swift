@@ -158,29 +158,3 @@ struct VectorEvaluator {
         return sets.last
     }
 }
-
-/// The elements of a list, for IN.
-private final class ListSet {
-    let list: ListValue
-    private var elements = ValueNumbering()
-    private var numbers: ContiguousArray<Int> = []
-    private var hasNull = false
-
-    init(_ list: ListValue) {
-        self.list = list
-        for element in list.elements {
-            if element.isNull { hasNull = true } else if Comparing.isPlain(element) { _ = elements.number(element) }
-        }
-        elements.isClosed = true
-    }
-
-    func test(_ values: Vector, into result: Vector) -> Bool {
-        elements.number(values, into: &numbers)
-        result.begin(.boolean, count: numbers.count)
-        let cells = result.cells
-        for row in cells.rows { cells.words[row] = numbers[row] >= 0 ? 1 : 0 }
-        if hasNull { for row in cells.rows where numbers[row] < 0 { result.setNull(row) } }
-        if !list.elements.isEmpty { result.takeNulls(of: values) }
-        return true
-    }
-}

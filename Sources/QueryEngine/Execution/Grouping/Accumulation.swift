@@ -92,6 +92,10 @@ extension Accumulation {
     }
 
     static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
+        try addEach(texts: texts, groups, to: &states)
+    }
+
+    static func addEach(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
         let cells = texts.cells
         for row in cells.rows where !cells.isNull[row] { try states[groups?[row] ?? 0].add(text: cells.text(row)) }
     }

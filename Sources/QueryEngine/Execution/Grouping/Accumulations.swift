@@ -196,12 +196,9 @@ struct Extreme: Accumulation {
         add(.string(String(decoding: text, as: UTF8.self)))
     }
 
-    static func add(texts: Vector, _ groups: Groups, to states: inout States) {
+    static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError) {
         let cells = texts.cells
-        guard groups == nil, states[0].unit == .codePoint else {
-            for row in cells.rows where !cells.isNull[row] { states[groups?[row] ?? 0].add(text: cells.text(row)) }
-            return
-        }
+        guard groups == nil, states[0].unit == .codePoint else { return try addEach(texts: texts, groups, to: &states) }
         // Only the best text of the batch is compared with a value.
         guard var best = cells.rows.first(where: { !cells.isNull[$0] }).map(cells.text) else { return }
         let sign = states[0].wantsLarger ? 1 : -1
@@ -240,6 +237,14 @@ struct Collected: Accumulation {
 
     mutating func add(integer: Int64) { add(.integer(integer)) }
     mutating func add(float: Double) { add(.float(float)) }
+
+    mutating func add(_ numbers: Vector.Numbers) {
+        let cells = numbers.cells
+        if values.isEmpty { values.reserveCapacity(cells.count) }
+        for row in cells.rows where !cells.isNull[row] {
+            add(numbers.areFloats ? .float(cells.float(row)) : .integer(cells.words[row]))
+        }
+    }
 
     mutating func add(_ value: Value) {
         if !texts.isEmpty { makeValuesOfTexts() }

@@ -25,6 +25,7 @@ private final class AggregateEachOperator: Operator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         for aggregator in aggregators { aggregator.grow(to: batch.rowCount) }
+        let heldBefore = frame.heldByteCount
         try frame.run(plan.subplan, forAllOf: batch, numberedIn: plan.row) { found throws(GraphError) in
             groups.removeAll(keepingCapacity: true)
             groups.append(count: found.rowCount) { [rows = found.columns[plan.row.index].ids] in Int(rows[$0]) }
@@ -38,6 +39,7 @@ private final class AggregateEachOperator: Operator {
             try aggregator.appendResults(0..<batch.rowCount, to: &batch.columns[aggregate.slot.index].values)
             aggregator.reset()
         }
+        frame.release(frame.heldByteCount - heldBefore)
         return try pass(batch)
     }
 

@@ -76,6 +76,8 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         } else if let vector = vectors.evaluate(argument.vector, frame) {
             try add(vector, groups, frame)
         } else {
+            let listByteCount = frame.makeLists(argument.lists)
+            defer { frame.dropLists(argument.lists, listByteCount) }
             for row in 0..<frame.batch.rowCount { try add(try argument.evaluate(frame, row), groups?[row] ?? 0, frame) }
         }
     }

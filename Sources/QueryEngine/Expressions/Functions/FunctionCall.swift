@@ -63,10 +63,10 @@ extension ExpressionCompiler {
         }
     }
 
-    /// Counts the relationships of a path without reading the path; nil when the argument has no ``Variable/pathParts``.
+    /// Counts the relationships of a path without reading the path; nil when the argument has no ``Variable/path``.
     private mutating func length(ofPath path: Expression) throws(GraphError) -> Evaluator? {
         guard case .variable(let name) = path.kind, local(name) == nil, substitution(path) == nil,
-            let parts = try variable(name, path.offset).pathParts
+            let parts = try variable(name, path.offset).path?.relationships
         else { return nil }
         let lists = parts.filter { !$0.isID }
         slots.formUnion(lists)

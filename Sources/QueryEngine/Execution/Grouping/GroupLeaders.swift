@@ -1,0 +1,95 @@
+internal import GraphModel
+internal import Storage
+
+/// Drops each row that comes after enough earlier rows of its group, by the first key of a sort.
+///
+/// It compares ranks of 64 bits. A row with a higher rank comes later, and equal ranks decide nothing. So the rows that stay
+/// are still sorted.
+struct GroupLeadersPlan: OperatorPlan {
+    let step: Step.GroupLeaders
+    /// The slots that are needed afterwards.
+    let slots: [Slot]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { GroupLeadersOperator(frame, next: next, self) }
+}
+
+private final class GroupLeadersOperator: Operator {
+    private let plan: GroupLeadersPlan
+    private let keys: [Compiled]
+    private var numbering: RowNumbering
+    /// For each group its lowest ranks so far, in ascending order.
+    private var lowest: ContiguousArray<Int64> = []
+    /// Whether the ranks stand for texts or for numbers; nil before the first ones.
+    private var ranksTexts: Bool?
+    /// Set when there are too many groups.
+    private var passesAll = false
+    private var vectors = VectorEvaluator()
+    private var selection: ContiguousArray<Int> = []
+
+    init(_ frame: Frame, next: Operator, _ plan: GroupLeadersPlan) {
+        self.plan = plan
+        keys = plan.step.keys.flatMap(\.keyParts)
+        numbering = RowNumbering(keyCount: keys.count)
+        super.init(frame, next: next)
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        frame.batch = batch
+        vectors.begin()
+        guard !passesAll, let order = vectors.evaluate(plan.step.order.vector, frame), order.kind != .null,
+            order.kind != .boolean, ranksTexts ?? (order.kind == .text) == (order.kind == .text), try numberGroups()
+        else { return try pass(batch) }
+        ranksTexts = order.kind == .text
+        let (cells, kind, count) = (order.cells, order.kind, plan.step.count)
+        let (groups, mask) = (keys.isEmpty ? nil : numbering.numbers, plan.step.isDescending ? -1 : 0 as Int64)
+        selection.removeAll(keepingCapacity: true)
+        for row in cells.rows {
+            let (rank, first) = (cells.rank(row, kind) ^ mask, (groups?[row] ?? 0) * count)
+            var place = first + count - 1
+            if rank > lowest[place] { continue }
+            selection.append(row)
+            guard rank < lowest[place], try hasAllValues(row) else { continue }
+            while place > first, lowest[place - 1] > rank { (lowest[place], place) = (lowest[place - 1], place - 1) }
+            lowest[place] = rank
+        }
+        batch.keep(selection, plan.slots)
+        return try pass(batch)
+    }
+
+    /// Returns false when the ranks of all groups would take too much memory.
+    private func numberGroups() throws(GraphError) -> Bool {
+        if !keys.isEmpty { try numbering.number(keys, frame, &vectors) }
+        let count = (keys.isEmpty ? 1 : numbering.count) * plan.step.count
+        passesAll = count * 8 > min(32 << 20, frame.control.byteCountMaximum / 16)
+        if passesAll { return false }
+        try frame.hold((count - lowest.count) * 8)
+        lowest += repeatElement(.max, count: count - lowest.count)
+        return true
+    }
+
+    private func hasAllValues(_ row: Int) throws(GraphError) -> Bool {
+        for value in plan.step.values where try value.evaluate(frame, row).isNull { return false }
+        return true
+    }
+
+    override func reset() {
+        (lowest, ranksTexts, passesAll) = ([], nil, false)
+        numbering.removeAll()
+        vectors.reset()
+        super.reset()
+    }
+}
+
+extension Vector.Cells {
+    @inline(__always)
+    fileprivate func rank(_ row: Int, _ kind: Vector.Kind) -> Int64 {
+        if isNull[row] { return .max }
+        guard kind == .text else {
+            let number = kind == .integer ? Double(words[row]) : float(row)
+            return (number == 0 ? 0 : number).orderedBits
+        }
+        var first: UInt64 = 0
+        withUnsafeMutableBytes(of: &first) { $0.copyMemory(from: .init(rebasing: text(row).prefix(8))) }
+        return Int64(first.bigEndian >> 1)
+    }
+}
