@@ -104,7 +104,7 @@ import Testing
         let graph = try Graph()
         let control = ExecutionControl()
         control.whenLong(afterNanoseconds: 1) { control.cancel() }
-        let inner = "reduce(c = 0, z IN range(1, 4000) | c + 1)"
+        let inner = "reduce(c = 0, z IN range(1, 4000) | c + x + y)"
         let query = "RETURN reduce(a = 0, x IN range(1, 4000) | a + reduce(b = 0, y IN range(1, 4000) | b + \(inner)))"
         let error = #expect(throws: GraphError.self) { try graph.run(query, control: control) }
         #expect(error?.code == .executionLimit)

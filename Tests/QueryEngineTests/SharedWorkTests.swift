@@ -21,6 +21,8 @@ import Testing
         "MATCH (a:P) RETURN sum(COUNT { MATCH (x:P) WHERE x.k / 2 = a.k })",
         "MATCH (a:P) CALL (a) { MATCH (x:P) WHERE x.k / 2 = a.k RETURN x ORDER BY x.k LIMIT 1 } RETURN sum(x.k)",
         "MATCH (a:P) MATCH ()-[r:R]->(x) WHERE r.w = a.k RETURN count(*), sum(x.k)",
+        "UNWIND range(1, 600) AS i OPTIONAL MATCH (x:P) WHERE x.rare = 'u' RETURN count(x)",
+        "MATCH (a:P) WHERE NOT EXISTS { MATCH (x:P) WHERE x.k % 100 = 0 AND x.k / 2 > a.k } RETURN count(*)",
         "\(people) RETURN sum(a.k + reduce(s = 0, x IN l | s + x.k))",
         "\(people) WHERE NOT a.k + 1 IN [x IN l | x.k] RETURN count(*)",
         "\(people) WHERE none(x IN l WHERE x.k = a.k) RETURN count(*)",
@@ -32,6 +34,7 @@ import Testing
         #expect(operators.compactMap(\.hitCount).max() ?? 0 < 30_000)
     }
 
+    private static let page = "MATCH (a:P) WHERE a.k % 3 > 0 OPTIONAL MATCH (a)-[:R]->(b) WITH a, collect(b.k) AS l"
     private static let sorted = "MATCH (a:P)-[r]->(b) WITH a, r, b ORDER BY"
 
     /// Each query with a text that its plan has; with `!` a text that it has not.
@@ -56,6 +59,21 @@ import Testing
         ("MATCH p = (:P {k: 13})-[:R*..3]-(b) RETURN b.k AS k, min(length(p)), max(b.i) ORDER BY k", "distance as"),
         ("MATCH p = (:P {k: 13})-[:R*..3]->(b) RETURN b.k AS k, min(length(p)), count(*) ORDER BY k", "!distance as"),
         ("MATCH p = (:P {k: 13})-[:R*..3]->(b) RETURN min(length(p)), max(length(p))", "!distance as"),
+        ("UNWIND range(9, 29) AS k MATCH p = (:P {k: k})-[*..5]->(:P {k: 13}) RETURN k, min(length(p))", "Expand"),
+        ("MATCH p = (a:P {i: 6})-[*..4]-(a) RETURN a.k AS k, min(length(p)) ORDER BY k", "Expand"),
+        ("MATCH (:P {k: 13})-[*..3]->(b) RETURN b.g AS g UNION MATCH (:P {k: 6})-[*..3]->(b) RETURN 'x' AS g", "Walk"),
+        ("\(page) RETURN a.k, l ORDER BY a.g DESC, a.c SKIP 5 LIMIT 9", "Top 5 + 9"),
+        ("\(page) RETURN a.k, l ORDER BY a.g, size(l), a.k SKIP 5 LIMIT 9", "!Top 5 + 9"),
+        ("\(page) WHERE size(l) > 4 RETURN a.k, l ORDER BY a.k SKIP 5 LIMIT 9", "!Top 5 + 9"),
+        ("\(page) RETURN a.k, l LIMIT 9", "Limit"),
+        (
+            "RETURN reduce(s = [0], x IN [1, [2, [3]], 'a', []] | s + x), reduce(s = [], x IN [1, null, 2] | s + x)",
+            "Pro"
+        ),
+        (
+            "RETURN reduce(s = 1, x IN [2, 0.5, 'a', 3, true, 1.5, [1], 'b'] | s + x + x), reduce(s = '', s IN [1] | s + 1)",
+            "Pro"
+        ),
         ("MATCH p = (a:P)<-[r:S]-()-[:R]->() RETURN sum(nodes(p)[1].k), sum(last(relationships(p)).w)", "!ProjectPath"),
         ("MATCH p = (a:P)-[:S]->()-[:R*..2]->() RETURN sum(nodes(p)[1].k), sum(last(nodes(p)).k)", "!ProjectPath"),
         ("MATCH p = (a:P)-[:S*0..1]->()-[:R]->() RETURN sum(nodes(p)[1].k), count(nodes(p)[3].k)", "ProjectPath"),
@@ -68,6 +86,10 @@ import Testing
         ("MATCH (a:P) OPTIONAL MATCH (a)-[:S]->(b) RETURN COLLECT { MATCH (b)-[r]->() RETURN r }", "Projection"),
         ("MATCH (a:P) RETURN a {l: CASE WHEN a.i > 0 THEN [(a)-[:R]->(b) | b.k / a.i] END}", "Projection"),
         ("MATCH (a:P) RETURN all(x IN [a.i] WHERE x > 0), [x IN [] | [(a)-[:R]->(b) | b.k / a.i]]", "Projection"),
+        (
+            "MATCH (a:P) WITH a.k AS k RETURN k + COLLECT { RETURN * }[0], [x IN [k] | COUNT { WITH * WHERE x > 5 }]",
+            "Pro"
+        ),
         ("MATCH (a:P) UNWIND [(a)-[:R]->(b) | b.c] AS c RETURN a.k, c", "Unwind"),
         ("MATCH (a:P) CALL (a) { MATCH (a)-[:R]->(b) RETURN collect(b.rare) AS l } RETURN a.k, l", "AggregateEach"),
         ("MATCH (a:P) RETURN CASE WHEN a.k < 0 THEN 1 / 0 ELSE a.k + size('abc') END", "Projection"),
@@ -143,6 +165,36 @@ import Testing
         let deadline = monotonicNanoseconds() + 30_000_000_000
         let control = ExecutionControl(deadlineNanoseconds: deadline, byteCountMaximum: 1 << 30)
         #expect(try Graph().run(query, control: control).lines == ["\(count)"])
+    }
+
+    @Test(arguments: ["[]", "''"]) func aListOrTextGrowsInPlace(start: String) throws {
+        let query = "RETURN size(reduce(s = \(start), x IN range(1, 500000) | s + 'a' + 'b'))"
+        let control = ExecutionControl(deadlineNanoseconds: monotonicNanoseconds() + 30_000_000_000)
+        #expect(try Graph().run(query, control: control).lines == ["1000000"])
+    }
+
+    /// Sparse graphs, in which many nodes lie on no cycle. Some have loops and parallel relationships.
+    @Test(arguments: 1...20 as ClosedRange<UInt64>) func aWalkWithoutDirectionUsesNoRelationshipTwice(seed: UInt64)
+        throws
+    {
+        var generator = SeededGenerator(seed: seed)
+        let pairs = (0..<11).map { _ in "\((0..<2).map { _ in Int.random(in: 0..<13, using: &generator) })" }
+        let graph = try Graph("UNWIND range(0, 12) AS k CREATE (:N {k: k})")
+        try graph.run(
+            "UNWIND [\(pairs.joined(separator: ", "))] AS p MATCH (a {k: p[0]}), (b {k: p[1]}) CREATE (a)-[:R]->(b)")
+        for length in ["", "..2", "..3", "..4", "..5", "0.."] {
+            let pattern = "MATCH (a:N) WHERE a.k % 4 = \(seed % 4) WITH a MATCH (a)-[*\(length)]-(b)"
+            try Self.expectPlainAnswer(pattern + " WITH DISTINCT b ORDER BY b.k RETURN collect(b.k), \(seed)", graph)
+            try Self.expectPlainAnswer(
+                "MATCH (a:N)-[*\(length)]-(b) RETURN DISTINCT a.k AS x, b.k AS y, \(seed) ORDER BY x, y", graph)
+        }
+    }
+
+    @Test func theComponentOfANodeNeedsNoPaths() throws {
+        let control = ExecutionControl(deadlineNanoseconds: monotonicNanoseconds() + 30_000_000_000)
+        let graph = try Graph("UNWIND range(1, 30) AS k CREATE (:N {k: k})")
+        try graph.run("MATCH (a:N), (b:N) WHERE a.k < b.k CREATE (a)-[:R]->(b)")
+        #expect(try graph.run("MATCH (:N {k: 1})-[*]-(b) RETURN count(DISTINCT b)", control: control).lines == ["30"])
     }
 
     /// Enough rows for a sort by digits.

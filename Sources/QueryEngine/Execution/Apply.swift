@@ -23,6 +23,11 @@ private final class ApplyOperator: BatchingOperator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         if plan.isSameForAllRows, let found = frame.rows(of: plan.subplan, produced, for: batch) {
+            if found.rowCount == 1 {
+                output.append(0, of: found, produced, count: batch.rowCount)
+                output.append(all: batch, carried)
+                return try flushIfFull()
+            }
             for row in 0..<batch.rowCount where try !emit(found, row, of: batch) { return false }
             return true
         }

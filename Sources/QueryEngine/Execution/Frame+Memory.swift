@@ -53,10 +53,11 @@ extension Batch {
                 // Rows that were made of one row share its lists and maps.
                 var last: AnyObject?
                 for value in columns[slot.index].values {
-                    let container = value.container
-                    let isShared = container != nil && container === last
-                    sum = addSaturating(sum, isShared ? MemoryLayout<Value>.stride : value.byteCount)
-                    last = container
+                    var byteCount = value.byteCount
+                    if byteCount > Value.smallByteCountMaximum, let container = value.container {
+                        if container === last { byteCount = MemoryLayout<Value>.stride } else { last = container }
+                    }
+                    sum = addSaturating(sum, byteCount)
                 }
             }
         }
@@ -65,6 +66,9 @@ extension Batch {
 }
 
 extension Value {
+    /// Up to this size it is not worth asking whether rows share a list or map.
+    static var smallByteCountMaximum: Int { 256 }
+
     /// The object of a list or map.
     @inline(__always)
     var container: AnyObject? {

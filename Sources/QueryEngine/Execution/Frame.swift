@@ -102,6 +102,7 @@ final class Frame {
     var listSearches: ContiguousArray<ListSearch>
     var rememberedValues: ContiguousArray<RememberedValue?>
     var patterns = PatternCache()
+    var random = FastRandom()
     /// Variables that expressions bind while they run, such as the x of `[x IN list | …]`.
     var locals: ContiguousArray<Value>
     /// The tests for connections between nodes in expressions, by number.

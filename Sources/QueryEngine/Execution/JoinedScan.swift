@@ -21,7 +21,10 @@ struct JoinedScanPlan: OperatorPlan {
     final class State {
         fileprivate var table: Table?
         fileprivate var hasFailed = false
+        /// The rows that have come, but for those whose scan has ended early.
         fileprivate var rowCount = 0
+        /// What such scans have found. A subquery that ends at its first match may never need a table.
+        fileprivate var scannedCount = 0
     }
 
     func make(_ frame: Frame, next: Operator) -> Operator { JoinedScanOperator(frame, next: next, self) }
@@ -51,10 +54,14 @@ private final class JoinedScanOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        guard let table = table(for: batch) else {
+        let state = frame.findings.joins[plan.number] ?? makeState()
+        guard let table = table(for: batch, state) else {
             frame.isJoinExact[plan.scan.slot] = false
-            guard let part = plan.part else { return try scan(plan.scan, for: batch) }
-            return try run(part, forEachRowOf: batch)
+            let before = flushedRowCount
+            let isComplete =
+                if let part = plan.part { try run(part, forEachRowOf: batch) } else { try scan(plan.scan, for: batch) }
+            if isComplete { state.rowCount += batch.rowCount } else { state.scannedCount += flushedRowCount - before }
+            return isComplete
         }
         frame.isJoinExact[plan.scan.slot] = table.isExact && frame.isJoinExact[plan.scan.slot] ?? true
         for (row, number) in table.keys.numbers.enumerated() where number >= 0 {
@@ -88,13 +95,26 @@ private final class JoinedScanOperator: BatchingOperator {
         return wantsMore
     }
 
+    private func makeState() -> JoinedScanPlan.State {
+        let state = JoinedScanPlan.State()
+        frame.findings.joins[plan.number] = state
+        return state
+    }
+
+    /// About what a whole scan finds.
+    private var wholeCount: Int {
+        guard plan.scan.slot.holding == .node else { return frame.transaction.relationshipCount() }
+        guard let label = plan.scan.name.map(frame.token) else { return frame.transaction.nodeCount() }
+        return label == noToken ? 0 : frame.transaction.nodeCount(label: label)
+    }
+
     /// The table, with the numbers of the rows' keys; nil when there is none.
-    private func table(for batch: Batch) -> Table? {
-        let state = frame.findings.joins[plan.number] ?? JoinedScanPlan.State()
-        if state.rowCount == 0 { frame.findings.joins[plan.number] = state }
-        state.rowCount += batch.rowCount
-        guard state.rowCount > Self.plainRowCountMaximum, !state.hasFailed else { return nil }
-        if state.table == nil { state.table = frame.find(makeTable) }
+    private func table(for batch: Batch, _ state: JoinedScanPlan.State) -> Table? {
+        if state.table == nil {
+            let scanCount = state.rowCount + batch.rowCount + state.scannedCount / max(1, wholeCount)
+            guard scanCount > Self.plainRowCountMaximum, !state.hasFailed else { return nil }
+            state.table = frame.find(makeTable)
+        }
         frame.batch = batch
         vectors.begin()
         // The filters meet the same error if it concerns a row that they get.

@@ -273,7 +273,7 @@ final class LevelWalk {
     // MARK: Reaching
 
     /// Adds all nodes at a distance of 1 up to the maximum from any start. The shortest path to a node never repeats a
-    /// relationship, so that need not be checked.
+    /// relationship, so that need not be checked. Only a way back to a start without a direction may.
     private func reach() throws(GraphError) {
         guard let reach = plan.reach, let hop = plan.hops.first, let types = types[0].resolve(frame) else { return }
         frontier.removeAll()
@@ -292,6 +292,13 @@ final class LevelWalk {
             depth += 1
             endDistance()
         }
+        guard hop.direction == .both, !plan.reportsStart else { return }
+        let returns = try ReturningStarts(levels[0].nodes, types, maximum: reach.maximum, frame).returns
+        var dropped = IDSet()
+        for place in returns.indices where !returns[place] { _ = dropped.insert(levels[0].nodes[place]) }
+        if dropped.count == 0 { return }
+        let isKept = (0..<union.count).map { !dropped.contains(union[$0]) }
+        union.filter { isKept[$0] }
     }
 
     private func expandFrontier(_ direction: Direction, _ types: [TokenID], _ filter: HopFilter) throws(GraphError) {

@@ -63,6 +63,8 @@ class BatchingOperator: Operator {
     let output: Batch
     let carried: [Slot]
     let produced: [Slot]
+    /// The rows that it has passed on, in all executions.
+    private(set) var flushedRowCount = 0
     /// The number of list elements in the batch, for operators that count them.
     private var elementCount = 0
     private static let elementCountMaximum = 1 << 18
@@ -90,6 +92,7 @@ class BatchingOperator: Operator {
     final func flush() throws(GraphError) -> Bool {
         guard output.rowCount > 0 else { return true }
         try frame.checkControl()
+        flushedRowCount += output.rowCount
         defer {
             output.clear(carried)
             output.clear(produced)

@@ -68,6 +68,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             if maximum == 0 || types == nil { continue }
             if let search, start != end {
                 guard try search.find(start, end, self.types, maximum: maximum, findsAll: false) else { continue }
+                if plan.isRelationshipNeeded { for link in search.path() { path.append(link.entityID) } }
                 if try !emit(end, end, row, batch) { return false }
                 continue
             }
@@ -101,7 +102,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             }
             path.append(relationship)
             if path.count >= minimum, try !emit(node, end, row, batch) { return false }
-            if search != nil, node == end { return true }
+            // The first way back to the start need not be the shortest.
+            if search != nil, node == end, !plan.isRelationshipNeeded { return true }
             if path.count < maximum {
                 depth += 1
                 try open(node, depth, row, batch)

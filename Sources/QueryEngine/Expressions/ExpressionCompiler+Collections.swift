@@ -85,6 +85,18 @@ extension ExpressionCompiler {
             unbind()
             unbind()
         }
+        if !codeUnitsEqual(accumulator, variable), let summands = try summands(of: result, addedTo: accumulator) {
+            return { frame, row throws(GraphError) in
+                var sum = GrowingSum(try initial(frame, row))
+                guard let elements = try Self.elements(try list(frame, row)) else { return .null }
+                for element in elements {
+                    try frame.step()
+                    frame.locals[local] = element
+                    for summand in summands { try sum.add(try summand(frame, row), frame) }
+                }
+                return try sum.result(frame)
+            }
+        }
         let step = try evaluator(result)
         return { frame, row throws(GraphError) in
             let start = try initial(frame, row)

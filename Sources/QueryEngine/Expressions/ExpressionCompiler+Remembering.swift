@@ -32,12 +32,14 @@ extension Frame {
 extension ExpressionCompiler {
     /// Compiles an expression so that rows share its value where they can.
     mutating func evaluator(_ expression: Expression) throws(GraphError) -> Evaluator {
-        guard context.rewords, !isWithinConstant, expression.isComputed, case let names = expression.variables,
+        guard context.rewords, constantLocalCount != locals.count, expression.isComputed,
+            case let names = expression.variables.filter({ scope.find($0) != nil || local($0) != nil }),
             names.count <= (expression.goesThroughList ? 1 : 0), names.allSatisfy({ local($0) == nil })
         else { return try plainEvaluator(expression) }
-        let (outside, randomCallCount) = (slots, context.randomCallCount)
-        (slots, isWithinConstant) = ([], names.isEmpty && expression.first(where: \.isRandom) == nil)
-        defer { (slots, isWithinConstant) = (slots.union(outside), false) }
+        let (outside, around, randomCallCount) = (slots, constantLocalCount, context.randomCallCount)
+        if names.isEmpty, expression.first(where: \.isRandom) == nil { constantLocalCount = locals.count }
+        slots = []
+        defer { (slots, constantLocalCount) = (slots.union(outside), around) }
         let evaluate = try plainEvaluator(expression)
         // `*` in a subquery reads variables without naming them.
         guard context.randomCallCount == randomCallCount,
@@ -46,7 +48,8 @@ extension ExpressionCompiler {
         guard let input = slots.first else { return constant(expression, evaluate) }
         guard slots.count == 1, !input.isID else { return evaluate }
         return { [number = context.references.rememberedValue()] frame, row throws(GraphError) in
-            guard let list = frame.batch.columns[input.index].values[row].container else {
+            let value = frame.batch.columns[input.index].values[row]
+            guard value.byteCount > Value.smallByteCountMaximum, let list = value.container else {
                 return try evaluate(frame, row)
             }
             return try frame.value(number, of: list, row, evaluate)
@@ -87,7 +90,9 @@ extension Expression {
     /// Whether it takes longer to compute than to look up.
     fileprivate var isComputed: Bool {
         switch kind {
-        case .function, .arithmetic, .map, .subscripted, .property, .conditional: true
+        case .function, .arithmetic, .map, .subscripted, .property, .conditional, .subquery(.count, _),
+            .subquery(.collect, _):
+            true
         case .list(let elements): ExpressionCompiler.constants(elements) == nil
         default: goesThroughList
         }

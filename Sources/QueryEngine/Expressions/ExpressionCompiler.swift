@@ -19,7 +19,8 @@ struct ExpressionCompiler {
     var listSubqueries: [Int: ListSubquery] = [:]
     /// The computed expressions that are the same for all rows.
     var constants: [(expression: Expression, evaluate: Evaluator)] = []
-    var isWithinConstant = false
+    /// Within such an expression, the number of `locals` at its beginning. Its parts run again only within a loop of it.
+    var constantLocalCount: Int?
     /// The variables that expressions around this one bind. The innermost one is last.
     var locals: [(name: String, index: Int, types: TypeSet)] = []
 

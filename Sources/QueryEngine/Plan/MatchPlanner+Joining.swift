@@ -71,7 +71,7 @@ extension MatchPlanner {
         }
         var part = self
         (part.conditions, part.bound, part.available, part.done) = (moved.map { conditions[$0] }, [], [], [])
-        (part.sampledShares, part.scannedCount) = ([:], 0)
+        (part.sampledShares, part.scannedCount, part.followsRows) = ([:], 0, false)
         guard isWorthIt(&part) else { return false }
         var join = try join(by: name, slot, label: nil)
         guard !join.nodeKeys.isEmpty else { return false }
@@ -111,7 +111,7 @@ extension MatchPlanner {
     /// conditions of its own that each row would test again.
     mutating func join(_ vertex: Int, label: String?) throws(GraphError) -> Step.Join? {
         var join = try join(by: graph.vertices[vertex].name, graph.vertices[vertex].slot, label: label)
-        for index in !join.nodeKeys.isEmpty || scannedCount > 4 ? ownConditions(of: vertex) : [] {
+        for index in !join.nodeKeys.isEmpty || scannedCount > 4 || followsRows ? ownConditions(of: vertex) : [] {
             var compiler = planner.compiler()
             let test = try compiler.compilePredicate(conditions[index].expression)
             guard test.slots == [join.slot], !test.isRandom else { continue }

@@ -31,6 +31,8 @@ struct MatchPlanner {
             if scannedCount >= Double(planner.options.sampledRowCountMinimum) { planner.context.expectsManyRows = true }
         }
     }
+    /// Whether the MATCH may run for many rows of earlier clauses.
+    var followsRows = false
     /// For vertices and edges by name, the share of their entities that meets their conditions. Empty without samples.
     var sampledShares: [String: Double] = [:]
 

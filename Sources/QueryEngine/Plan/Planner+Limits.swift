@@ -1,3 +1,5 @@
+internal import GraphModel
+
 extension Planner {
     /// Lets SKIP and LIMIT come before the projections that they follow, so that values are made only for the rows that
     /// stay. A sort that then comes just before them keeps only few rows.
@@ -25,5 +27,59 @@ extension Planner {
                 steps[index...index + 1] = [.sort(keys, skip: skip, limit: limit)]
             }
         }
+    }
+
+    /// Chooses the nodes of a page first, in `MATCH (a) OPTIONAL MATCH … WITH a, collect(…) … ORDER BY a.x LIMIT 10`. Each node
+    /// is one group there, whatever the optional parts find.
+    func limitBeforeOptionalMatches() {
+        guard context.rewords, !context.isWrite, !context.commitsParts, let node = steps.first?.distinctNode,
+            let start = steps.indices.dropFirst().first(where: { !steps[$0].isFilter }),
+            let end = steps[start...].firstIndex(where: { if case .optional = $0 { false } else { true } }),
+            end > start,
+            case .aggregate(let keys, _) = steps[end], keys.count == 1, keys[0].slot.holding == .node,
+            case .slot(node) = keys[0].expression.shape
+        else { return }
+        var items: [(expression: Compiled, slot: Slot)] = []
+        for step in steps[(end + 1)...] {
+            switch step {
+            case .project(let own):
+                items += own.filter { $0.expression.slots == [keys[0].slot] && !$0.expression.isRandom }
+            case .limit(let limit) where !limit.isRandom: return steps.insert(.limit(limit), at: start)
+            case .sort(let order, let skip, let limit?) where !limit.isRandom && skip?.isRandom != true:
+                guard order.allSatisfy({ key in items.contains { $0.slot == key.slot } }) else { return }
+                items.removeAll { item in !order.contains { $0.slot == item.slot } }
+                let first: [Step] = [
+                    .entity(from: node, to: keys[0].slot), .project(items),
+                    .sort(order, skip: nil, limit: limit.after(skip)),
+                ]
+                return steps.insert(contentsOf: first, at: start)
+            default: return
+            }
+        }
+    }
+}
+
+extension Step {
+    /// The slot of a first step that finds each node once.
+    fileprivate var distinctNode: Slot? {
+        switch self {
+        case .allNodes(let slot), .nodesByLabel(let slot, _): slot
+        case .indexSeek(let seek): seek.slot
+        default: nil
+        }
+    }
+
+    var isFilter: Bool { if case .filter = self { true } else { false } }
+}
+
+extension Compiled {
+    /// The number after LIMIT, with the rows that SKIP leaves out.
+    fileprivate func after(_ skip: Compiled?) -> Compiled {
+        guard let skip else { return self }
+        let sum: Evaluator = { frame, _ throws(GraphError) in
+            .integer(
+                Int64(addSaturating(try frame.rowCount(skip.evaluate, "SKIP"), try frame.rowCount(evaluate, "LIMIT"))))
+        }
+        return Compiled(evaluate: sum, slots: [], text: "\(skip.text) + \(text)")
     }
 }

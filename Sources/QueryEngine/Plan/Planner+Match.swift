@@ -72,7 +72,21 @@ extension Planner {
                 conditions.append(part.asLabelTest(scope))
             }
         }
-        return MatchPlanner(self, graph, outer: outer, conditions)
+        var planner = MatchPlanner(self, graph, outer: outer, conditions)
+        planner.followsRows = context.rewords && !outer.variables.isEmpty && !(isOutermost && hasOneRow)
+        return planner
+    }
+
+    /// Whether it is certain that the steps so far give at most one row.
+    private var hasOneRow: Bool {
+        for step in steps.reversed() {
+            switch step {
+            case .project, .filter, .entity, .eager: continue
+            case .aggregate(let keys, _): return keys.isEmpty
+            default: return false
+            }
+        }
+        return true
     }
 
     /// The slot of an element of the last MATCH, whether it has a name or not.

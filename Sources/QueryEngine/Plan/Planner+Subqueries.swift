@@ -25,9 +25,8 @@ extension Planner {
         guard context.rewords, !context.isWrite, !context.commitsParts, !inner.columns.isEmpty else { return nil }
         // At the beginning of a query there is only one row.
         if isOutermost, steps.isEmpty { return inner.steps }
-        func dropsRows(_ step: Step) -> Bool { if case .filter = step { true } else { !step.keepsRowsApart } }
         // To find such rows takes longer than to pass them on again.
-        if isSameForAllRows, inner.steps.contains(where: dropsRows) { return nil }
+        if isSameForAllRows, inner.steps.contains(where: { $0.isFilter || !$0.keepsRowsApart }) { return nil }
         guard let end = inner.steps.firstIndex(where: { !$0.keepsRowsApart }) else { return inner.steps }
         let (before, behind) = (Array(inner.steps[..<end]), inner.steps[(end + 1)...])
         guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty,
@@ -37,7 +36,7 @@ extension Planner {
             // On its own, a row's search for extremes need not follow every path.
             !aggregates.allSatisfy(\.ignoresEqualRows)
                 || before.count(where: { !$0.writes.isEmpty }) <= 1
-                    && !before.contains(where: { if case .expand(let own) = $0 { own.length != nil } else { false } })
+                    && !before.contains(where: \.hasVariableLength)
         else { return nil }
         return [.aggregateEach(before, aggregates, row: context.slot(.node))] + behind
     }

@@ -63,6 +63,7 @@ final class Planner {
             planner.answerCountsFromStore()
             planner.countDegrees()
             planner.limitEarly()
+            planner.limitBeforeOptionalMatches()
             planner.takeOrderFromIndex()
         }
         let needed = Set(planner.columns.map(\.slot))
@@ -125,7 +126,15 @@ final class Planner {
 
     /// Takes over the plans of a query's branches: a single one as it is, several as a union.
     func adopt(_ branches: [Planner], _ body: QueryBody) throws(GraphError) {
-        for branch in branches { branch.improveAsPart() }
+        for branch in branches {
+            branch.improveAsPart()
+            // So the branch need not follow every path.
+            if branches.count > 1, body.unionIsDistinct, context.rewords, !context.isWrite,
+                branch.steps.contains(where: \.hasVariableLength)
+            {
+                branch.steps.append(.distinct(branch.columns.map(\.slot)))
+            }
+        }
         let first = branches[0].columns
         if branches.count == 1 {
             steps += branches[0].steps

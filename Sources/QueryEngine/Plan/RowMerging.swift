@@ -9,6 +9,7 @@ struct RowMerging {
     private let live: [Set<Slot>]
     /// For each step, whether the number of equal rows before it makes no difference.
     private let merges: [Bool]
+    private let tellsDistances: Bool
 
     static func rewrite(_ steps: [Step], needed: Set<Slot>) -> [Step] {
         let rewriter = RowMerging(withDistances(steps, needed), needed)
@@ -18,7 +19,7 @@ struct RowMerging {
     /// The same for steps inside another one, to which equal rows make no difference: those of EXISTS, or of OPTIONAL MATCH
     /// before DISTINCT. Only a variable length is worth it there, because each row outside has a walk of its own.
     static func rewrite(inner steps: [Step], needed: Set<Slot>) -> [Step] {
-        guard steps.contains(where: { if case .expand(let own) = $0 { own.length != nil } else { false } }) else {
+        guard steps.contains(where: \.hasVariableLength) else {
             return steps
         }
         // The limit keeps a walk from gathering its rows.
@@ -42,7 +43,12 @@ struct RowMerging {
                 steps[end] = .aggregate(keys: keys, aggregates: aggregates)
                 return steps
             }
-            guard case (var walk, let next)? = RowMerging(with(.one), needed).walk(from: start), next == start + 1,
+            let unread = RowMerging(with(.one), needed, tellsDistances: true)
+            if let shortest = unread.onePath(start) {
+                steps[start] = shortest
+                continue
+            }
+            guard case (var walk, let next)? = unread.walk(from: start), next == start + 1,
                 walk.reach != nil || walk.hasSeveralLevels
             else { continue }
             // The slot of the list is free now.
@@ -53,8 +59,8 @@ struct RowMerging {
         return steps
     }
 
-    private init(_ steps: [Step], _ needed: Set<Slot>) {
-        self.steps = steps
+    private init(_ steps: [Step], _ needed: Set<Slot>, tellsDistances: Bool = false) {
+        (self.steps, self.tellsDistances) = (steps, tellsDistances)
         live = steps.liveSlots(after: needed)
         var merges = [Bool](repeating: false, count: steps.count + 1)
         for index in steps.indices.reversed() {
@@ -215,10 +221,11 @@ struct RowMerging {
         return result.sorted()
     }
 
-    /// A walk for a variable length from 0 or 1 on, where only distances matter. nil for other expansions. Without a
-    /// direction the way back to the start could use a relationship twice.
+    /// A walk for a variable length from 0 or 1 on, where only distances matter. nil for other expansions.
     private func reach(_ expansion: Step.Expansion, _ index: Int) -> Step.DistinctWalk? {
-        guard let length = expansion.length, (length.minimum ?? 1) <= 1, expansion.direction != .both,
+        guard let length = expansion.length, (length.minimum ?? 1) <= 1,
+            // Without a direction, the way back to a start has a search of its own. That knows no tests and no distances.
+            expansion.direction != .both || length.minimum == 0 || expansion.hopTests == nil && !tellsDistances,
             !expansion.isInto, expansion.unique.isEmpty, expansion.hopTests?.imports.isEmpty ?? true,
             steps[index].isRowByRow, merges[index + 1],
             length.maximum ?? 1 >= 1, length.maximum != 1 || length.minimum == 0,
@@ -315,6 +322,8 @@ extension Step {
         default: false
         }
     }
+
+    var hasVariableLength: Bool { if case .expand(let own) = self { own.length != nil } else { false } }
 
     /// Whether the step makes the same of each row, in the same order, whatever other rows come with it.
     var keepsRowsApart: Bool { if case .sort = self { false } else { isRowByRow } }

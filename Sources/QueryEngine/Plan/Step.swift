@@ -249,7 +249,8 @@ indirect enum Step: Sendable {
         var hopTests: HopTests?
         /// Whether the pattern is followed against the order in which it is written.
         var isReversed = false
-        /// For a variable length from 0 or 1 on between two known nodes, whether it only matters that there is a path.
+        /// For a variable length from 0 or 1 on between two known nodes, whether one path is enough. If its
+        /// relationships are read, only their number is, and the path is a shortest one.
         var wantsOnePath = false
         /// Whether it gets each node of the graph once, and may find its rows in any order: see ``TurnedExpandPlan``.
         var goesByStartNodes = false

@@ -70,7 +70,7 @@ extension Function {
             .unary { value throws(GraphError) in .boolean(try number("isNaN", value).isNaN) }),
         Function(
             "rand", .number, [:], .float, "A random number from 0 to below 1.",
-            .values { _, _ in .float(Double.random(in: 0..<1)) }),
+            .values { frame, _ in .float(Double.random(in: 0..<1, using: &frame.random)) }),
         float("ceil", "The least integer that is not less.") { $0.rounded(.up) },
         float("floor", "The greatest integer that is not greater.") { $0.rounded(.down) },
         float("sqrt", "The square root.") { $0.squareRoot() },
