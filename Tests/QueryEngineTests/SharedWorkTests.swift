@@ -90,6 +90,7 @@ import Testing
             "MATCH (a:P) WITH a.k AS k RETURN k + COLLECT { RETURN * }[0], [x IN [k] | COUNT { WITH * WHERE x > 5 }]",
             "Pro"
         ),
+        ("RETURN COUNT { MATCH (:P {k: 13})-[*..2]->() UNION MATCH (:P {k: 6})-[*..2]->() }", "Projection"),
         ("MATCH (a:P) UNWIND [(a)-[:R]->(b) | b.c] AS c RETURN a.k, c", "Unwind"),
         ("MATCH (a:P) CALL (a) { MATCH (a)-[:R]->(b) RETURN collect(b.rare) AS l } RETURN a.k, l", "AggregateEach"),
         ("MATCH (a:P) RETURN CASE WHEN a.k < 0 THEN 1 / 0 ELSE a.k + size('abc') END", "Projection"),
@@ -140,6 +141,11 @@ import Testing
     func randomValuesDifferFromRowToRow(clause: String) throws {
         let query = "WITH [1] AS l UNWIND range(1, 50) AS i \(clause) RETURN count(DISTINCT r)"
         #expect(try Graph().lines(query) == ["50"])
+    }
+
+    @Test func theRealTimeGoesOnFromRowToRow() throws {
+        let query = "UNWIND range(1, 20000) AS i WITH datetime.realtime() AS t RETURN count(DISTINCT t) > 1"
+        #expect(try Graph().lines(query) == ["true"])
     }
 
     @Test(arguments: ["", ", null"]) func aSetAnswersAsItsListDoes(more: String) throws {

@@ -129,7 +129,7 @@ final class Planner {
         for branch in branches {
             branch.improveAsPart()
             // So the branch need not follow every path.
-            if branches.count > 1, body.unionIsDistinct, context.rewords, !context.isWrite,
+            if branches.count > 1, body.unionIsDistinct, !branch.columns.isEmpty, context.rewords, !context.isWrite,
                 branch.steps.contains(where: \.hasVariableLength)
             {
                 branch.steps.append(.distinct(branch.columns.map(\.slot)))
