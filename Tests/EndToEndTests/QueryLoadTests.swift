@@ -91,14 +91,19 @@ extension EndToEnd {
             let server = try Server(directory: directory)
             let client = BlockingHTTPClient(port: server.port)
             _ = try client.rows("UNWIND range(1, 1000) AS x CREATE (:N {x: x})")
-            let alone = try percentile99(port: server.port)
-            let runaway = StreamReader(port: server.port)
-            try runaway.send("UNWIND range(1, 1000000000000) AS x WITH x WHERE x < 0 RETURN x")
-            try waitUntil("the query runs") { try running(client) == 1 }
-            let beside = try percentile99(port: server.port)
-            print("p99 of short queries: \(alone / 1000) us alone, \(beside / 1000) us beside a long one")
-            #expect(beside < 3 * alone)
-            runaway.disconnect()
+            // One stall of the machine decides a p99, so the middle one of five rounds counts.
+            let ratios = try (0..<5).map { _ in
+                try waitUntil("no long query runs") { try running(client) == 0 }
+                let alone = try percentile99(port: server.port)
+                let runaway = StreamReader(port: server.port)
+                defer { runaway.disconnect() }
+                try runaway.send("UNWIND range(1, 1000000000000) AS x WITH x WHERE x < 0 RETURN x")
+                try waitUntil("the query runs") { try running(client) == 1 }
+                let beside = try percentile99(port: server.port)
+                print("p99 of short queries: \(alone / 1000) us alone, \(beside / 1000) us beside a long one")
+                return Double(beside) / Double(alone)
+            }
+            #expect(ratios.sorted()[2] < 3)
             try server.kill(SIGTERM)
             removeTree(directory)
         }
