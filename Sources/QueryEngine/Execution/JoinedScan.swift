@@ -2,7 +2,8 @@ internal import GraphModel
 internal import Storage
 
 /// A hash join: a scan of nodes for each row, of which only those are wanted whose keys equal the row's. Without
-/// keys it is a Cartesian product, with the nodes that pass the tests.
+/// keys it is a Cartesian product, with the nodes that pass the tests. A part of the pattern may run in place of the
+/// scan, and the keys may then be those of its relationship.
 ///
 /// It only leaves out nodes that cannot be equal. The equalities and tests stay in the plan as filters. So it may scan plainly
 /// instead: for the first few rows, when the table would not fit in memory, and when a key fails with an error. The

@@ -132,11 +132,8 @@ struct ExpressionCompiler {
 
     /// The slot that has the value of `size(list)`, if the list has a ``Variable/size``.
     private func knownSize(_ expression: Expression) -> Slot? {
-        guard case .function("size", false, let arguments) = expression.kind, arguments.count == 1,
-            case .variable(let name) = arguments[0].kind, local(name) == nil, unboundMessage == nil,
-            let list = scope.find(name), substitution(arguments[0]) ?? list.slot == list.slot
-        else { return nil }
-        return list.size
+        guard case .function("size", false, let arguments) = expression.kind, unboundMessage == nil else { return nil }
+        return onlyVariable(arguments)?.size
     }
 
     func local(_ name: String) -> Int? { locals.last { codeUnitsEqual($0.name, name) }?.index }

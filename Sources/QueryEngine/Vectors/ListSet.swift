@@ -17,7 +17,11 @@ final class ListSet {
             switch element {
             case .null: hasNull = true
             case .node(let id): if nodes.find(id.key) < 0 { nodes.insert(id.key, 0) }
-            default: if Comparing.isPlain(element) { _ = elements.number(element) } else { isPlain = false }
+            // The table would find NaN, which equals nothing.
+            case .float(let number) where number.isNaN: isPlain = false
+            default:
+                isPlain = isPlain && Comparing.isPlain(element)
+                _ = elements.number(element)
             }
         }
         elements.isClosed = true
@@ -33,19 +37,10 @@ final class ListSet {
         case .list, .map:
             guard isPlain, Comparing.isPlain(value) else { return nil }
             isFound = elements.number(value) >= 0
-        case .temporal, .point, .path: isFound = others.contains(value) && Comparing.equal(value, value) == .true
+        case .temporal, .point, .path: isFound = elements.number(value) >= 0 && Comparing.equal(value, value) == .true
         }
         return isFound ? .true : hasNull ? .unknown : .false
     }
-
-    /// The dates, points and paths among the elements.
-    private lazy var others = Set(
-        list.elements.lazy.filter {
-            switch $0 {
-            case .temporal, .point, .path: true
-            default: false
-            }
-        })
 
     /// The same for many values.
     func test(_ values: Vector, into result: Vector) -> Bool {
