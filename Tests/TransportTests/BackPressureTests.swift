@@ -65,10 +65,14 @@ private func startDeafPeer() async throws -> (listener: any Channel, address: St
         let peer = try await startDeafPeer()
         var options = TCPNetwork.Options()
         options.stallTimeout = 300
-        let network = TCPNetwork(ownAddress: "127.0.0.1:1", options: options, group: group)
+        let loop = group.next()
+        let network = TCPNetwork(ownAddress: "127.0.0.1:1", options: options, group: loop)
         let inbox = Inbox()
         network.setHandlers(inbox.handlers)
-        for _ in 0..<64 { network.send([UInt8](repeating: 1, count: 1 << 20), to: peer.address) }
+        // On the connection's own thread, so that the cut cannot come between two frames. A frame after the cut would
+        // make a new connection, with a new queue.
+        let frame = [UInt8](repeating: 1, count: 1 << 20)
+        try await loop.submit { for _ in 0..<64 { network.send(frame, to: peer.address) } }.get()
         try await eventually("the link is cut") { inbox.linkDowns == [peer.address] }
         #expect(network.queuedByteCount(to: peer.address) == 0)
         await network.close()
