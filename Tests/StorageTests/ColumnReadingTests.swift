@@ -74,6 +74,29 @@ import Testing
         try verify(store.beginRead())
     }
 
+    /// So many reads that the decoded column gets the values of the snapshot. Then the transaction changes some itself.
+    @Test(arguments: [Value.integer(7), .integer(.min), .integer(1 << 40), .null], [false, true])
+    func aColumnOfWhichMostHasChangedIsReadInAnyOrder(rare: Value, writes: Bool) throws {
+        let (store, committer) = try Self.makeStore(count: 1000, rangeBits: 8) { [("v", .integer(Int64($0)))] }
+        let changing = committer.begin(nodes: 200)
+        for id in 0..<700 as Range<UInt64> {
+            try changing.setProperty("v", to: id % 9 == 0 ? rare : .integer(-Int64(id)), ofNode: NodeID(id))
+        }
+        for number in 0..<200 { _ = try changing.createNode(properties: number % 5 == 0 ? [] : [("v", .integer(3))]) }
+        try committer.commitAndWait(changing)
+        let (transaction, vector) = (writes ? committer.begin() : store.beginRead(), Vector())
+        let key = try #require(transaction.token(.propertyKey, "v"))
+        for round in 0..<60 as Range<UInt64> {
+            if writes, round % 10 == 9 {
+                try transaction.setProperty(round < 40 ? "other" : "v", to: .integer(1), ofNode: NodeID(round * 17))
+            }
+            let ids = ContiguousArray((0..<400).map { ($0 + round) * 17 % 1200 })
+            let expected = ids.map { transaction.property(key, ofNode: NodeID($0)) ?? .null }
+            #expect(transaction.read(key, of: ids, areNodes: true, into: vector))
+            #expect(ids.indices.map(vector.value).elementsEqual(expected), "round \(round)")
+        }
+    }
+
     /// Their first rows are nearly all different.
     @Test func twoHundredStringsInAnyOrderAreStoredOnce() throws {
         let (store, _) = try Self.makeStore(count: 4000, rangeBits: 12) { [("country", .string("c\($0 * 77 % 200)"))] }

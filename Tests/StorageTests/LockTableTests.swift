@@ -160,6 +160,30 @@ import Testing
 }
 
 @Suite struct LockManagerTests {
+    /// Runs of neighbouring ids and single ones, released in another order than they were taken.
+    @Test(arguments: [1, 2, 3] as [UInt64]) func manyLocksComeAndGo(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
+        let manager = LockManager()
+        let sessions = (0..<8).map { _ in manager.makeSession(.suspending, timeout: 3_600_000) }
+        var holders: [UInt64: Int] = [:]
+        for step in 0..<600 {
+            let number = Int.random(in: sessions.indices, using: &generator)
+            if step % 7 == 6 {
+                sessions[number].release()
+                holders = holders.filter { $0.value != number }
+            }
+            let (first, distance) = (UInt64.random(in: 0..<200_000, using: &generator), [1, 1, 32, 1001][step % 4])
+            for id in stride(from: first, to: first + UInt64(150 * distance), by: distance)
+            where holders[id, default: number] == number {
+                try sessions[number].acquire(LockTable.Key(NodeID(id)), .exclusive)
+                holders[id] = number
+            }
+            #expect(manager.statistics.lockedCount == holders.count, "seed \(seed), step \(step)")
+        }
+        for session in sessions { session.release() }
+        #expect(manager.isEmpty, "seed \(seed)")
+    }
+
     /// The manager keeps locks that nobody contends for outside its table: what comes out must be the same.
     @Test(arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
     func managerDoesWhatTheTableDoes(seed: UInt64) throws {

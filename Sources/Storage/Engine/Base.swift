@@ -280,6 +280,18 @@ final class Base: @unchecked Sendable {
     @inline(__always)
     func property(_ key: TokenID, ofNode id: UInt64) -> Value? {
         guard let (range, slot) = place(ofNode: id) else { return nil }
+        return value(key, range: range, slot: slot)
+    }
+
+    @inline(__always)
+    func property(_ key: TokenID, ofRelationship id: UInt64) -> Value? {
+        guard let slot = relationship(id)?.slot else { return nil }
+        return value(key, range: Int(rangeCount + id >> relationshipShift), slot: slot)
+    }
+
+    /// - Parameter range: those of relationships follow those of nodes.
+    @inline(__always)
+    private func value(_ key: TokenID, range: Int, slot: Int) -> Value? {
         for number in columnStarts[range]..<columnStarts[range + 1] where columns[number].key == key {
             let column = columns + number
             if let index = column.pointee.index(of: slot) { return column.pointee.value(at: index) }

@@ -70,6 +70,8 @@ struct Application {
     private(set) var requests: [RequestLedger.Entry] = []
     private(set) var asksForComparison = false
     var gathered = GatheredAdditions()
+    /// The indexes that a command concerns, by their places in the schema, each with the entity's key before it.
+    private var oldKeys: [(index: Int, bytes: Range<Int>)] = []
     private var keyBytes: [UInt8] = []
 
     init(_ state: AppliedState, _ overlay: Overlay) {
@@ -116,15 +118,30 @@ struct Application {
 
     /// Applies a command, and updates the indexes of the entity that it changes.
     private mutating func applyWithIndexes(_ command: Command, _ transaction: UInt64) throws(GraphError) {
-        guard let (entity, id) = command.indexedEntity, view.schema.concerns(entity, command.changedProperty) else {
-            return try apply(command, transaction)
+        let indexes = view.schema.indexes
+        guard !indexes.isEmpty, let change = IndexedChange(command) else { return try apply(command, transaction) }
+        oldKeys.removeAll(keepingCapacity: true)
+        keyBytes.removeAll(keepingCapacity: true)
+        for (place, index) in indexes.enumerated() where change.concerns(index.entity, index.token, index.keys) {
+            let start = keyBytes.count
+            if !change.isCreation { view.appendKey(of: change.id, in: index, at: transaction, to: &keyBytes) }
+            oldKeys.append((place, start..<keyBytes.count))
         }
-        let created = command.createdContent
-        let before = created == nil ? view.indexedContent(entity, id, at: transaction) : nil
         try apply(command, transaction)
-        let after = created ?? view.indexedContent(entity, id, at: transaction)
-        for index in view.schema.indexes where index.entity == entity {
-            index.change(id, from: before, to: after, in: index.layers[0], transaction: transaction, &keyBytes)
+        for (place, old) in oldKeys {
+            let (index, start) = (indexes[place], keyBytes.count)
+            if case .createNode(_, let labels, let properties) = command {
+                guard labels.contains(index.token) else { continue }
+                let settled = properties.settled()
+                index.appendKey(to: &keyBytes, property: settled.value)
+            } else {
+                view.appendKey(of: change.id, in: index, at: transaction, to: &keyBytes)
+            }
+            keyBytes.withUnsafeBytes { bytes in
+                index.layers[0].move(
+                    change.id, from: UnsafeRawBufferPointer(rebasing: bytes[old]),
+                    to: UnsafeRawBufferPointer(rebasing: bytes[start...]), transaction: transaction)
+            }
         }
     }
 
@@ -144,11 +161,15 @@ struct Application {
             overlay.prefetch(node, stage: stage)
         }
         switch command {
-        case .createRelationship(_, _, let start, let end, _):
+        case .createRelationship(let id, _, let start, let end, _):
+            if stage == 0 { overlay.relationships.prefetch(id) }
             ask(start)
             ask(end)
         case .addToManualIndex(_, let node, _, _): ask(node)
-        case .setNodeProperty(let node, _, _):
+        case .createNode(let node, _, _): if stage == 0 { overlay.nodes.prefetch(node) }
+        case .deleteRelationship(let id), .setRelationshipProperty(let id, _, _):
+            if stage == 0 { overlay.relationships.prefetch(id) }
+        case .setNodeProperty(let node, _, _), .addLabel(let node, _), .removeLabel(let node, _), .deleteNode(let node):
             if stage == 0 { view.base.prefetchNode(node) }
             overlay.prefetchVersion(node, stage: stage)
         default: break

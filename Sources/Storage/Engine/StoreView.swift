@@ -87,22 +87,15 @@ final class StoreView: Sendable {
         return segment.columns.properties(slot: slot)
     }
 
-    /// The first id, from `id` on, near which an overlay may have changed an aspect of nodes. Returns `end` when there is
-    /// none below it.
-    func firstChangedNode(_ aspect: ChangeMarks.Aspect, from id: UInt64, upTo end: UInt64) -> UInt64 {
+    /// The first id, from `id` on, near which an overlay may have changed an aspect of nodes or of relationships. Returns
+    /// `end` when there is none below it.
+    func firstChanged(_ aspect: ChangeMarks.Aspect, ofNodes: Bool, from id: UInt64, upTo end: UInt64) -> UInt64 {
         var first = end
-        for index in 0..<layers.count where layers[index].nodes.count > 0 {
-            first = layers[index].nodeMarks.first(aspect, from: id, upTo: first)
-        }
-        return first
-    }
-
-    /// The first id, from `id` on, near which an overlay may have a changed relationship. Returns `end` when there is
-    /// none below it.
-    func firstChangedRelationship(from id: UInt64, upTo end: UInt64) -> UInt64 {
-        var first = end
-        for index in 0..<layers.count where layers[index].relationships.count > 0 {
-            first = layers[index].relationships.firstGroup(from: id, upTo: first)
+        for layer in layers where (ofNodes ? layer.nodes.count : layer.relationships.count) > 0 {
+            first =
+                ofNodes
+                ? layer.nodeMarks.first(aspect, from: id, upTo: first)
+                : layer.relationshipMarks.first(aspect, from: id, upTo: first)
         }
         return first
     }
@@ -140,8 +133,7 @@ final class StoreView: Sendable {
             if let value = version.properties.value(key) { return value.stored }
             if !version.isPartial { return nil }
         }
-        guard let (segment, slot) = base.relationship(id) else { return nil }
-        return segment.columns.value(key, slot: slot)
+        return base.property(key, ofRelationship: id)
     }
 
     /// - Parameter first: the newest overlay that counts.

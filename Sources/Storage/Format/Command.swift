@@ -20,6 +20,8 @@ package struct Property: Sendable, Equatable {
 /// Names are given by their numbers. In a log entry these are the numbers of the store. In a write set a number with
 /// ``provisionalBit`` stands for a name that is new to the store: it is an index into the write set's own list of
 /// names.
+///
+/// Rare commands are indirect, because they would make all others longer.
 package enum Command: Sendable, Equatable {
     case createToken(TokenKind, TokenID, name: String)
     case createNode(UInt64, labels: [TokenID], properties: [Property])
@@ -31,27 +33,27 @@ package enum Command: Sendable, Equatable {
     case setRelationshipProperty(UInt64, key: TokenID, value: Value?)
     case addLabel(UInt64, TokenID)
     case removeLabel(UInt64, TokenID)
-    case createSchemaRule(SchemaRule)
+    indirect case createSchemaRule(SchemaRule)
     case dropSchemaRule(SchemaRuleID)
     /// The text says why the rule is in the state `failed`; otherwise it is empty.
     case setSchemaRuleState(SchemaRuleID, SchemaRule.State, String)
-    case createManualIndex(ManualIndex)
+    indirect case createManualIndex(ManualIndex)
     case dropManualIndex(SchemaRuleID)
     /// Adds an entity to a named index under a key and a value: a string, or an integer or float that ranges of numbers
     /// can find.
     case addToManualIndex(SchemaRuleID, entity: UInt64, key: String, value: Value)
     case removeFromManualIndex(SchemaRuleID, entity: UInt64, key: String, value: Value)
-    case setAutoIndexing(SchemaRule.EntityKind, AutoIndexing)
+    indirect case setAutoIndexing(SchemaRule.EntityKind, AutoIndexing)
     /// Names the request that this transaction carries out. Changes nothing in the graph.
     case noteRequest(RequestID)
     /// Asks every member for the checksum of its graph at this point. Changes nothing in the graph.
     case compareGraphs
-    /// Adds a user, or replaces the one of this name. Indirect, because it would make all other commands longer.
+    /// Adds a user, or replaces the one of this name.
     indirect case setAccount(Account)
     case dropAccount(name: String)
     case setCaptureMode(CaptureMode)
     /// The bytes of a ``ChangeNote``, which only readers of changes decode. It is the last command of its transaction.
-    case noteChanges(ArraySlice<UInt8>)
+    indirect case noteChanges(ArraySlice<UInt8>)
 
     package static let provisionalBit: TokenID = 0x8000_0000
 

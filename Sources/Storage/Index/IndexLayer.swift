@@ -215,7 +215,14 @@ final class IndexLayer: @unchecked Sendable {
         set(isPresent, key, hash: IndexKey.hash(key), id: id, transaction: transaction)
     }
 
-    /// The same for a key whose ``IndexKey/hash(_:)`` is known.
+    /// Records that the key of an entity has changed. An empty key stands for no entry.
+    func move(_ id: UInt64, from old: UnsafeRawBufferPointer, to new: UnsafeRawBufferPointer, transaction: UInt64) {
+        if IndexKey.areEqual(old, new) { return }
+        if !old.isEmpty { set(false, old, id: id, transaction: transaction) }
+        if !new.isEmpty { set(true, new, id: id, transaction: transaction) }
+    }
+
+    /// Like ``set(_:_:id:transaction:)``, for a key whose ``IndexKey/hash(_:)`` is known.
     func set(_ isPresent: Bool, _ key: UnsafeRawBufferPointer, hash: UInt64, id: UInt64, transaction: UInt64) {
         let before = change(isPresent, key, hash, id, transaction)
         if before != isPresent {

@@ -41,7 +41,7 @@ final class UncontendedLocks: Sendable {
     func claim(_ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID) -> Claim {
         withPlaces(of: key) { places in
             guard let place = places[key.bits] else {
-                places.set(key.bits, Holder(session: session, mode: mode))
+                _ = places.add(key.bits, Holder(session: session, mode: mode))
                 return .isNew
             }
             guard let holder = place, holder.session == session else { return .isContended }
@@ -106,7 +106,6 @@ final class UncontendedLocks: Sendable {
 }
 
 extension LockTable.Key {
-    /// The number of the stripe, 0 to 63. It is mixed well, because entities with neighbouring ids are often locked
-    /// together.
-    fileprivate var stripe: Int { Int(truncatingIfNeeded: (bits &* 0x9E37_79B9_7F4A_7C15) >> 58) }
+    /// The number of the stripe, 0 to 63. Keys that lie side by side in an ``IDMap`` have the same one.
+    fileprivate var stripe: Int { Int(truncatingIfNeeded: ((bits >> 6) &* 0x9E37_79B9_7F4A_7C15) >> 58) }
 }

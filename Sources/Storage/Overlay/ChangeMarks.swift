@@ -8,8 +8,9 @@ struct ChangeMarks: ~Copyable {
     struct Aspect {
         fileprivate let number: UInt64
 
-        /// The entity was created, or the node was deleted. All of its properties may then differ from the base.
+        /// The entity was created or deleted. All of its properties may then differ from the base.
         static var existence: Aspect { Aspect(number: 0) }
+        /// A label, or the type of relationships.
         static func label(_ label: TokenID) -> Aspect { Aspect(number: 2 * UInt64(label) + 1) }
         static func property(_ key: TokenID) -> Aspect { Aspect(number: 2 * UInt64(key) + 2) }
     }

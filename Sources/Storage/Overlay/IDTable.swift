@@ -99,10 +99,9 @@ struct IDTable: ~Copyable, @unchecked Sendable {
     @inline(__always)
     func find(_ id: UInt64) -> UInt? { mayHaveGroup(of: id) ? lookUp(id) : nil }
 
-    /// Starts loading the slot where ``find(_:)`` will look.
+    /// Starts loading the slot where ``find(_:)`` or ``insert(_:_:)`` will look.
     @inline(__always)
     func prefetch(_ id: UInt64) {
-        if !mayHaveGroup(of: id) { return }
         let table = self.table
         martlet_prefetch(table + 2 + 2 * Int(Self.hash(id) & table[0].load(ordering: .relaxed)))
     }

@@ -12,47 +12,66 @@ struct IndexedContent {
     }
 }
 
-extension Command {
-    /// The entity that this command changes, if that can change an index.
-    var indexedEntity: (SchemaRule.EntityKind, UInt64)? {
-        switch self {
-        case .createNode(let id, _, _), .deleteNode(let id), .setNodeProperty(let id, _, _), .addLabel(let id, _),
-            .removeLabel(let id, _):
-            (.node, id)
-        case .createRelationship(let id, _, _, _, _), .deleteRelationship(let id),
-            .setRelationshipProperty(let id, _, _):
-            (.relationship, id)
+/// What a command changes about an entity, as far as indexes are concerned.
+struct IndexedChange {
+    private enum Part {
+        case creation, deletion
+        case label(TokenID)
+        case property(TokenID)
+    }
+
+    let entity: SchemaRule.EntityKind
+    let id: UInt64
+    private let part: Part
+
+    var isCreation: Bool { if case .creation = part { true } else { false } }
+
+    /// nil for a command that changes no entity.
+    @inline(__always)
+    init?(_ command: borrowing Command) {
+        switch command {
+        case .createNode(let node, _, _): (entity, id, part) = (.node, node, .creation)
+        case .deleteNode(let node): (entity, id, part) = (.node, node, .deletion)
+        case .setNodeProperty(let node, let key, _): (entity, id, part) = (.node, node, .property(key))
+        case .addLabel(let node, let label): (entity, id, part) = (.node, node, .label(label))
+        case .removeLabel(let node, let label): (entity, id, part) = (.node, node, .label(label))
+        case .createRelationship(let link, _, _, _, _): (entity, id, part) = (.relationship, link, .creation)
+        case .deleteRelationship(let link): (entity, id, part) = (.relationship, link, .deletion)
+        case .setRelationshipProperty(let link, let key, _): (entity, id, part) = (.relationship, link, .property(key))
         case .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
-            .dropManualIndex,
-            .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs, .setAccount,
-            .dropAccount, .setCaptureMode, .noteChanges:
-            nil
-        }
-    }
-}
-
-extension Command {
-    /// What indexes see of the entity that this command creates; nil for other commands.
-    var createdContent: IndexedContent? {
-        switch self {
-        case .createNode(_, let labels, let properties):
-            IndexedContent(tokens: labels, properties: properties.settled())
-        case .createRelationship(_, let type, _, _, let properties):
-            IndexedContent(tokens: [type], properties: properties.settled())
-        default: nil
+            .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
+            .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
+            return nil
         }
     }
 
-    /// The property that this command changes; nil when it may change more than one.
-    var changedProperty: TokenID? {
-        switch self {
-        case .setNodeProperty(_, let key, _), .setRelationshipProperty(_, let key, _): key
-        default: nil
+    /// Whether it may change an index of some properties.
+    ///
+    /// - Parameter token: the label or type of the index; nil for an index of all entities of its kind.
+    @inline(__always)
+    func concerns(_ entity: SchemaRule.EntityKind, _ token: TokenID?, _ keys: [TokenID]) -> Bool {
+        guard entity == self.entity else { return false }
+        return switch part {
+        case .creation, .deletion: true
+        case .label(let label): label == token
+        case .property(let key): keys.contains(key)
         }
     }
 }
 
 extension StoreView {
+    /// Appends the key of an entity in an index; nothing when the index does not have the entity.
+    func appendKey(of id: UInt64, in index: IndexView, at transaction: UInt64, to bytes: inout [UInt8]) {
+        switch index.entity {
+        case .node:
+            guard hasLabel(index.token, id, at: transaction) else { return }
+            index.appendKey(to: &bytes) { property($0, ofNode: id, at: transaction) }
+        case .relationship:
+            guard relationship(id, at: transaction)?.type == index.token else { return }
+            index.appendKey(to: &bytes) { property($0, ofRelationship: id, at: transaction) }
+        }
+    }
+
     /// The parts of an entity that indexes depend on; nil when the entity does not exist.
     func indexedContent(_ entity: SchemaRule.EntityKind, _ id: UInt64, at transaction: UInt64) -> IndexedContent? {
         switch entity {

@@ -3,9 +3,11 @@ internal import GraphModel
 /// One index as a snapshot sees it: the run of the base, and layers with the changes since, the newest first.
 final class IndexView: Sendable {
     let rule: SchemaRule
-    /// The rule's id, kind of entity and number of keys. They are copied here because every look-up needs them.
+    /// Parts of the rule. They are copied here because every look-up or change needs them.
     let id: SchemaRuleID
     let entity: SchemaRule.EntityKind
+    let token: TokenID
+    let keys: [TokenID]
     let keyCount: Int
     /// nil while the index is being populated; the layers then have all changes since it was created. Also nil for a
     /// named index before its first checkpoint.
@@ -16,6 +18,8 @@ final class IndexView: Sendable {
         self.rule = rule
         id = rule.id
         entity = rule.entity
+        token = rule.token
+        keys = rule.keys
         keyCount = rule.keys.count
         self.run = run
         self.layers = layers
@@ -34,23 +38,14 @@ final class IndexView: Sendable {
         }
     }
 
-    /// Puts into a layer what the change of an entity means for this index.
-    ///
-    /// - Parameter bytes: memory for the keys, which the caller keeps from one change to the next.
-    func change(
-        _ id: UInt64, from before: IndexedContent?, to after: IndexedContent?, in layer: @autoclosure () -> IndexLayer,
-        transaction: UInt64, _ bytes: inout [UInt8]
-    ) {
-        bytes.removeAll(keepingCapacity: true)
-        let hasOld = before?.appendKey(of: rule, to: &bytes) ?? false
-        let middle = bytes.count
-        let hasNew = after?.appendKey(of: rule, to: &bytes) ?? false
-        bytes.withUnsafeBytes { bytes in
-            let old = UnsafeRawBufferPointer(rebasing: bytes[..<middle])
-            let new = UnsafeRawBufferPointer(rebasing: bytes[middle...])
-            if hasOld && hasNew && IndexKey.areEqual(old, new) { return }
-            if hasOld { layer().set(false, old, id: id, transaction: transaction) }
-            if hasNew { layer().set(true, new, id: id, transaction: transaction) }
+    /// Appends the key of an entity that has the label or type of the index. Appends nothing when it lacks a property.
+    @inline(__always)
+    func appendKey(to bytes: inout [UInt8], property: (TokenID) -> Value?) {
+        let start = bytes.count
+        for key in keys {
+            guard let value = property(key), IndexKey.append(value, to: &bytes) else {
+                return bytes.removeLast(bytes.count - start)
+            }
         }
     }
 
@@ -72,16 +67,11 @@ final class SchemaView: Sendable {
     let hasAutoIndexing: Bool
     /// Changes whenever an index becomes readable or is dropped.
     let readableIndexesVersion: UInt64
-    /// The properties that are in some index.
-    private let nodeKeys: [TokenID]
-    private let relationshipKeys: [TokenID]
 
     init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView]) {
         self.schema = schema
         self.indexes = indexes
         manualIndexes = manual
-        nodeKeys = indexes.filter { $0.entity == .node }.flatMap(\.rule.keys)
-        relationshipKeys = indexes.filter { $0.entity == .relationship }.flatMap(\.rule.keys)
         hasAutoIndexing = schema.hasAutoIndexing
         readableIndexesVersion = indexes.reduce(indexes.count == 0 ? 0 : 1) { version, index in
             index.isComplete ? (version &+ UInt64(index.id.rawValue)) &* 0x9E37_79B9_7F4A_7C15 : version
@@ -150,13 +140,5 @@ final class SchemaView: Sendable {
         return SchemaView(
             schema, indexes.map { merged($0, frozen.index($0.id)) },
             manual: manualIndexes.map { merged($0, frozen.manualEntries($0.id)) })
-    }
-
-    /// Whether a change of an entity of this kind can change an index.
-    ///
-    /// - Parameter key: the property that changes, if it is the only change; nil otherwise.
-    func concerns(_ entity: SchemaRule.EntityKind, _ key: TokenID? = nil) -> Bool {
-        let keys = entity == .node ? nodeKeys : relationshipKeys
-        return key.map(keys.contains) ?? !keys.isEmpty
     }
 }

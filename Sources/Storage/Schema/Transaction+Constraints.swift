@@ -91,9 +91,15 @@ extension Transaction {
     func content(_ entity: SchemaRule.EntityKind, _ id: UInt64) -> IndexedContent? {
         switch entity {
         case .node:
-            if let draft = writes?.nodes[id] { return draft.exists ? whole(draft, id).indexedContent : nil }
+            if let draft = writes?.nodes[id] {
+                return draft.exists
+                    ? IndexedContent(tokens: draft.labels, properties: whole(draft, id).properties) : nil
+            }
         case .relationship:
-            if let draft = writes?.relationships[id] { return draft.exists ? whole(draft).indexedContent : nil }
+            if let draft = writes?.relationships[id] {
+                return draft.exists
+                    ? IndexedContent(tokens: [draft.record.type], properties: whole(draft).properties) : nil
+            }
         }
         return view.indexedContent(entity, id, at: at)
     }

@@ -1,70 +1,86 @@
-internal import GraphModel
+package import GraphModel
 
-/// An entity that a transaction has changed, for updating the transaction's own index entries.
-protocol IndexedDraft {
-    static var entityKind: SchemaRule.EntityKind { get }
-    var indexedContent: IndexedContent { get }
-}
-
-extension Writes.NodeDraft: IndexedDraft {
-    static var entityKind: SchemaRule.EntityKind { .node }
-    var indexedContent: IndexedContent { IndexedContent(tokens: labels, properties: properties) }
-}
-
-extension Writes.RelationshipDraft: IndexedDraft {
-    static var entityKind: SchemaRule.EntityKind { .relationship }
-    var indexedContent: IndexedContent { IndexedContent(tokens: [record.type], properties: properties) }
-}
-
-/// The entities that a transaction has created, and how many of them are in its own layer of each index. A transaction
-/// that only creates reads few indexes or none, so entries are made when they are needed.
-struct UnindexedCreations {
-    fileprivate var entities: [(kind: SchemaRule.EntityKind, id: UInt64, content: IndexedContent)] = []
-    fileprivate var indexedCounts = IDMap<Int>()
+/// The changes that a transaction has made to an index of the schema. Most transactions read few indexes or none after
+/// they have written. So the entries are made from the commands, when somebody asks.
+final class OwnIndex {
+    /// nil until an entity moves.
+    fileprivate var layer: IndexLayer?
+    /// The number of commands whose changes are in the layer.
+    fileprivate var commandCount = 0
+    /// For each entity that has moved in the index, where its present key is in `keyBytes`.
+    fileprivate var keys = IDMap<Range<Int>>()
+    fileprivate var keyBytes: [UInt8] = []
 }
 
 extension Transaction {
-    /// Notes a new entity for this transaction's own index layers.
-    func recordIndexChanges<Draft: IndexedDraft>(_ id: UInt64, creating draft: Draft) {
-        guard view.schema.concerns(Draft.entityKind) else { return }
-        writes?.unindexed.entities.append((Draft.entityKind, id, draft.indexedContent))
-    }
-
-    /// Updates this transaction's own index layers after it has changed or deleted an entity.
-    func recordIndexChanges<Draft: IndexedDraft>(_ id: UInt64, from before: Draft, to after: Draft?) {
-        guard view.schema.concerns(Draft.entityKind) else { return }
-        for index in view.schema.indexes where index.entity == Draft.entityKind {
-            indexCreations(index)
-            change(index, id, from: before.indexedContent, to: after?.indexedContent)
+    /// Calls `body` with each entity whose entry in an index may differ from what it was when ``changeCount`` was
+    /// `first`. An entity may come more than once. The index need not exist.
+    ///
+    /// - Parameter token: the label or type of the index; nil for all entities of the kind.
+    @inline(__always)
+    package func forEachChange(
+        since first: Int, _ entity: SchemaRule.EntityKind, _ token: TokenID?, _ keys: [TokenID],
+        _ body: (UInt64) -> Void
+    ) {
+        let commands = writes?.commands ?? []
+        commands.withUnsafeBufferPointer { commands in
+            for number in first..<commands.count {
+                if let change = IndexedChange(commands[number]), change.concerns(entity, token, keys) {
+                    body(change.id)
+                }
+            }
         }
     }
 
     /// The changes that this transaction has made to an index; nil when there are none.
     func ownLayer(of index: IndexView) -> IndexLayer? {
-        if isReadOnly { return nil }
-        indexCreations(index)
-        return writes?.indexLayers[index.id]
+        let count = changeCount
+        guard count > 0 else { return nil }
+        // Only named indexes have no keys.
+        if index.keys.isEmpty { return writes?.indexLayers[index.id] }
+        let own = writes?.ownIndexes[UInt64(index.id.rawValue)] ?? makeOwnIndex(index)
+        if own.commandCount < count {
+            forEachChange(since: own.commandCount, index.entity, index.token, index.keys) { move($0, in: index, own) }
+            own.commandCount = count
+        }
+        return own.layer
     }
 
-    private func indexCreations(_ index: IndexView) {
-        let (key, count) = (UInt64(index.id.rawValue), writes?.unindexed.entities.count ?? 0)
-        let first = writes?.unindexed.indexedCounts[key] ?? 0
-        guard first < count, let entities = writes?.unindexed.entities else { return }
-        for entity in entities[first...] where entity.kind == index.entity {
-            change(index, entity.id, from: nil, to: entity.content)
-        }
-        writes?.unindexed.indexedCounts.set(key, count)
+    private func makeOwnIndex(_ index: IndexView) -> OwnIndex {
+        let own = OwnIndex()
+        writes?.ownIndexes.set(UInt64(index.id.rawValue), own)
+        return own
     }
 
-    private func change(_ index: IndexView, _ id: UInt64, from before: IndexedContent?, to after: IndexedContent?) {
-        func layer() -> IndexLayer {
-            if let known = writes?.indexLayers[index.id] { return known }
-            let layer = IndexLayer(isShared: false)
-            writes?.indexLayers[index.id] = layer
-            return layer
+    /// Gives an entity the key that it has now.
+    private func move(_ id: UInt64, in index: IndexView, _ own: OwnIndex) {
+        let (start, known) = (own.keyBytes.count, own.keys[id])
+        appendKey(of: id, in: index, to: &own.keyBytes)
+        let new = start..<own.keyBytes.count
+        if known == nil { view.appendKey(of: id, in: index, at: at, to: &own.keyBytes) }
+        let hasMoved = own.keyBytes.withUnsafeBytes { bytes in
+            let old = known ?? new.upperBound..<bytes.count
+            let keys = (
+                old: UnsafeRawBufferPointer(rebasing: bytes[old]), new: UnsafeRawBufferPointer(rebasing: bytes[new])
+            )
+            if IndexKey.areEqual(keys.old, keys.new) { return false }
+            if own.layer == nil { own.layer = IndexLayer(isShared: false) }
+            own.layer?.move(id, from: keys.old, to: keys.new, transaction: 1)
+            return true
         }
-        var bytes = takeScratch()
-        index.change(id, from: before, to: after, in: layer(), transaction: 1, &bytes)
-        giveBack(bytes)
+        own.keyBytes.removeLast(own.keyBytes.count - (hasMoved ? new.upperBound : start))
+        if hasMoved { own.keys.set(id, new) }
+    }
+
+    /// Appends the key that an entity has in an index now; nothing when the index does not have the entity.
+    private func appendKey(of id: UInt64, in index: IndexView, to bytes: inout [UInt8]) {
+        switch index.entity {
+        case .node:
+            guard hasLabel(index.token, NodeID(id)) else { return }
+            index.appendKey(to: &bytes) { property($0, ofNode: NodeID(id)) }
+        case .relationship:
+            guard relationship(RelationshipID(id))?.type == index.token else { return }
+            index.appendKey(to: &bytes) { property($0, ofRelationship: RelationshipID(id)) }
+        }
     }
 }

@@ -175,14 +175,6 @@ struct ColumnSet {
     /// Whether all values lie within their sections.
     var isValid: Bool { columns.allSatisfy(\.isValid) }
 
-    @inline(__always)
-    func value(_ key: TokenID, slot: Int) -> Value? {
-        for number in 0..<columns.count where columns[number].key == key {
-            if let index = columns[number].index(of: slot) { return columns[number].value(at: index) }
-        }
-        return nil
-    }
-
     /// All properties of a slot, sorted by key.
     func properties(slot: Int) -> [Property] {
         var result: [Property] = []

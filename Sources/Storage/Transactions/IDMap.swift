@@ -11,16 +11,27 @@ struct IDMap<Element> {
     var count: Int { entries.count }
     var isEmpty: Bool { entries.isEmpty }
 
+    /// Each group of 64 ids begins at a random place, and its ids follow one another there. So a transaction that goes
+    /// through ids in their order seldom waits for memory.
     @inline(__always)
     private func home(_ id: UInt64) -> Int {
-        Int(truncatingIfNeeded: (id &* 0xD6E8_FEB8_6659_FD93) >> 32) & (places.count &- 1)
+        Int(truncatingIfNeeded: ((id >> 6) &* 0xD6E8_FEB8_6659_FD93) >> 32 &+ id) & (places.count &- 1)
+    }
+
+    /// The place to try after another one. The step leaves the group, and is odd so that it comes to every place.
+    @inline(__always)
+    private func place(after place: Int) -> Int { (place &+ 65) & (places.count &- 1) }
+
+    /// How many steps lead from one place to another. The factor is the inverse of the step, modulo 2^64.
+    private func stepCount(from start: Int, to end: Int) -> Int {
+        ((end &- start) &* 0x0FC0_FC0F_C0FC_0FC1) & (places.count &- 1)
     }
 
     /// The place of an id, or the free one where it would be.
     @inline(__always)
     private func place(of id: UInt64) -> Int {
         var place = home(id)
-        while places[place] >= 0, entries[Int(places[place])].id != id { place = (place &+ 1) & (places.count &- 1) }
+        while places[place] >= 0, entries[Int(places[place])].id != id { place = self.place(after: place) }
         return place
     }
 
@@ -54,7 +65,8 @@ struct IDMap<Element> {
         if let index = index(of: id) { entries[index].element = element } else { _ = add(id, element) }
     }
 
-    private mutating func add(_ id: UInt64, _ element: consuming Element) -> Int {
+    /// Adds an id that the map does not have, and returns its index.
+    mutating func add(_ id: UInt64, _ element: consuming Element) -> Int {
         entries.append((id, element))
         if places.isEmpty ? count > Self.searchedCountMaximum : count * 2 > places.count {
             places = ContiguousArray(repeating: -1, count: max(64, places.count * 4))
@@ -77,13 +89,12 @@ struct IDMap<Element> {
 
     /// Moves later entries back into the gap, where a search for them would otherwise end.
     private mutating func free(_ place: Int) {
-        let mask = places.count - 1
-        var (gap, next) = (place, (place + 1) & mask)
+        var (gap, next) = (place, self.place(after: place))
         while places[next] >= 0 {
-            if (next - home(entries[Int(places[next])].id)) & mask >= (next - gap) & mask {
+            if stepCount(from: home(entries[Int(places[next])].id), to: next) >= stepCount(from: gap, to: next) {
                 (places[gap], gap) = (places[next], next)
             }
-            next = (next + 1) & mask
+            next = self.place(after: next)
         }
         places[gap] = -1
     }

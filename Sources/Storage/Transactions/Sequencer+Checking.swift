@@ -15,7 +15,7 @@ extension Sequencer {
         try checkSchema(writeSet)
         var indexes = IndexCheck()
         for (number, command) in writeSet.commands.enumerated() {
-            if number + 8 < writeSet.commands.count {
+            if writeSet.base < position.transactionID, number + 8 < writeSet.commands.count {
                 prefetch(writeSet.commands[number + 8], indexIsOfNodes: indexes.last?.isOfNodes ?? true)
             }
             try check(command, writeSet, epoch, &indexes)
@@ -41,13 +41,15 @@ extension Sequencer {
         }
     }
 
-    /// Fetches into the processor's cache what the check of a later command will look up.
-    private func prefetch(_ command: Command, indexIsOfNodes: Bool) {
+    /// Fetches into the processor's cache what is looked up or remembered for a later command.
+    func prefetch(_ command: Command, indexIsOfNodes: Bool) {
         switch command {
         case .createRelationship(_, _, let start, let end, _):
             recent.prefetch(start, isNode: true)
             recent.prefetch(end, isNode: true)
-        case .setNodeProperty(let id, _, _): recent.prefetch(id, isNode: true)
+        case .setNodeProperty(let id, _, _), .addLabel(let id, _), .removeLabel(let id, _), .deleteNode(let id):
+            recent.prefetch(id, isNode: true)
+        case .setRelationshipProperty(let id, _, _), .deleteRelationship(let id): recent.prefetch(id, isNode: false)
         case .addToManualIndex(_, let entity, _, _): recent.prefetch(entity, isNode: indexIsOfNodes)
         default: break
         }
@@ -84,7 +86,7 @@ extension Sequencer {
             try requireUnchanged(EntityKey(id: id, isNode: false), writeSet)
         case .deleteNode(let id):
             let key = EntityKey(id: id, isNode: true)
-            if let newest = recent.find(id, isNode: true)?.newest, newest > writeSet.base {
+            if let newest = changes(of: key, writeSet)?.newest, newest > writeSet.base {
                 throw conflict(key, newest, writeSet)
             }
         case .createSchemaRule(let rule):
@@ -112,14 +114,19 @@ extension Sequencer {
             conflictingTransaction: since)
     }
 
+    /// The last changes of an entity; nil when none can be later than the snapshot.
+    private func changes(of key: EntityKey, _ writeSet: WriteSet) -> RecentChanges.Changes? {
+        writeSet.base < position.transactionID ? recent.find(key.id, isNode: key.isNode) : nil
+    }
+
     private func requireUnchanged(_ key: EntityKey, _ writeSet: WriteSet) throws(GraphError) {
-        guard let changes = recent.find(key.id, isNode: key.isNode) else { return }
+        guard let changes = changes(of: key, writeSet) else { return }
         let last = max(changes.changed, changes.deleted)
         if last > writeSet.base { throw conflict(key, last, writeSet) }
     }
 
     private func requireUndeleted(_ key: EntityKey, _ writeSet: WriteSet) throws(GraphError) {
-        if let deleted = recent.find(key.id, isNode: key.isNode)?.deleted, deleted > writeSet.base {
+        if let deleted = changes(of: key, writeSet)?.deleted, deleted > writeSet.base {
             throw conflict(key, deleted, writeSet)
         }
     }

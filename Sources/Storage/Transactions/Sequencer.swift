@@ -175,7 +175,8 @@ public struct Sequencer: Sendable {
         // Nodes that this transaction creates cannot be in another write set yet, so they are not remembered.
         var created = IDMap<Void>()
         var touchedCount = 0
-        for command in writeSet.commands {
+        for (number, command) in writeSet.commands.enumerated() {
+            if number + 8 < writeSet.commands.count { prefetch(writeSet.commands[number + 8], indexIsOfNodes: true) }
             if command.changesSchema {
                 try schema.apply(final(command))
                 schemaChange = transaction

@@ -32,6 +32,11 @@ extension Transaction {
             let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes)
             guard gather(gathering, ids, into: vector, whereChanged: { changed.append($0) }) else { return false }
             if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
+            defer {
+                if areNodes, !changed.isEmpty, ids.count >= DecodedColumns.batchRowCountMinimum, ids.asRange == nil {
+                    countChanged(changed.count, of: key)
+                }
+            }
             for row in changed {
                 let (node, link) = (NodeID(ids[row]), RelationshipID(ids[row]))
                 let value = areNodes ? property(key, ofNode: node) : property(key, ofRelationship: link)
@@ -41,6 +46,25 @@ extension Transaction {
             }
             return fits
         }
+    }
+
+    /// Counts values that were read from overlays one by one. Once these are more than all changed nodes, the decoded
+    /// column gets the values of the snapshot.
+    private func countChanged(_ count: Int, of key: TokenID) {
+        let changedCount = view.layers.reduce(0) { $0 + $1.nodes.count }
+        guard ownChanges(ofProperty: key, areNodes: true) == nil,
+            decodedColumns.countChanged(count, of: key, limit: 2 * changedCount)
+        else { return }
+        let column = DecodedColumn(count: Int(state.nextNodeID), step: 1024, isCurrent: true) { range, vector in
+            read(key, of: ContiguousArray(range), areNodes: true, into: vector)
+        }
+        if let column { decodedColumns.replace(key, by: column) }
+    }
+
+    /// The entities in which this transaction may have changed a property; nil when there are none.
+    private func ownChanges(ofProperty key: TokenID, areNodes: Bool) -> IDGroups? {
+        if isReadOnly { return nil }
+        return areNodes ? writes?.nodes.groups(changing: key) : writes?.relationships.groups(changing: key)
     }
 
     /// Starts loading what is needed to read or change some nodes one by one. A few dozen are a good number.
@@ -123,34 +147,40 @@ extension Transaction {
         _ gathering: ColumnGathering, _ ids: UnsafeBufferPointer<UInt64>, into vector: Vector,
         whereChanged: (Int) -> Void
     ) -> Bool {
-        let range = ids.asRange
+        let (range, areNodes) = (ids.asRange, gathering.isOfNodes)
+        var decoded: DecodedColumn?
         if let range {
             guard gathering.read(consecutive: range, into: vector) else { return false }
         } else {
-            let counts = gathering.isOfNodes && ids.count >= DecodedColumns.batchRowCountMinimum
-            let decoded = counts ? decodedColumns.column(for: gathering, rowCount: ids.count) : nil
+            if areNodes, ids.count >= DecodedColumns.batchRowCountMinimum {
+                decoded = decodedColumns.column(for: gathering, rowCount: ids.count)
+            }
             guard gathering.read(ids, decoded, into: vector) else { return false }
         }
-        forEachChanged(.property(gathering.key), among: ids, range, areNodes: gathering.isOfNodes, whereChanged)
+        if let decoded, decoded.isCurrent {
+            for row in ids.indices where !decoded.has(ids[row]) && view.mayHaveChanged(ids[row]) { whereChanged(row) }
+        } else {
+            forEachChanged(.property(gathering.key), among: ids, range, areNodes: areNodes, whereChanged)
+        }
+        forEachOwn(ownChanges(ofProperty: gathering.key, areNodes: areNodes), among: ids, whereChanged)
         return true
     }
 
-    /// Calls `body` with the position of each entity in which an aspect may differ from what the base has, maybe more than
-    /// once.
+    /// Calls `body` with the position of each entity in which an aspect of the snapshot may differ from what the base has,
+    /// maybe more than once.
     ///
     /// - Parameter range: the same ids, if the caller knows that they follow one another.
     func forEachChanged(
         _ aspect: ChangeMarks.Aspect, among ids: UnsafeBufferPointer<UInt64>, _ range: Range<UInt64>? = nil,
         areNodes: Bool, _ body: (Int) -> Void
     ) {
-        if areNodes ? hasChangedNodes : hasChangedAdjacency {
-            for layer in view.layers { layer.forEachChanged(aspect, among: ids, range, areNodes: areNodes, body) }
-        }
-        if !isReadOnly, let drafts = areNodes ? writes?.nodes.groups : writes?.relationships.groups,
-            !drafts.isEmpty
-        {
-            for row in ids.indices where drafts.mayHave(ids[row]) && ids[row] != .max { body(row) }
-        }
+        guard areNodes ? hasChangedNodes : hasChangedAdjacency else { return }
+        for layer in view.layers { layer.forEachChanged(aspect, among: ids, range, areNodes: areNodes, body) }
+    }
+
+    /// The same for some of the entities that this transaction has changed, and for virtual ones.
+    func forEachOwn(_ drafts: IDGroups?, among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
+        if let drafts { for row in ids.indices where drafts.mayHave(ids[row]) && ids[row] != .max { body(row) } }
         if !virtual.nodes.isEmpty || !virtual.relationships.isEmpty {
             for row in ids.indices where ids[row] >= VirtualEntities.idMinimum && ids[row] != .max { body(row) }
         }

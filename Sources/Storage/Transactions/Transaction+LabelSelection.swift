@@ -31,9 +31,9 @@ extension Transaction {
             }
         }
         nodes.withUnsafeBufferPointer { nodes in
-            forEachChanged(.label(label), among: nodes, areNodes: true) {
-                cells.words[$0] = hasLabel(label, NodeID(nodes[$0])) ? 1 : 0
-            }
+            func ask(_ row: Int) { cells.words[row] = hasLabel(label, NodeID(nodes[row])) ? 1 : 0 }
+            forEachChanged(.label(label), among: nodes, areNodes: true, ask)
+            forEachOwn(ownChanges(ofLabel: label), among: nodes, ask)
         }
     }
 }

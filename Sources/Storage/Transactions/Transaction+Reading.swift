@@ -8,7 +8,7 @@ extension Transaction {
 
     /// The number of nodes with a label. O(1).
     public func nodeCount(label: TokenID) -> Int {
-        state.counts.nodes(label: label) + (writes?.labelCountChanges[UInt64(label)] ?? 0)
+        state.counts.nodes(label: label) + (writes?.labelChanges[UInt64(label)]?.count ?? 0)
     }
 
     /// The number of relationships. O(1).
@@ -23,19 +23,19 @@ extension Transaction {
 
     public func nodeExists(_ id: NodeID) -> Bool {
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id) != nil }
-        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.exists }
+        if !isReadOnly, let exists = writes?.nodes.read(id.rawValue, { $0.exists }) { return exists }
         return view.nodeExists(id.rawValue, at: at)
     }
 
     /// The labels of a node; none when it does not exist.
     public func labels(of id: NodeID) -> [TokenID] {
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.labels ?? [] }
-        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.labels }
+        if !isReadOnly, let labels = writes?.nodes.read(id.rawValue, { $0.labels }) { return labels }
         return view.labels(ofNode: id.rawValue, at: at)
     }
 
     public func hasLabel(_ label: TokenID, _ id: NodeID) -> Bool {
-        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.labels.contains(label) }
+        if !isReadOnly, let has = writes?.nodes.read(id.rawValue, { $0.labels.contains(label) }) { return has }
         return view.hasLabel(label, id.rawValue, at: at)
     }
 
@@ -45,10 +45,7 @@ extension Transaction {
             return virtualNode(id)?.properties.first { $0.key == key }?.value
         }
         if isReadOnly && !hasChangedNodes { return base.property(key, ofNode: id.rawValue) }
-        if !isReadOnly, let draft = writes?.nodes[id.rawValue] {
-            if let value = draft.properties.value(key) { return value.stored }
-            if !draft.isPartial { return nil }
-        }
+        if !isReadOnly, let value = writes?.nodes.read(id.rawValue, { $0.value(key) }) { return value.stored }
         return view.property(key, ofNode: id.rawValue, at: at)
     }
 
@@ -73,10 +70,8 @@ extension Transaction {
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualRelationship(id)?.properties.first { $0.key == key }?.value
         }
-        if !isReadOnly, let draft = writes?.relationships[id.rawValue] {
-            if let value = draft.properties.value(key) { return value.stored }
-            if !draft.isPartial { return nil }
-        }
+        if isReadOnly && !hasChangedAdjacency { return base.property(key, ofRelationship: id.rawValue) }
+        if !isReadOnly, let value = writes?.relationships.read(id.rawValue, { $0.value(key) }) { return value.stored }
         return view.property(key, ofRelationship: id.rawValue, at: at)
     }
 
@@ -149,7 +144,8 @@ extension Transaction {
         view.expand(
             node.rawValue, direction, types: types, at: at, neighbours: &neighbours, relationships: &relationships)
         guard hasOwnAdjacency else { return }
-        if writes?.nodesWithRemovals.contains(node.rawValue) ?? false {
+        let hasRemovals = writes?.nodesWithRemovals.contains(node.rawValue) ?? false
+        if hasRemovals {
             var kept = 0
             for index in 0..<relationships.count - start where !hasDeleted(RelationshipID(relationships[start + index]))
             {
@@ -167,7 +163,7 @@ extension Transaction {
             case .both: if !edge.isOutgoing && edge.neighbour == node.rawValue { continue }
             }
             if !types.isEmpty && !types.contains(edge.type) { continue }
-            if hasDeleted(RelationshipID(edge.relationship)) { continue }
+            if hasRemovals, hasDeleted(RelationshipID(edge.relationship)) { continue }
             neighbours.append(edge.neighbour)
             relationships.append(edge.relationship)
         }

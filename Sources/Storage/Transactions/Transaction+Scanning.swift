@@ -1,8 +1,8 @@
 public import GraphModel
 
 // A scan goes through the segments of the base. A segment lists the labels of its nodes, so a segment without the
-// wanted label costs nothing. Nodes are found 64 at a time, as the bits of a word, which the overlays correct.
-// Relationships are tested one by one near ids that were changed since the last checkpoint, or by this transaction.
+// wanted label costs nothing. Entities are found 64 at a time, as the bits of a word, which the overlays correct.
+// They are tested one by one near ids that this transaction has changed.
 extension Transaction {
     /// Appends up to `limit` ids of nodes, from `cursor` on in ascending order, and moves the cursor forward. Returns
     /// false when there are no more. With a nil `label` all nodes are found.
@@ -16,36 +16,26 @@ extension Transaction {
     package func scanNodes(
         label: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
-        let drafts = isReadOnly ? IDGroups() : writes?.nodes.groups ?? IDGroups()
+        let drafts = ownChanges(ofLabel: label) ?? IDGroups()
         let end = min(bound, max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0))
-        let aspect = label.map(ChangeMarks.Aspect.label) ?? .existence
         var found = FoundIDs(limit: limit)
         while cursor < end, found.room > 0 {
-            let rangeEnd = base.endOfNodeRange(cursor, upTo: end)
             let stored = base.node(cursor).flatMap { NodeSegment.Selection($0.segment, label) }
-            while cursor < rangeEnd, found.room > 0 {
-                if stored == nil {
-                    cursor = drafts.first(
-                        from: cursor, upTo: view.firstChangedNode(aspect, from: cursor, upTo: rangeEnd))
-                    if cursor == rangeEnd { break }
-                }
-                let part = cursor..<min((cursor | 63) + 1, rangeEnd)
-                var bits = stored?.bits(part) ?? 0
-                var unknown: UInt64 = drafts.mayHave(cursor) ? .max : 0
-                if hasChangedNodes {
-                    for layer in view.layers.reversed() {
-                        unknown |= layer.nodeMarks.update(&bits, aspect, around: cursor, at: at)
-                    }
-                }
-                for id in unknown == 0 ? 0..<0 : part where unknown &>> id & 1 != 0 {
-                    let isWanted = label.map { hasLabel($0, NodeID(id)) } ?? nodeExists(NodeID(id))
-                    bits = isWanted ? bits | 1 &<< id : bits & ~(1 &<< id)
-                }
-                cursor = found.take(bits, of: part, into: &ids)
-            }
+            scan(
+                label, areNodes: true, &cursor, upTo: base.endOfNodeRange(cursor, upTo: end), drafts,
+                hasStored: stored != nil, &found, into: &ids, stored: { stored?.bits($0) ?? 0 },
+                isWanted: { id in label.map { hasLabel($0, NodeID(id)) } ?? nodeExists(NodeID(id)) })
         }
         found.appendRun(to: &ids)
         return cursor < end
+    }
+
+    /// The nodes to which this transaction may have given a label, or from which it may have taken it. For nil, those
+    /// that it may have created or deleted.
+    func ownChanges(ofLabel label: TokenID?) -> IDGroups? {
+        if isReadOnly { return nil }
+        guard let label else { return writes?.nodes.groups }
+        return writes?.labelChanges[UInt64(label)]?.nodes
     }
 
     /// Appends up to `limit` ids of relationships, from `cursor` on in ascending order, and moves the cursor forward.
@@ -62,42 +52,58 @@ extension Transaction {
     ) -> Bool {
         let drafts = isReadOnly ? IDGroups() : writes?.relationships.groups ?? IDGroups()
         let end = min(bound, max(state.nextRelationshipID, isReadOnly ? 0 : writes?.createdRelationshipsEnd ?? 0))
-        var found = 0
-        while cursor < end, found < limit {
-            let rangeEnd = base.endOfRelationshipRange(cursor, upTo: end)
-            let settled = drafts.first(from: cursor, upTo: view.firstChangedRelationship(from: cursor, upTo: rangeEnd))
-            if settled > cursor {
-                found += scanBase(type: type, cursor: &cursor, end: settled, limit: limit - found, into: &ids)
-                continue
-            }
-            let groupEnd = min((cursor | 63) + 1, rangeEnd)
-            while cursor < groupEnd, found < limit {
-                let id = RelationshipID(cursor)
-                cursor += 1
-                guard let actual = relationship(id)?.type, type == nil || actual == type else { continue }
-                ids.append(id.rawValue)
-                found += 1
-            }
+        var found = FoundIDs(limit: limit)
+        while cursor < end, found.room > 0 {
+            let segment = base.relationship(cursor)?.segment
+            let storedEnd = segment.map { min(end, $0.file.firstID + UInt64($0.slotCount)) }
+            scan(
+                type, areNodes: false, &cursor, upTo: storedEnd ?? base.endOfRelationshipRange(cursor, upTo: end),
+                drafts,
+                hasStored: segment != nil, &found, into: &ids, stored: { segment?.bits($0, type: type) ?? 0 },
+                isWanted: { id in relationship(RelationshipID(id)).map { type == nil || $0.type == type } ?? false })
         }
+        found.appendRun(to: &ids)
         return cursor < end
     }
 
-    /// Scans a part of the base that no overlay has changed.
-    private func scanBase(
-        type: TokenID?, cursor: inout UInt64, end: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
-    ) -> Int {
-        guard let segment = base.relationship(cursor)?.segment else {
-            cursor = end
-            return 0
+    /// Scans ids that lie in one range of the base.
+    ///
+    /// - Parameters:
+    ///   - token: the label or type; nil for all entities.
+    ///   - drafts: the entities that this transaction may have added to the scan or taken out of it.
+    ///   - hasStored: false when the base has no wanted entity there.
+    ///   - stored: the bits of the wanted ones in the base, for ids within a group of 64.
+    @inline(__always)
+    private func scan(
+        _ token: TokenID?, areNodes: Bool, _ cursor: inout UInt64, upTo end: UInt64, _ drafts: IDGroups,
+        hasStored: Bool,
+        _ found: inout FoundIDs, into ids: inout ContiguousArray<UInt64>, stored: (Range<UInt64>) -> UInt64,
+        isWanted: (UInt64) -> Bool
+    ) {
+        let aspect = token.map(ChangeMarks.Aspect.label) ?? .existence
+        let hasChanges = areNodes ? hasChangedNodes : hasChangedAdjacency
+        while cursor < end, found.room > 0 {
+            if !hasStored {
+                let changed = view.firstChanged(aspect, ofNodes: areNodes, from: cursor, upTo: end)
+                cursor = drafts.first(from: cursor, upTo: changed)
+                if cursor == end { break }
+            }
+            let part = cursor..<min((cursor | 63) + 1, end)
+            var bits = stored(part)
+            var unknown: UInt64 = drafts.mayHave(cursor) ? .max : 0
+            if hasChanges {
+                for layer in view.layers.reversed() {
+                    unknown |=
+                        areNodes
+                        ? layer.nodeMarks.update(&bits, aspect, around: cursor, at: at)
+                        : layer.relationshipMarks.update(&bits, aspect, around: cursor, at: at)
+                }
+            }
+            for id in unknown == 0 ? 0..<0 : part where unknown &>> id & 1 != 0 {
+                bits = isWanted(id) ? bits | 1 &<< id : bits & ~(1 &<< id)
+            }
+            cursor = found.take(bits, of: part, into: &ids)
         }
-        let segmentEnd = min(end, segment.file.firstID + UInt64(segment.slotCount))
-        var found = FoundIDs(limit: limit)
-        while cursor < segmentEnd, found.room > 0 {
-            let part = cursor..<min((cursor | 63) + 1, segmentEnd)
-            cursor = found.take(segment.bits(part, type: type), of: part, into: &ids)
-        }
-        found.appendRun(to: &ids)
-        return limit - found.room
     }
 }
 

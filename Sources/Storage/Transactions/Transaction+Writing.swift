@@ -54,49 +54,33 @@ extension Transaction {
         return Writes.RelationshipDraft(record: draft.record, exists: draft.exists, properties: properties)
     }
 
-    /// The state of a node before a change, locked for it. Throws when the node does not exist.
-    ///
-    /// - Parameter key: the property that is going to change; nil for another change. The draft has all properties only
-    ///   where an index may need them.
-    private func nodeDraft(_ id: NodeID, changing key: TokenID? = nil) throws(GraphError) -> Writes.NodeDraft {
+    /// The place of a node's draft. The first call for a node locks it. Throws when the node does not exist.
+    private func nodeDraft(_ id: NodeID) throws(GraphError) -> Int {
         try requireWritable()
-        var draft: Writes.NodeDraft
-        if let known = writes?.nodes[id.rawValue] {
-            guard known.exists else {
-                throw GraphError(.entityDeleted, "Node \(id.rawValue) has been deleted in this transaction")
-            }
-            draft = known
-        } else {
-            guard view.nodeExists(id.rawValue, at: at) else {
-                throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
-            }
-            try lock(id, .exclusive)
-            draft = .init(
-                exists: true, labels: view.labels(ofNode: id.rawValue, at: at), properties: [], isPartial: true)
+        if let place = writes?.nodes.place(of: id.rawValue) {
+            if writes?.nodes[at: place].exists ?? false { return place }
+            throw GraphError(.entityDeleted, "Node \(id.rawValue) has been deleted in this transaction")
         }
-        if view.schema.concerns(.node, key) { draft = whole(draft, id.rawValue) }
-        return draft
+        guard view.nodeExists(id.rawValue, at: at) else {
+            throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
+        }
+        try lock(id, .exclusive)
+        let labels = view.labels(ofNode: id.rawValue, at: at)
+        return writes?.nodes.add(id.rawValue, .init(exists: true, labels: labels, properties: [], isPartial: true)) ?? 0
     }
 
-    private func relationshipDraft(
-        _ id: RelationshipID, changing key: TokenID? = nil
-    ) throws(GraphError) -> Writes.RelationshipDraft {
+    private func relationshipDraft(_ id: RelationshipID) throws(GraphError) -> Int {
         try requireWritable()
-        var draft: Writes.RelationshipDraft
-        if let known = writes?.relationships[id.rawValue] {
-            guard known.exists else {
-                throw GraphError(.entityDeleted, "Relationship \(id.rawValue) has been deleted in this transaction")
-            }
-            draft = known
-        } else {
-            guard let record = view.relationship(id.rawValue, at: at) else {
-                throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
-            }
-            try lock(id, .exclusive)
-            draft = .init(record: record, exists: true, properties: [], isPartial: true)
+        if let place = writes?.relationships.place(of: id.rawValue) {
+            if writes?.relationships[at: place].exists ?? false { return place }
+            throw GraphError(.entityDeleted, "Relationship \(id.rawValue) has been deleted in this transaction")
         }
-        if view.schema.concerns(.relationship, key) { draft = whole(draft) }
-        return draft
+        guard let record = view.relationship(id.rawValue, at: at) else {
+            throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
+        }
+        try lock(id, .exclusive)
+        let draft = Writes.RelationshipDraft(record: record, exists: true, properties: [], isPartial: true)
+        return writes?.relationships.add(id.rawValue, draft) ?? 0
     }
 
     // MARK: Nodes
@@ -114,88 +98,74 @@ extension Transaction {
         let stored = try numbered(properties)
         let id = try takeNodeID()
         try record(.createNode(id, labels: labelNumbers, properties: stored))
-        let draft = Writes.NodeDraft(exists: true, labels: labelNumbers, properties: stored)
-        recordIndexChanges(id, creating: draft)
-        writes?.nodes.set(id, draft)
+        writes?.nodes.add(id, .init(exists: true, labels: labelNumbers, properties: stored))
         writes?.recordCreation(ofNode: id)
         writes?.nodeCountChange += 1
-        for label in labelNumbers { writes?.labelCountChanges[UInt64(label), default: 0] += 1 }
+        for label in labelNumbers { writes?.recordChange(of: label, id, by: 1) }
         if followsProperties { try follow(.node, id, stored) }
         return NodeID(id)
     }
 
     /// Deletes a node. At the commit it must not have any relationships left.
     public func deleteNode(_ id: NodeID) throws(GraphError) {
-        let draft = try nodeDraft(id)
-        recordIndexChanges(id.rawValue, from: draft, to: nil)
+        let place = try nodeDraft(id)
         recordDeletion(.node, id.rawValue)
         try record(.deleteNode(id.rawValue))
-        writes?.nodes.set(id.rawValue, Writes.NodeDraft(exists: false, labels: [], properties: []))
+        for label in writes?.nodes[at: place].labels ?? [] { writes?.recordChange(of: label, id.rawValue, by: -1) }
+        writes?.nodes.replace(at: place, by: .init(exists: false, labels: [], properties: []))
         writes?.deletedNodes.append(id.rawValue)
         writes?.nodeCountChange -= 1
-        for label in draft.labels { writes?.labelCountChanges[UInt64(label), default: 0] -= 1 }
     }
 
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofNode id: NodeID) throws(GraphError) {
-        let known = token(.propertyKey, key)
-        var draft = try nodeDraft(id, changing: known ?? .max)
+        let place = try nodeDraft(id)
         let stored = value.stored
         if let stored { try requireStorable(stored, key) }
-        let old = stored == nil || followsProperties ? known.flatMap { property($0, ofNode: id) } : nil
+        let follows = followsProperties
+        let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofNode: id) } : nil
         if stored == nil && old == nil { return }
         let token = try number(.propertyKey, key)
+        if !follows, writes?.nodes.has(value, token, at: place) ?? false { return }
         try record(.setNodeProperty(id.rawValue, key: token, value: stored))
-        let before = view.schema.concerns(.node, token) ? draft : nil
-        // Without the table's reference the properties are changed in place. To copy them for each of many would take
-        // quadratic time.
-        if let index = writes?.nodes.index(of: id.rawValue) { writes?.nodes[at: index].properties = [] }
-        draft.properties.set(token, draft.isPartial ? value : stored)
-        if let before { recordIndexChanges(id.rawValue, from: before, to: draft) }
-        writes?.nodes.set(id.rawValue, draft)
-        if followsProperties { try follow(.node, id.rawValue, token, from: old, to: stored) }
+        writes?.nodes.set(token, value, at: place)
+        if follows { try follow(.node, id.rawValue, token, from: old, to: stored) }
     }
 
     /// Sets these properties and removes all others.
     public func replaceProperties(ofNode id: NodeID, with properties: [(key: String, value: Value)]) throws(GraphError)
     {
         let wanted = try numbered(properties)
-        for property in whole(try nodeDraft(id), id.rawValue).properties.reversed()
-        where wanted.value(property.key) == nil {
+        _ = try nodeDraft(id)
+        for property in self.properties(ofNode: id).reversed() where wanted.value(property.key) == nil {
             try setProperty(name(.propertyKey, property.key), to: .null, ofNode: id)
         }
         for property in wanted { try setProperty(name(.propertyKey, property.key), to: property.value, ofNode: id) }
     }
 
     public func addLabel(_ label: String, to id: NodeID) throws(GraphError) {
-        var draft = try nodeDraft(id)
+        let place = try nodeDraft(id)
         let token = try number(.label, label)
-        guard !draft.labels.contains(token) else { return }
-        let before = draft
-        draft.labels.append(token)
-        recordIndexChanges(id.rawValue, from: before, to: draft)
+        guard !hasLabel(token, id) else { return }
         try record(.addLabel(id.rawValue, token))
-        writes?.nodes.set(id.rawValue, draft)
-        writes?.labelCountChanges[UInt64(token), default: 0] += 1
+        writes?.nodes[at: place].labels.append(token)
+        writes?.recordChange(of: token, id.rawValue, by: 1)
     }
 
     public func removeLabel(_ label: String, from id: NodeID) throws(GraphError) {
-        var draft = try nodeDraft(id)
-        guard let token = token(.label, label), draft.labels.contains(token) else { return }
-        let before = draft
-        draft.labels.removeAll { $0 == token }
-        recordIndexChanges(id.rawValue, from: before, to: draft)
+        let place = try nodeDraft(id)
+        guard let token = token(.label, label), hasLabel(token, id) else { return }
         try record(.removeLabel(id.rawValue, token))
-        writes?.nodes.set(id.rawValue, draft)
-        writes?.labelCountChanges[UInt64(token), default: 0] -= 1
+        writes?.nodes[at: place].labels.removeAll { $0 == token }
+        writes?.recordChange(of: token, id.rawValue, by: -1)
     }
 
     // MARK: Relationships
 
     /// Makes sure that a node exists, and locks it so that it stays until the commit.
     private func requireAttachable(_ node: NodeID) throws(GraphError) {
-        if let index = writes?.nodes.index(of: node.rawValue) {
-            if writes?.nodes[at: index].exists ?? false { return }
+        if let place = writes?.nodes.place(of: node.rawValue) {
+            if writes?.nodes[at: place].exists ?? false { return }
             throw GraphError(.entityDeleted, "Node \(node.rawValue) has been deleted in this transaction")
         }
         guard view.nodeExists(node.rawValue, at: at) else {
@@ -220,8 +190,7 @@ extension Transaction {
         let draft = Writes.RelationshipDraft(
             record: RelationshipRecord(id: RelationshipID(id), type: typeNumber, start: start, end: end), exists: true,
             properties: stored)
-        recordIndexChanges(id, creating: draft)
-        writes?.relationships.set(id, draft)
+        writes?.relationships.add(id, draft)
         hasOwnAdjacency = true
         writes?.edges[start.rawValue, default: []].append(
             .init(relationship: id, neighbour: end.rawValue, type: typeNumber, isOutgoing: true))
@@ -235,39 +204,33 @@ extension Transaction {
     }
 
     public func deleteRelationship(_ id: RelationshipID) throws(GraphError) {
-        var draft = try relationshipDraft(id)
-        try lockForAttaching(draft.record.start)
-        try lockForAttaching(draft.record.end)
-        recordIndexChanges(id.rawValue, from: draft, to: nil)
+        let place = try relationshipDraft(id)
+        guard let deleted = writes?.relationships[at: place].record else { return }
+        try lockForAttaching(deleted.start)
+        try lockForAttaching(deleted.end)
         recordDeletion(.relationship, id.rawValue)
-        (draft.exists, draft.properties, draft.isPartial) = (false, [], false)
         try record(.deleteRelationship(id.rawValue))
-        writes?.relationships.set(id.rawValue, draft)
+        writes?.relationships.replace(at: place, by: .init(record: deleted, exists: false, properties: []))
         hasOwnAdjacency = true
-        writes?.nodesWithRemovals.insert(draft.record.start.rawValue)
-        writes?.nodesWithRemovals.insert(draft.record.end.rawValue)
+        writes?.nodesWithRemovals.insert(deleted.start.rawValue)
+        writes?.nodesWithRemovals.insert(deleted.end.rawValue)
         writes?.relationshipCountChange -= 1
-        writes?.typeCountChanges[UInt64(draft.record.type), default: 0] -= 1
+        writes?.typeCountChanges[UInt64(deleted.type), default: 0] -= 1
     }
 
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofRelationship id: RelationshipID) throws(GraphError) {
-        let known = token(.propertyKey, key)
-        var draft = try relationshipDraft(id, changing: known ?? .max)
+        let place = try relationshipDraft(id)
         let stored = value.stored
         if let stored { try requireStorable(stored, key) }
-        let old = stored == nil || followsProperties ? known.flatMap { property($0, ofRelationship: id) } : nil
+        let follows = followsProperties
+        let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofRelationship: id) } : nil
         if stored == nil && old == nil { return }
         let token = try number(.propertyKey, key)
+        if !follows, writes?.relationships.has(value, token, at: place) ?? false { return }
         try record(.setRelationshipProperty(id.rawValue, key: token, value: stored))
-        let before = view.schema.concerns(.relationship, token) ? draft : nil
-        // Without the table's reference the properties are changed in place. To copy them for each of many would take
-        // quadratic time.
-        if let index = writes?.relationships.index(of: id.rawValue) { writes?.relationships[at: index].properties = [] }
-        draft.properties.set(token, draft.isPartial ? value : stored)
-        if let before { recordIndexChanges(id.rawValue, from: before, to: draft) }
-        writes?.relationships.set(id.rawValue, draft)
-        if followsProperties { try follow(.relationship, id.rawValue, token, from: old, to: stored) }
+        writes?.relationships.set(token, value, at: place)
+        if follows { try follow(.relationship, id.rawValue, token, from: old, to: stored) }
     }
 
     /// Sets these properties and removes all others.
@@ -275,7 +238,8 @@ extension Transaction {
         ofRelationship id: RelationshipID, with properties: [(key: String, value: Value)]
     ) throws(GraphError) {
         let wanted = try numbered(properties)
-        for property in whole(try relationshipDraft(id)).properties.reversed() where wanted.value(property.key) == nil {
+        _ = try relationshipDraft(id)
+        for property in self.properties(ofRelationship: id).reversed() where wanted.value(property.key) == nil {
             try setProperty(name(.propertyKey, property.key), to: .null, ofRelationship: id)
         }
         for property in wanted {

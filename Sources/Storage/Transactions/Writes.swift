@@ -4,19 +4,17 @@ internal import GraphModel
 /// need.
 struct Writes {
     /// A node as the transaction has changed it.
-    struct NodeDraft {
+    struct NodeDraft: EntityDraft {
         var exists: Bool
         var labels: [TokenID]
         var properties: [Property]
-        /// Whether ``properties`` are only the changes to those of the snapshot, with null for a removed one.
         var isPartial = false
     }
     /// A relationship as the transaction has changed it.
-    struct RelationshipDraft {
+    struct RelationshipDraft: EntityDraft {
         var record: RelationshipRecord
         var exists: Bool
         var properties: [Property]
-        /// As for a node.
         var isPartial = false
     }
     /// A new relationship as one of its two nodes sees it.
@@ -25,6 +23,18 @@ struct Writes {
         let neighbour: UInt64
         let type: TokenID
         let isOutgoing: Bool
+    }
+
+    /// The nodes that have got or lost one label.
+    struct LabelChanges {
+        /// By how many the nodes with the label have become more.
+        var count = 0
+        var nodes = IDGroups()
+
+        fileprivate mutating func record(_ node: UInt64, _ difference: Int) {
+            count += difference
+            nodes.insert(node)
+        }
     }
 
     /// The epoch in which the ids of new entities were reserved.
@@ -51,11 +61,12 @@ struct Writes {
     private(set) var createdRelationshipsEnd: UInt64 = 0
     var nodeCountChange = 0
     var relationshipCountChange = 0
-    var labelCountChanges = IDMap<Int>()
+    private(set) var labelChanges = IDMap<LabelChanges>()
     var typeCountChanges = IDMap<Int>()
-    /// The changes to each index, by the id of its rule. Reads treat them as a layer above those of the snapshot.
+    /// The changes to each named index. Reads treat them as a layer above those of the snapshot.
     var indexLayers: [SchemaRuleID: IndexLayer] = [:]
-    var unindexed = UnindexedCreations()
+    /// The same for the indexes of the schema that the transaction has read, by the ids of their rules.
+    var ownIndexes = IDMap<OwnIndex>()
     /// The additions to each named index, and those to the index that was used last.
     var fillings: [SchemaRuleID: IndexFilling] = [:]
     var lastFilling: IndexFilling?
@@ -73,10 +84,15 @@ struct Writes {
         createdRelationshipsEnd = max(createdRelationshipsEnd, id + 1)
     }
 
+    /// - Parameter difference: 1 when the node has got the label, -1 when it has lost it.
+    mutating func recordChange(of label: TokenID, _ node: UInt64, by difference: Int) {
+        labelChanges[UInt64(label), default: LabelChanges()].record(node, difference)
+    }
+
     /// Whether a node is already locked for new relationships, because this transaction has changed it or its
     /// relationships before.
     func coversAttaching(_ node: UInt64) -> Bool {
-        edges.contains(node) || nodes.index(of: node) != nil || nodesWithRemovals.contains(node)
+        edges.contains(node) || nodes.place(of: node) != nil || nodesWithRemovals.contains(node)
     }
 
     /// The number of a name. A name that is new to the store gets a provisional number.
@@ -97,30 +113,6 @@ struct Writes {
         newNames.append(.init(kind: kind, name: name))
         newNumbers[Int(kind.rawValue)][key] = token
         return token
-    }
-}
-
-/// The changes that a transaction has made to entities, by their ids.
-struct DraftTable<Draft> {
-    private var drafts = IDMap<Draft>()
-    private(set) var groups = IDGroups()
-
-    /// In ascending order.
-    var ids: [UInt64] { drafts.entries.map(\.id).sorted() }
-
-    @inline(__always)
-    func index(of id: UInt64) -> Int? { groups.mayHave(id) ? drafts.index(of: id) : nil }
-
-    subscript(_ id: UInt64) -> Draft? { index(of: id).map { drafts[at: $0] } }
-
-    subscript(at index: Int) -> Draft {
-        get { drafts[at: index] }
-        _modify { yield &drafts[at: index] }
-    }
-
-    mutating func set(_ id: UInt64, _ draft: consuming Draft) {
-        groups.insert(id)
-        drafts.set(id, draft)
     }
 }
 

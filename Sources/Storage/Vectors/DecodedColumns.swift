@@ -4,13 +4,15 @@ internal import Synchronization
 /// Plain arrays of those node properties that a transaction reads very often and in no order, as it does at the far end
 /// of all relationships. One load then replaces the search for segment, block and bits.
 ///
-/// The arrays hold what the base has. They end with the transaction.
+/// An array holds what the base has, or what the snapshot has where many values have changed. They end with the transaction.
 struct DecodedColumns {
     private struct Entry {
         let key: TokenID
         let readsCodes: Bool
         /// How many values were read from the segments one by one.
         var rowCount = 0
+        /// How many of them had changed since, as far as they were counted.
+        var changedCount = 0
         var column: DecodedColumn?
     }
 
@@ -28,15 +30,38 @@ struct DecodedColumns {
         if entries[index].rowCount > slotCount { return entries[index].column }
         entries[index].rowCount += rowCount
         if entries[index].rowCount > slotCount {
-            entries[index].column = DecodedColumn(gathering, slotCount: slotCount)
+            let step = 1 << Int(gathering.base.manifest.nodeRangeBits)
+            entries[index].column = DecodedColumn(count: slotCount, step: step, isCurrent: false) { ids, vector in
+                vector.begin(gathering.readsCodes ? .integer : .null, count: ids.count)
+                return gathering.read(consecutive: ids, into: vector)
+            }
         }
         return entries[index].column
     }
+
+    /// Counts values of a decoded column that had changed. Returns true once, when they have become more than `limit`.
+    mutating func countChanged(_ count: Int, of key: TokenID, limit: Int) -> Bool {
+        guard let index = valuesIndex(key), entries[index].column != nil, entries[index].changedCount <= limit else {
+            return false
+        }
+        entries[index].changedCount += count
+        guard entries[index].changedCount > limit else { return false }
+        entries[index].changedCount = .max
+        return true
+    }
+
+    mutating func replace(_ key: TokenID, by column: DecodedColumn) {
+        if let index = valuesIndex(key) { entries[index].column = column }
+    }
+
+    private func valuesIndex(_ key: TokenID) -> Int? { entries.firstIndex { $0.key == key && !$0.readsCodes } }
 }
 
 /// The words that a vector gets for one property, by the id of the node.
 final class DecodedColumn {
-    private(set) var kind: Vector.Kind
+    private(set) var kind = Vector.Kind.null
+    /// Whether its values are those of the snapshot, and not those of the base.
+    let isCurrent: Bool
     /// Only one of the two is used. The least number of its type means that the segment must be asked.
     private var narrow: ContiguousArray<Int32> = []
     private var wide: ContiguousArray<Int64> = []
@@ -50,25 +75,32 @@ final class DecodedColumn {
     deinit { Self.usedByteCount.subtract(byteCount, ordering: .relaxed) }
 
     /// nil when there is no room, and unless the values are all integers, all floats or all booleans.
-    fileprivate init?(_ gathering: ColumnGathering, slotCount: Int) {
-        (kind, byteCount) = (gathering.readsCodes ? .integer : .null, slotCount * 8)
+    ///
+    /// - Parameter read: fills a vector with the values of `step` nodes, and returns false when they do not fit.
+    init?(count: Int, step: Int, isCurrent: Bool, read: (Range<UInt64>, Vector) -> Bool) {
+        (self.isCurrent, byteCount) = (isCurrent, count * 8)
         guard Self.usedByteCount.add(byteCount, ordering: .relaxed).newValue <= Self.byteCountMaximum else {
             return nil
         }
-        let (vector, length) = (Vector(), 1 << Int(gathering.base.manifest.nodeRangeBits))
-        wide.reserveCapacity(slotCount)
-        for range in 0..<UInt64(gathering.base.nodeSegments.count) {
-            vector.begin(kind, count: length)
-            let ids = range * UInt64(length)..<(range + 1) * UInt64(length)
-            guard gathering.read(consecutive: ids, into: vector), vector.kind != .text else { return nil }
+        let vector = Vector()
+        wide.reserveCapacity(count)
+        for first in stride(from: 0, to: count, by: step) {
+            let ids = UInt64(first)..<UInt64(min(first + step, count))
+            guard read(ids, vector), vector.kind != .text, kind == .null || vector.accepts(kind) else { return nil }
             let cells = vector.cells
             if vector.hasNulls { for row in cells.rows where cells.isNull[row] { cells.words[row] = .min } }
-            wide.append(contentsOf: UnsafeBufferPointer(start: cells.words, count: length))
+            wide.append(contentsOf: UnsafeBufferPointer(start: cells.words, count: ids.count))
             kind = vector.kind
         }
         guard wide.allSatisfy({ $0 == .min || $0.magnitude <= Int32.max }) else { return }
         narrow = ContiguousArray(wide.lazy.map { Int32(clamping: $0) })
         wide = []
+    }
+
+    /// Whether it has a value for a node.
+    @inline(__always)
+    func has(_ id: UInt64) -> Bool {
+        id < narrow.count ? narrow[Int(id)] != .min : id < wide.count && wide[Int(id)] != .min
     }
 
     /// Reads from a row on, as long as it has the values. Returns the row at which it stopped.

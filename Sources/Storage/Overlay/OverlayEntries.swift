@@ -1,0 +1,76 @@
+internal import GraphModel
+internal import Synchronization
+
+/// The changes of one node in an overlay. It lies in the overlay's arena.
+struct NodeEntry: ~Copyable {
+    /// The address of the newest ``EntityVersion``; 0 when only relationships of the node have changed.
+    let newestVersion = Atomic<UInt>(0)
+    let outgoing = NodeDelta()
+    let incoming = NodeDelta()
+
+    @inline(__always)
+    func withDelta<R>(isIncoming: Bool, _ body: (borrowing NodeDelta) -> R) -> R {
+        isIncoming ? body(incoming) : body(outgoing)
+    }
+}
+
+/// The changes to a node's relationships in one direction.
+struct NodeDelta: ~Copyable {
+    let added = DeltaList<AddedEdge>()
+    /// Relationships that were removed in this overlay but created before it.
+    let removed = DeltaList<RemovedEdge>()
+
+    @inline(__always)
+    var isEmpty: Bool { added.isEmpty && removed.isEmpty }
+
+    /// Starts loading both lists.
+    @inline(__always)
+    func prefetch() {
+        added.prefetch()
+        removed.prefetch()
+    }
+}
+
+/// One relationship that was created, changed or deleted in an overlay.
+struct RelationshipEntry: ~Copyable {
+    let id: UInt64
+    let start: UInt64
+    let end: UInt64
+    let type: TokenID
+    /// The transaction that created the relationship; 0 when it was created before this overlay.
+    let createdBy: UInt64
+    /// The places of the relationship in the lists of its two nodes; -1 when it was created before this overlay.
+    let outgoingIndex: Int
+    let incomingIndex: Int
+    /// The transaction that deleted the relationship; `UInt64.max` while it exists.
+    let deletedBy = Atomic<UInt64>(.max)
+    let newestVersion = Atomic<UInt>(0)
+}
+
+/// A new relationship, in the list of one of its two nodes.
+struct AddedEdge: ~Copyable {
+    let neighbour: UInt64
+    let relationship: UInt64
+    let createdBy: UInt64
+    let deletedBy = Atomic<UInt64>(.max)
+    let type: TokenID
+
+    @inline(__always)
+    func isVisible(at transaction: UInt64) -> Bool {
+        createdBy <= transaction && deletedBy.load(ordering: .relaxed) > transaction
+    }
+}
+
+/// A removed relationship, in the list of one of its two nodes. It hides the relationship that is in the base or in an
+/// older overlay.
+struct RemovedEdge: ~Copyable {
+    let relationship: UInt64
+    let deletedBy: UInt64
+    let type: TokenID
+    /// The relationship's place in a run of the base; `noPlace` when it is not there.
+    let place: UInt32
+    /// The base to which `place` belongs; see ``Base/generation``.
+    let generation: UInt32
+
+    static let noPlace = UInt32.max
+}
