@@ -105,7 +105,7 @@ import Testing
         }
     }
 
-    private static func expectPlainAnswer(_ query: String, _ graph: Graph, batchRowCount: Int = 1024) throws {
+    static func expectPlainAnswer(_ query: String, _ graph: Graph, batchRowCount: Int = 1024) throws {
         var (fast, plain) = (QueryEngine.Options(), QueryEngine.Options())
         (fast.batchRowCount, plain.mergesRows, plain.usesIndexes) = (batchRowCount, false, false)
         let transaction = graph.store.beginRead()

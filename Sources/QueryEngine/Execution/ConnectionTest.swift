@@ -150,8 +150,9 @@ struct ConnectionTest {
         let isOfFrom = fromCount >= toCount
         let (node, end) = isOfFrom ? (from, to) : (to, from)
         let seen = isOfFrom ? direction : direction.reversed
-        let degree = frame.transaction.degree(NodeID(node), seen == .both ? .outgoing : seen, types: types)
-        if degree > 64 * count { return look(frame, from, to, types) }
+        if frame.transaction.expansionCost(node, seen, types: types) > 64 * count {
+            return look(frame, from, to, types)
+        }
         table.fill(frame.transaction, node, seen, types, withRelationships: false)
         tableNode = node
         isTableOfFrom = isOfFrom
@@ -170,15 +171,10 @@ struct ConnectionTest {
 
     /// Searches the relationships of the node that has fewer of them.
     private mutating func look(_ frame: Frame, _ from: UInt64, _ to: UInt64, _ types: [TokenID]) -> Bool {
-        let transaction = frame.transaction
-        let turned = direction.reversed
-        let turns =
-            transaction.degree(NodeID(from), direction == .both ? .outgoing : direction, types: types)
-            > transaction.degree(NodeID(to), direction == .both ? .outgoing : turned, types: types)
+        let search = frame.transaction.search(from: from, to: to, direction, types: types)
         neighbours.removeAll(keepingCapacity: true)
-        transaction.expand(
-            NodeID(turns ? to : from), turns ? turned : direction, types: types, neighbours: &neighbours)
-        return neighbours.contains(turns ? from : to)
+        frame.transaction.expand(search.near, search.direction, types: types, neighbours: &neighbours)
+        return neighbours.contains(search.far)
     }
 
     /// Forgets everything about the execution.

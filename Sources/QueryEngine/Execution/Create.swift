@@ -103,10 +103,7 @@ extension Frame {
         case .entries(let entries):
             var result: [(key: String, value: Value)] = []
             result.reserveCapacity(entries.count)
-            // By index: to copy an entry costs more than to compute it.
-            for index in entries.indices {
-                result.append((entries[index].key, try entries[index].value.evaluate(self, row)))
-            }
+            for entry in entries { result.append((entry.key, try entry.value.evaluate(self, row))) }
             return result
         case .computed(let map):
             let value = try map.evaluate(self, row)

@@ -98,7 +98,12 @@ private final class CreateUniqueOperator: Operator {
         _ link: Step.CreateUnique.Link, _ row: Int, _ take: (UInt64, UInt64) -> Void
     ) throws(GraphError) {
         guard let type = frame.transaction.token(.relationshipType, link.type) else { return }
-        let isForward = nodes[link.from] != noID
+        var isForward = nodes[link.from] != noID
+        if isForward, nodes[link.to] != noID {
+            let search = frame.transaction.search(
+                from: nodes[link.from], to: nodes[link.to], link.direction, types: [type])
+            isForward = search.near.rawValue == nodes[link.from]
+        }
         let (near, far) = isForward ? (link.from, link.to) : (link.to, link.from)
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []

@@ -98,7 +98,7 @@ private final class ExpandIntoOperator: BatchingOperator {
         let enough = min(rowCount, row + 64)
         while end < enough, column[end] == node { end += 1 }
         // Filling the table costs as much as the node has relationships, even if few of them are asked for.
-        let degree = frame.transaction.degree(NodeID(node), direction == .both ? .outgoing : direction, types: types)
+        let degree = frame.transaction.expansionCost(node, direction, types: types)
         if degree > 64 && degree > 32 * (end - row) { return }
         table.fill(frame.transaction, node, direction, types, withRelationships: plan.isRelationshipNeeded)
         tableNode = node
@@ -107,18 +107,12 @@ private final class ExpandIntoOperator: BatchingOperator {
 
     /// Puts the relationships between the two nodes of a row into `found`. Searches those of the node that has fewer.
     private func look(_ from: UInt64, _ to: UInt64, _ types: [TokenID]) {
-        let transaction = frame.transaction
-        let direction = plan.expansion.direction
         found.removeAll(keepingCapacity: true)
         neighbours.removeAll(keepingCapacity: true)
         relationships.removeAll(keepingCapacity: true)
-        let turns =
-            transaction.degree(NodeID(from), direction == .both ? .outgoing : direction, types: types)
-            > transaction.degree(NodeID(to), direction == .both ? .outgoing : direction.reversed, types: types)
-        let (near, far) = turns ? (to, from) : (from, to)
-        transaction.expand(
-            NodeID(near), turns ? direction.reversed : direction, types: types, neighbours: &neighbours,
-            relationships: &relationships)
+        let (near, direction, far) = frame.transaction.search(
+            from: from, to: to, plan.expansion.direction, types: types)
+        frame.transaction.expand(near, direction, types: types, neighbours: &neighbours, relationships: &relationships)
         for index in 0..<neighbours.count where neighbours[index] == far { found.append(relationships[index]) }
     }
 

@@ -6,10 +6,12 @@ internal import Storage
 final class Findings {
     fileprivate let changeCount: Int
     /// Roughly its memory. It counts towards the limit of the query.
-    fileprivate(set) var byteCount = 0
+    var byteCount = 0
     /// By the numbers of their plans.
     var joins: [Int: JoinedScanPlan.State] = [:]
     var semiJoins: [Int: SemiJoin.State] = [:]
+    /// By the numbers of their subplans; nil for one that shares none.
+    var results: [Int: KeyedResults?] = [:]
     /// Of the subqueries that read nothing of the row, by the numbers of their subplans.
     fileprivate var rows: [Int: Rows] = [:]
 

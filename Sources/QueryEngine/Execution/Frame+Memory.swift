@@ -5,14 +5,17 @@ extension Frame {
     /// `.queryMemory` when the query keeps more than it may.
     func hold(_ byteCount: Int) throws(GraphError) {
         heldByteCount = addSaturating(heldByteCount, byteCount)
-        if addSaturating(heldByteCount, lastFindings?.byteCount ?? 0) > control.byteCountMaximum {
-            throw tooMuchMemory()
-        }
+        guard keptByteCount > control.byteCountMaximum else { return }
+        if lookupByteCount > 0 { giveUpLookups() }
+        if keptByteCount > control.byteCountMaximum { throw tooMuchMemory() }
     }
+
+    /// What operators hold, and what outlives the runs of subplans.
+    private var keptByteCount: Int { addSaturating(heldByteCount, (lastFindings?.byteCount ?? 0) + lookupByteCount) }
 
     /// Records that memory counted by ``hold(_:)`` is free again.
     func release(_ byteCount: Int) {
-        heldByteCountPeak = max(heldByteCountPeak, addSaturating(heldByteCount, lastFindings?.byteCount ?? 0))
+        heldByteCountPeak = max(heldByteCountPeak, keptByteCount)
         heldByteCount -= byteCount
     }
 

@@ -87,6 +87,10 @@ final class Frame {
     var isJoinExact: [Slot: Bool] = [:]
     /// nil until something asks for ``findings``.
     var lastFindings: Findings?
+    /// By the numbers of their joins; nil once there was no room for them.
+    var lookups: [Int: NodeLookup]? = [:]
+    /// Roughly their memory, in bytes.
+    var lookupByteCount = 0
     var statistics = QueryStatistics()
     /// Set when the query is profiled.
     var profile: Profile?
@@ -189,6 +193,7 @@ final class Frame {
     /// Forgets what holds only in one transaction.
     private func forgetGraph() {
         lastFindings = nil
+        if lookups?.isEmpty != true { (lookups, lookupByteCount) = ([:], 0) }
         for index in connections.indices { connections[index].reset() }
         for index in rememberedValues.indices { rememberedValues[index] = nil }
     }

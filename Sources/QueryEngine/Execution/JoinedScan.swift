@@ -2,12 +2,14 @@ internal import GraphModel
 internal import Storage
 
 /// A hash join: a scan of nodes for each row, of which only those are wanted whose keys equal the row's. Without
-/// keys it is a Cartesian product, with the nodes that pass the tests. A part of the pattern may run in place of the
+/// keys it is a Cartesian product, with the nodes that pass the tests and that its probes leave. A part of the pattern may run in place of the
 /// scan, and the keys may then be those of its relationship.
 ///
 /// It only leaves out nodes that cannot be equal. The equalities and tests stay in the plan as filters. So it may scan plainly
 /// instead: for the first few rows, when the table would not fit in memory, and when a key fails with an error. The
 /// filters do nothing as long as all rows came from a table of plain values.
+///
+/// A change of the graph ends the table. Where that happens again and again, as in MERGE, a ``NodeLookup`` takes over.
 struct JoinedScanPlan: OperatorPlan {
     let scan: ScanPlan
     let join: Step.Join
@@ -15,6 +17,8 @@ struct JoinedScanPlan: OperatorPlan {
     let part: Subplan?
     /// The slots of nodes and relationships that it fills.
     let produced: [Slot]
+    /// The keys of the join's `properties`, as numbers in the plan's ``References``.
+    let keys: [Int]
     /// Its place among the frame's ``Findings``. So one table serves all runs of a subquery.
     let number: Int
 
@@ -22,6 +26,9 @@ struct JoinedScanPlan: OperatorPlan {
     final class State {
         fileprivate var table: Table?
         fileprivate var hasFailed = false
+        fileprivate var probeTable: ProbeTable?
+        /// The rows that have come since there is a table, up to those for which the probes get theirs.
+        fileprivate var unprobedCount = 0
         /// The rows that have come, but for those whose scan has ended early.
         fileprivate var rowCount = 0
         /// What such scans have found. A subquery that ends at its first match may never need a table.
@@ -55,7 +62,14 @@ private final class JoinedScanOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let state = frame.findings.joins[plan.number] ?? makeState()
+        let known = frame.findings.joins[plan.number]
+        if !frame.transaction.isReadOnly, !plan.keys.isEmpty, plan.part == nil,
+            let lookup = frame.lookup(for: plan, hasGraphChanged: known == nil), let hashes = hashes(of: batch)
+        {
+            frame.isJoinExact[plan.scan.slot] = false
+            return try push(batch, hashes, lookup)
+        }
+        let state = known ?? makeState()
         guard let table = table(for: batch, state) else {
             frame.isJoinExact[plan.scan.slot] = false
             let before = flushedRowCount
@@ -65,20 +79,70 @@ private final class JoinedScanOperator: BatchingOperator {
             return isComplete
         }
         frame.isJoinExact[plan.scan.slot] = table.isExact && frame.isJoinExact[plan.scan.slot] ?? true
+        let probeTable = probeTable(of: table, for: batch, state)
         for (row, number) in table.keys.numbers.enumerated() where number >= 0 {
-            var start = table.starts[number]
-            let end = table.starts[number + 1]
-            while start < end {
-                let count = min(end - start, frame.batchRowCount)
-                for index in produced.indices {
-                    output.columns[produced[index].index].ids.append(
-                        contentsOf: table.columns[index][start..<start + count])
+            if let probeTable {
+                frame.batch = batch
+                if let nodes = probeTable.nodes(plan.join.probes, row, frame) {
+                    if try emit([nodes], nodes.indices, row, of: batch) { continue }
+                    return false
                 }
-                output.append(row, of: batch, carried, count: count)
-                output.rowCount += count
-                start += count
-                if try !flushIfFull() { return false }
             }
+            if try !emit(table.columns, table.starts[number]..<table.starts[number + 1], row, of: batch) {
+                return false
+            }
+        }
+        return true
+    }
+
+    /// Pairs a row with some entities. Returns false when no more rows are wanted.
+    ///
+    /// - Parameter columns: one for each slot that the join fills.
+    @inline(__always)
+    private func emit(
+        _ columns: [ContiguousArray<UInt64>], _ range: Range<Int>, _ row: Int, of batch: Batch
+    ) throws(GraphError) -> Bool {
+        var start = range.lowerBound
+        while start < range.upperBound {
+            let count = min(range.upperBound - start, frame.batchRowCount)
+            for index in produced.indices {
+                output.columns[produced[index].index].ids.append(contentsOf: columns[index][start..<start + count])
+            }
+            output.append(row, of: batch, carried, count: count)
+            output.rowCount += count
+            start += count
+            if try !flushIfFull() { return false }
+        }
+        return true
+    }
+
+    /// nil without probes, for the first rows, and when it cannot be made.
+    private func probeTable(of table: Table, for batch: Batch, _ state: JoinedScanPlan.State) -> ProbeTable? {
+        guard !plan.join.probes.isEmpty, state.unprobedCount <= ProbeTable.plainRowCountMaximum else {
+            return state.probeTable
+        }
+        state.unprobedCount += batch.rowCount
+        guard state.unprobedCount > ProbeTable.plainRowCountMaximum else { return nil }
+        state.probeTable = frame.find { () throws(GraphError) in
+            try ProbeTable(plan.join.probes, of: table.columns[0], in: plan.scan.slot, frame)
+        }
+        return state.probeTable
+    }
+
+    /// For each row the hash of the values that it wants; nil after an error, which the filters meet if it counts.
+    private func hashes(of batch: Batch) -> [Int64?]? {
+        frame.batch = batch
+        return try? (0..<batch.rowCount).map { row throws(GraphError) in
+            try NodeLookup.hash(plan.keys.count) { key throws(GraphError) in
+                try plan.join.properties[key].value.evaluate(frame, row)
+            }
+        }
+    }
+
+    private func push(_ batch: Batch, _ hashes: [Int64?], _ lookup: NodeLookup) throws(GraphError) -> Bool {
+        for case (let row, let hash?) in hashes.enumerated() {
+            let nodes = lookup.nodes(hash)
+            if try !emit([nodes], nodes.indices, row, of: batch) { return false }
         }
         return true
     }

@@ -6,8 +6,8 @@ internal import Storage
 struct MergePlan: OperatorPlan {
     let match: Subplan
     let creations: [Step.Creation]
-    let onCreate: [Step.Update]
-    let onMatch: [Step.Update]
+    let onCreate: [Assignment]
+    let onMatch: [Assignment]
     let produced: [Slot]
     let carried: [Slot]
 
@@ -53,11 +53,11 @@ private final class MergeOperator: BatchingOperator {
         super.reset()
     }
 
-    private func apply(_ updates: [Step.Update], from start: Int) throws(GraphError) {
-        guard !updates.isEmpty else { return }
+    private func apply(_ assignments: [Assignment], from start: Int) throws(GraphError) {
+        guard !assignments.isEmpty else { return }
         frame.batch = output
         for index in start..<output.rowCount {
-            for update in updates { try frame.apply(update, index) }
+            for assignment in assignments { try assignment.apply(frame, index) }
         }
     }
 

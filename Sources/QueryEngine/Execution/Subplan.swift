@@ -18,6 +18,8 @@ struct Subplan: Sendable {
 
     /// Whether its operators can be used again for the next row.
     let isReusable: Bool
+    /// If the subplan runs for whole batches: the values of a row that alone decide what it finds. Mostly none.
+    var joinKeys: [Compiled] = []
 
     init(
         _ steps: [Step], needed: Set<Slot>, locals: [Local] = [], context: PlanContext,
@@ -93,13 +95,21 @@ extension Frame {
     /// - Returns: false after an error.
     func countRows(of subplan: Subplan, row: Slot, into result: Vector) -> Bool {
         let (outside, heldBefore) = (batch, heldByteCount)
-        result.produce(.integer, outside.rowCount) { _ in 0 }
-        let counts = result.cells.words
-        do throws(GraphError) {
-            try run(subplan, forAllOf: outside, numberedIn: row) { found in
+        func count(_ rows: Batch) throws(GraphError) {
+            result.produce(.integer, rows.rowCount) { _ in 0 }
+            let counts = result.cells.words
+            try run(subplan, forAllOf: rows, numberedIn: row) { found in
                 for number in found.columns[row.index].ids { counts[Int(number)] &+= 1 }
                 return true
             }
+        }
+        let shared = results(of: subplan, for: outside) { rows throws(GraphError) in
+            try count(rows)
+            return [ContiguousArray(result.cells.rows.lazy.map(result.value))]
+        }
+        if let shared { return result.assign(shared[0]) }
+        do throws(GraphError) {
+            try count(outside)
             return true
         } catch {
             release(heldByteCount - heldBefore)

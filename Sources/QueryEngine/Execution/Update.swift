@@ -3,7 +3,19 @@ internal import Storage
 
 /// SET and REMOVE, for each row.
 struct UpdatePlan: OperatorPlan {
-    let updates: [Step.Update]
+    let assignments: [Assignment]
+    /// The slot of the nodes that the first assignment changes, if it has one.
+    let nodes: Slot?
+
+    init(_ updates: [Step.Update]) {
+        assignments = updates.map(\.assignment)
+        if case .property(let target, _, _)? = updates.first, case .slot(let slot) = target.shape, slot.holding == .node
+        {
+            nodes = slot
+        } else {
+            nodes = nil
+        }
+    }
 
     func make(_ frame: Frame, next: Operator) -> Operator { UpdateOperator(frame, next: next, self) }
 }
@@ -19,46 +31,52 @@ private final class UpdateOperator: Operator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         frame.batch = batch
         try frame.checkControl()
-        guard plan.updates.count == 1, case .property(let target, let key, let value) = plan.updates[0] else {
-            for row in 0..<batch.rowCount {
-                for update in plan.updates { try frame.apply(update, row) }
-            }
-            _ = try pass(batch)
-            return true
-        }
-        // The most common one is unpacked only once.
         var nodes: ArraySlice<UInt64> = []
-        if case .slot(let slot) = target.shape, slot.holding == .node, batch.rowCount > 1 {
-            nodes = batch.columns[slot.index].ids[...]
-        }
+        if let slot = plan.nodes, batch.rowCount > 1 { nodes = batch.columns[slot.index].ids[...] }
         for row in 0..<batch.rowCount {
-            if row % 32 == 0 { frame.transaction.prefetch(nodes: nodes.dropFirst(row).prefix(32)) }
-            let entity = try target.evaluate(frame, row)
-            try frame.set(key, try value.evaluate(frame, row), of: entity)
+            if row % 32 == 0, !nodes.isEmpty { frame.transaction.prefetch(nodes: nodes.dropFirst(row).prefix(32)) }
+            for assignment in plan.assignments { try assignment.apply(frame, row) }
         }
         _ = try pass(batch)
         return true
     }
 }
 
-extension Frame {
-    /// Carries out one assignment of SET or REMOVE, for a row of the batch that expressions read.
-    func apply(_ update: Step.Update, _ row: Int) throws(GraphError) {
-        switch update {
+/// One item of SET or REMOVE, ready to be carried out for a row of the batch that expressions read.
+struct Assignment: Sendable {
+    let apply: @Sendable (Frame, Int) throws(GraphError) -> Void
+}
+
+extension Step.Update {
+    var assignment: Assignment {
+        switch self {
         case .property(let target, let key, let value):
-            let entity = try target.evaluate(self, row)
-            try set(key, try value.evaluate(self, row), of: entity)
-        case .removeProperty(let target, let key): try set(key, .null, of: try target.evaluate(self, row))
+            Assignment { [target = target.evaluate, value = value.evaluate] frame, row throws(GraphError) in
+                let entity = try target(frame, row)
+                try frame.set(key, try value(frame, row), of: entity)
+            }
+        case .removeProperty(let target, let key):
+            Assignment { [target = target.evaluate] frame, row throws(GraphError) in
+                try frame.set(key, .null, of: try target(frame, row))
+            }
         case .all(let target, let map, let adds):
-            let entity = try target.evaluate(self, row)
-            try setAll(try map.evaluate(self, row), adds, of: entity)
+            Assignment { [target = target.evaluate, map = map.evaluate] frame, row throws(GraphError) in
+                let entity = try target(frame, row)
+                try frame.setAll(try map(frame, row), adds, of: entity)
+            }
         case .labels(let target, let labels, let isRemoval):
-            try change(labels, isRemoval, of: try target.evaluate(self, row))
+            Assignment { [target = target.evaluate] frame, row throws(GraphError) in
+                try frame.change(labels, isRemoval, of: try target(frame, row))
+            }
         case .dynamicLabels(let target, let labels, let dynamic, let isRemoval):
-            try change(labels + names(dynamic, row), isRemoval, of: try target.evaluate(self, row))
+            Assignment { [target = target.evaluate] frame, row throws(GraphError) in
+                try frame.change(labels + frame.names(dynamic, row), isRemoval, of: try target(frame, row))
+            }
         }
     }
+}
 
+extension Frame {
     /// The labels or types that expressions give: each a name, or a list of names.
     func names(_ expressions: [Compiled], _ row: Int) throws(GraphError) -> [String] {
         var names: [String] = []
@@ -102,7 +120,7 @@ extension Frame {
         transaction.token(.propertyKey, key).flatMap { transaction.property($0, ofRelationship: id) }
     }
 
-    private func setAll(_ source: Value, _ adds: Bool, of entity: Value) throws(GraphError) {
+    fileprivate func setAll(_ source: Value, _ adds: Bool, of entity: Value) throws(GraphError) {
         if entity.isNull { return }
         let wanted = try map(source)
         switch entity {
@@ -126,14 +144,13 @@ extension Frame {
         case .null: return
         case .node(let id):
             for label in labels {
-                let token = transaction.token(.label, label)
-                let has = token.map { transaction.hasLabel($0, id) } ?? false
+                let before = transaction.changeCount
                 if isRemoval {
                     try transaction.removeLabel(label, from: id)
-                    if has { statistics.labelsRemoved += 1 }
+                    if transaction.changeCount > before { statistics.labelsRemoved += 1 }
                 } else {
                     try transaction.addLabel(label, to: id)
-                    if !has { statistics.labelsAdded += 1 }
+                    if transaction.changeCount > before { statistics.labelsAdded += 1 }
                 }
             }
         default: throw GraphError(.typeError, "only nodes have labels, not a value of type \(entity.kindName)")

@@ -124,7 +124,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         frame.transaction.expand(
             NodeID(node), plan.expansion.direction, types: types, neighbours: &level.neighbours,
             relationships: &level.relationships)
-        try hopFilter?.keep(from: node, &level.neighbours, &level.relationships, outer: (row, batch))
+        try hopFilter?.keep(
+            from: node, &level.neighbours, &level.relationships, outer: (row, batch), previous: path.relationships.last)
         swap(&level, &levels[depth])
     }
 

@@ -75,6 +75,17 @@ struct Compiled: Sendable {
     }
 }
 
+/// A key with the expression for its value. It is a class, because to copy the expression costs more than to compute it.
+final class PropertyEntry: Sendable {
+    let key: String
+    let value: Compiled
+
+    init(_ key: String, _ value: Compiled) {
+        self.key = key
+        self.value = value
+    }
+}
+
 struct CompiledPredicate: Sendable {
     let test: Predicate
     let slots: Set<Slot>

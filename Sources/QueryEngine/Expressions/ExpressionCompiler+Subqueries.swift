@@ -65,7 +65,9 @@ extension ExpressionCompiler {
         }
         guard locals.isEmpty, context.dialect == .cypher9, hopCount <= 1 || !endsAtFirst else { return }
         let row = context.slot(.node)
-        rowCounts[offset] = .rowCount(Subplan(planner.steps, needed: [row], context: context), row: row, join)
+        var subplan = Subplan(planner.steps, needed: [row], context: context)
+        subplan.joinKeys = planner.steps.joinKeys(needing: [])
+        rowCounts[offset] = .rowCount(subplan, row: row, join)
     }
 
     /// Plans a pattern with its WHERE.

@@ -41,6 +41,7 @@ extension MatchPlanner {
                 var tests = Step.HopTests(
                     from: context.slot(.node), relationship: context.slot(.relationship), to: context.slot(.node))
                 try settle(&tests, of: edge, from: expansion.from)
+                settlePairs(&tests, of: index, isReversed: !fromStart)
                 if !tests.conditions.isEmpty { expansion.hopTests = tests }
                 expansion.lengthBound = try lengthBound(index)
             }

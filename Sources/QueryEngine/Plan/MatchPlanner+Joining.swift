@@ -102,12 +102,15 @@ extension MatchPlanner {
             guard !equality.own.isVariable, own.slots == [join.slot], !own.isRandom, !other.isRandom else { continue }
             join.nodeKeys.append(own)
             join.rowKeys.append(other)
+            if case .nodeProperty = own.shape, let key = equality.own.propertyKey {
+                join.properties.append(PropertyEntry(key, other))
+            }
             conditions[equality.condition].joinedSlot = join.slot
         }
         return join
     }
 
-    /// A table of nodes in place of the scan for a vertex; nil when no equality connects it with the rows, and it has no
+    /// A table of nodes in place of the scan for a vertex; nil when no comparison connects it with the rows, and it has no
     /// conditions of its own that each row would test again.
     mutating func join(_ vertex: Int, label: String?) throws(GraphError) -> Step.Join? {
         var join = try join(by: graph.vertices[vertex].name, graph.vertices[vertex].slot, label: label)
@@ -116,10 +119,30 @@ extension MatchPlanner {
             let test = try compiler.compilePredicate(conditions[index].expression)
             guard test.slots == [join.slot], !test.isRandom else { continue }
             join.tests.append(test)
+            if let entry = try constantProperty(conditions[index].expression) { join.properties.append(entry) }
             conditions[index].joinedSlot = join.slot
         }
-        return join.nodeKeys.isEmpty && join.tests.isEmpty ? nil : join
+        if join.nodeKeys.isEmpty { join.probes = try probes(of: vertex) }
+        return join.nodeKeys.isEmpty && join.tests.isEmpty && join.probes.isEmpty ? nil : join
     }
+
+    /// The two sides of a condition such as `n.name = $name`.
+    private func constantProperty(_ condition: Expression) throws(GraphError) -> PropertyEntry? {
+        guard case .compare(.equal, let left, let right) = condition.kind else { return nil }
+        for (own, other) in [(left, right), (right, left)] where other.variables.isEmpty {
+            guard let key = own.propertyKey, case .nodeProperty = try planner.compile(own).shape else { continue }
+            switch other.kind {
+            case .literal, .parameter: return PropertyEntry(key, try planner.compile(other))
+            default: continue
+            }
+        }
+        return nil
+    }
+}
+
+extension Expression {
+    /// The key, if it reads a property.
+    fileprivate var propertyKey: String? { if case .property(_, let key, _) = kind { key } else { nil } }
 }
 
 extension MatchPlanner.Condition {

@@ -83,7 +83,7 @@ extension Expression {
     }
 
     /// Whether the expression lists the nodes of a path (true) or its relationships (false); nil when it does neither.
-    private func listsNodes(ofPath path: String?, relationships: String) -> Bool? {
+    func listsNodes(ofPath path: String?, relationships: String) -> Bool? {
         switch kind {
         case .variable(let name): return codeUnitsEqual(name, relationships) ? false : nil
         case .function(let function, _, let arguments):

@@ -154,7 +154,7 @@ struct PhysicalPlanner {
             return JoinedScanPlan(
                 scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join,
                 part: join.part.isEmpty ? nil : subplan(join.part, produced), produced: produced,
-                number: context.join())
+                keys: join.properties.map { context.references.name(.propertyKey, $0.key) }, number: context.join())
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
             return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
@@ -189,8 +189,9 @@ struct PhysicalPlanner {
         case .aggregate(let keys, let aggregates): return AggregatePlan(keys: keys, aggregates: aggregates)
         case .aggregateEach(let inner, let aggregates, let row):
             let read = Step.aggregate(keys: [], aggregates: aggregates).reads
-            return AggregateEachPlan(
-                subplan: subplan(inner, Self.sorted(read) + [row]), row: row, aggregates: aggregates)
+            var subplan = subplan(inner, Self.sorted(read) + [row])
+            subplan.joinKeys = inner.joinKeys(needing: read)
+            return AggregateEachPlan(subplan: subplan, row: row, aggregates: aggregates)
         case .distinct(let slots): return DistinctPlan(keys: slots.map(Compiled.reading), slots: all)
         case .sort(let keys, let skip, let limit):
             return SortPlan(
@@ -203,7 +204,7 @@ struct PhysicalPlanner {
         case .create(let creations):
             if creations.count == 1, let each = CreateEachPlan(creations[0], carried: carried) { return each }
             return CreatePlan(creations: creations)
-        case .update(let updates): return UpdatePlan(updates: updates)
+        case .update(let updates): return UpdatePlan(updates)
         case .delete(let targets, let detach): return DeletePlan(targets: targets.map(\.evaluate), detaches: detach)
         case .count(let count, let slots): return StoredCountPlan(count: count, slots: slots)
         case .apply(let inner, let outputs, let isUnit, let isSameForAllRows):
@@ -276,8 +277,9 @@ struct PhysicalPlanner {
         let updates = (merge.onCreate + merge.onMatch).reduce(into: Set<Slot>()) { $0.formUnion($1.reads) }
         let wanted = merge.creations.reduce(into: updates) { $0.formUnion($1.reads) }
         return MergePlan(
-            match: subplan(merge.match, merge.produced), creations: merge.creations, onCreate: merge.onCreate,
-            onMatch: merge.onMatch, produced: merge.produced,
+            match: subplan(merge.match, merge.produced), creations: merge.creations,
+            onCreate: merge.onCreate.map(\.assignment),
+            onMatch: merge.onMatch.map(\.assignment), produced: merge.produced,
             carried: Self.sorted(after.union(wanted).subtracting(merge.produced)))
     }
 

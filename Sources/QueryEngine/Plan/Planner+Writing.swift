@@ -121,8 +121,8 @@ extension Planner {
     func properties(_ expression: Expression?) throws(GraphError) -> Step.PropertySource {
         guard let expression else { return .none }
         guard case .map(let entries) = expression.kind else { return .computed(try compile(expression)) }
-        var compiled: [(key: String, value: Compiled)] = []
-        for entry in entries { compiled.append((entry.key, try compile(entry.value))) }
+        var compiled: [PropertyEntry] = []
+        for entry in entries { compiled.append(PropertyEntry(entry.key, try compile(entry.value))) }
         return .entries(compiled)
     }
 

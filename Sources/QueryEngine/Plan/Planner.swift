@@ -65,6 +65,7 @@ final class Planner {
             planner.limitEarly()
             planner.limitBeforeOptionalMatches()
             planner.takeOrderFromIndex()
+            planner.changeEachEntityOnce()
         }
         let needed = Set(planner.columns.map(\.slot))
         let steps = planner.steps.rewritten(needed: needed, options)
@@ -192,6 +193,8 @@ final class Planner {
                     "a clause that writes cannot follow CALL { … } IN TRANSACTIONS: let another such subquery write",
                     at: clause.offset)
             }
+            let searched = try searchBeforeSetting(clause, afterWriting: wroteBefore)
+            if searched != nil { readsPending = true }
             // All reading ends before writing begins, and all writing ends before reading goes on.
             let isEndangered = readsPending || propertyReadsPending && clause.changesEntities
             if writes != wroteBefore || writes, isEndangered || wroteBefore, !clause.onlyReturnsCounts {
@@ -206,7 +209,13 @@ final class Planner {
                 filter = condition
                 index += 1
             }
-            if let created { try create(created) } else { try plan(clause, filter) }
+            if let created {
+                try create(created)
+            } else if let searched {
+                steps.append(.update(searched))
+            } else {
+                try plan(clause, filter)
+            }
             if !writes { recordReads(clause, filter) }
             if context.rewords {
                 sortOnlyGroupLeaders(for: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])

@@ -227,6 +227,7 @@ struct RowMerging {
             // Without a direction, the way back to a start has a search of its own. That knows no tests and no distances.
             expansion.direction != .both || length.minimum == 0 || expansion.hopTests == nil && !tellsDistances,
             !expansion.isInto, expansion.unique.isEmpty, expansion.hopTests?.imports.isEmpty ?? true,
+            expansion.hopTests?.previous == nil,
             steps[index].isRowByRow, merges[index + 1],
             length.maximum ?? 1 >= 1, length.maximum != 1 || length.minimum == 0,
             !live[index + 1].contains(expansion.relationship)

@@ -35,10 +35,14 @@ extension Step {
         let from: Slot
         let relationship: Slot
         let to: Slot
+        /// For the relationship of the hop before, if a condition reads that. The first hop passes such conditions.
+        var previous: Slot?
         var conditions: [CompiledPredicate] = []
 
+        /// Those that the walk fills.
+        var slots: [Slot] { [from, relationship, to] + (previous.map { [$0] } ?? []) }
         /// What they read of the row beside the hop.
-        var imports: Set<Slot> { Set(conditions.flatMap(\.slots)).subtracting([from, relationship, to]) }
+        var imports: Set<Slot> { Set(conditions.flatMap(\.slots)).subtracting(slots) }
         var text: String { " where " + conditions.map(\.text).joined(separator: ", ") }
     }
 

@@ -40,7 +40,7 @@ extension Step {
                 if let node = other.onlyWhereToIs { slots.insert(node) }
             }
             return slots.union(expansion.hopTests?.imports ?? [])
-        case .join(let join): return Set(join.rowKeys.flatMap(\.slots))
+        case .join(let join): return join.reads
         case .distinctWalk(let walk): return [walk.from]
         case .endpoints(let ends):
             var slots = Set(ends.unique).union([ends.relationship])

@@ -84,18 +84,6 @@ indirect enum Step: Sendable {
         var takesElementIDs: Bool { self == .equalElementID || self == .elementIDList }
     }
 
-    /// A scan of nodes that may leave out those whose keys differ from the row's, and those that fail a test.
-    struct Join: Sendable {
-        let slot: Slot
-        let label: String?
-        var nodeKeys: [Compiled] = []
-        var rowKeys: [Compiled] = []
-        /// Conditions that read nothing but the node.
-        var tests: [CompiledPredicate] = []
-        /// Steps in place of the scan, which find the node, or a relationship, with a whole part of the pattern. They read nothing of the row.
-        var part: [Step] = []
-    }
-
     struct Branch: Sendable {
         let steps: [Step]
         let columns: [Slot]
@@ -364,7 +352,7 @@ indirect enum Step: Sendable {
     enum TypeSource: Sendable {
         case name(String)
         /// Gives a name, or a list with one.
-        case computed(Compiled)
+        indirect case computed(Compiled)
 
         var text: String {
             switch self {
@@ -376,9 +364,9 @@ indirect enum Step: Sendable {
 
     enum PropertySource: Sendable {
         case none
-        case entries([(key: String, value: Compiled)])
+        case entries([PropertyEntry])
         /// A map. For a list of maps one element is made for each.
-        case computed(Compiled)
+        indirect case computed(Compiled)
     }
 
     enum Update: Sendable {

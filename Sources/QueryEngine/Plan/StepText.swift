@@ -95,6 +95,9 @@ extension Step {
         case .nodesByID(let slot, let ids, _): return "NodeByIdSeek #\(slot.index) \(ids.text)"
         case .allRelationships(let slot): return "AllRelationshipsScan #\(slot.index)"
         case .relationshipsByType(let slot, let type): return "RelationshipTypeScan #\(slot.index) :\(type)"
+        case .join(let join) where !join.probes.isEmpty:
+            let probes = join.probes.map(\.text).joined(separator: " OR ")
+            return "SortedJoin #\(join.slot.index) \(join.label.map { ":\($0) " } ?? "")\(probes)"
         case .join(let join) where join.nodeKeys.isEmpty:
             let tests = join.tests.map(\.text).joined(separator: ", ")
             return "CartesianProduct #\(join.slot.index)\(join.label.map { " :\($0)" } ?? "") \(tests)"

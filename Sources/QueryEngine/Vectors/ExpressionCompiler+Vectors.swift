@@ -16,7 +16,11 @@ extension ExpressionCompiler {
         switch expression.kind {
         case .variable(let name): return scope.find(name).flatMap { column($0.slot) }
         case .property(let subject, let key, _):
-            return entity(subject).map { .property($0, key: context.references.name(.propertyKey, key)) }
+            if let slot = entity(subject) { return .property(slot, key: context.references.name(.propertyKey, key)) }
+            guard context.dialect == .cypher9, subject.isVariable, case .column(let slot)? = form(subject) else {
+                return nil
+            }
+            return .entry(slot, key: key)
         case .hasLabels(let subject, let labels):
             guard let slot = entity(subject), slot.holding == .node, 1...8 ~= labels.count else { return nil }
             let tests = labels.map { VectorExpression.label(slot, name: context.references.name(.label, $0)) }
@@ -56,6 +60,10 @@ extension ExpressionCompiler {
                 let property = property(a, of: owner[0])
             {
                 return .choice(.isNull(.column(slot)), .literal(.null), .not(.isNull(property)))
+            }
+            if case .list(let elements) = b.kind, 1...8 ~= elements.count, a.depth <= 3, form(b) == nil {
+                let tests = elements.map { Expression(.compare(.equal, a, $0), at: $0.offset) }
+                return form(tests.dropFirst().reduce(tests[0]) { Expression(.or($0, $1), at: $1.offset) })
             }
             guard let (element, list) = both(a, b) else { return nil }
             if case (.constant, .ofKind) = (element, list) { return list }

@@ -76,6 +76,7 @@ struct VectorEvaluator {
             return frame.transaction.read(
                 frame.token(key), of: frame.batch.columns[slot.index].ids, areNodes: slot.holding == .node, into: result
             )
+        case .entry(let slot, let key): return result.assign(key, of: frame.batch.columns[slot.index].values)
         case .label(let slot, let name):
             frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
             return true
@@ -156,5 +157,20 @@ struct VectorEvaluator {
         if sets.count == 16 { sets.removeFirst() }
         sets.append(ListSet(list))
         return sets.last
+    }
+}
+
+extension Vector {
+    /// Takes one entry of each map. Returns false when a value is no map, or the entries do not fit one vector.
+    fileprivate func assign(_ key: String, of maps: ContiguousArray<Value>) -> Bool {
+        begin(.null, count: maps.count)
+        // Rows that were made of one row share its map.
+        var (last, entry) = (ObjectIdentifier?.none, Value.null)
+        for row in maps.indices {
+            guard case .map(let map) = maps[row] else { return false }
+            if ObjectIdentifier(map) != last { (last, entry) = (ObjectIdentifier(map), map[key] ?? .null) }
+            guard set(row, entry) else { return false }
+        }
+        return true
     }
 }

@@ -11,6 +11,8 @@ indirect enum VectorExpression: Sendable {
     /// The values in a slot, or the ids of its entities.
     case column(Slot)
     case property(Slot, key: Int)
+    /// An entry of the maps in a slot.
+    case entry(Slot, key: String)
     case label(Slot, name: Int)
     /// A function of nothing but the labels of a node, or the type of a relationship. It has no vector, but a
     /// ``CodeMemory`` can remember it.
@@ -84,7 +86,7 @@ indirect enum VectorExpression: Sendable {
         func readsNothingElse(_ expression: VectorExpression) -> Bool {
             switch expression {
             case .constant: true
-            case .column, .label, .degree, .connected, .rowCount: false
+            case .column, .entry, .label, .degree, .connected, .rowCount: false
             case .call(_, let arguments): arguments.allSatisfy(readsNothingElse)
             case .property(let slot, let key): isOnly(slot, key)
             case .ofKind(let slot): isOnly(slot, nil)
@@ -100,9 +102,9 @@ indirect enum VectorExpression: Sendable {
         return readsNothingElse(self) ? found : nil
     }
 
-    /// The same with other expressions in place of some columns; nil when it has a subquery, which may read them.
+    /// The same with other expressions in place of some columns; nil when a part needs such a column itself, or may.
     func replacingColumns(_ replacement: (Slot) -> VectorExpression?) -> VectorExpression? {
-        var hasSubquery = false
+        var needsColumn = false
         func new(_ expression: VectorExpression) -> VectorExpression {
             switch expression {
             case .constant, .property, .label, .ofKind, .degree, .connected: return expression
@@ -125,13 +127,16 @@ indirect enum VectorExpression: Sendable {
                 return .substring(new(a), start: new(start), length: new(length))
             case .right(let a, let length): return .right(new(a), length: new(length))
             case .call(let body, let arguments): return .call(body, arguments.map(new))
+            case .entry(let slot, _):
+                if replacement(slot) != nil { needsColumn = true }
+                return expression
             case .rowCount:
-                hasSubquery = true
+                needsColumn = true
                 return expression
             }
         }
         let result = new(self)
-        return hasSubquery ? nil : result
+        return needsColumn ? nil : result
     }
 
     /// Whether its rows have their values already.

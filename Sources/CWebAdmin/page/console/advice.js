@@ -78,6 +78,7 @@ const sentences = {
   "VarLengthExpand(All)": details => `follow paths of relationships${types(details)}`,
   "VarLengthExpand(Into)": details => `look for paths${types(details)} between nodes that are found already`,
   ValueHashJoin: () => "pair rows and nodes with equal values",
+  SortedJoin: () => "pair rows and nodes by a range, a list or several equalities",
   CartesianProduct: () => "pair each row with each of some nodes, which are found once",
   DistinctWalk: () => "find every node that can be reached, once",
   ShortestPath: () => "find the shortest path",

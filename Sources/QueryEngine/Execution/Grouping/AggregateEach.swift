@@ -24,8 +24,22 @@ private final class AggregateEachOperator: Operator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        let columns =
+            if let shared = frame.results(of: plan.subplan, for: batch, compute: aggregate) { shared } else {
+                try aggregate(batch)
+            }
+        for (values, aggregate) in zip(columns, plan.aggregates) { batch.columns[aggregate.slot.index].values = values }
+        return try pass(batch)
+    }
+
+    /// The results for all rows, aggregate by aggregate.
+    private func aggregate(_ batch: Batch) throws(GraphError) -> [ContiguousArray<Value>] {
         for aggregator in aggregators { aggregator.grow(to: batch.rowCount) }
         let heldBefore = frame.heldByteCount
+        defer {
+            for aggregator in aggregators { aggregator.reset() }
+            frame.release(frame.heldByteCount - heldBefore)
+        }
         try frame.run(plan.subplan, forAllOf: batch, numberedIn: plan.row) { found throws(GraphError) in
             groups.removeAll(keepingCapacity: true)
             groups.append(count: found.rowCount) { [rows = found.columns[plan.row.index].ids] in Int(rows[$0]) }
@@ -34,13 +48,11 @@ private final class AggregateEachOperator: Operator {
             for aggregator in aggregators { try aggregator.accumulate(frame, groups, &vectors) }
             return true
         }
-        for (aggregator, aggregate) in zip(aggregators, plan.aggregates) {
-            batch.columns[aggregate.slot.index].values.removeAll(keepingCapacity: true)
-            try aggregator.appendResults(0..<batch.rowCount, to: &batch.columns[aggregate.slot.index].values)
-            aggregator.reset()
+        return try aggregators.map { aggregator throws(GraphError) in
+            var values: ContiguousArray<Value> = []
+            try aggregator.appendResults(0..<batch.rowCount, to: &values)
+            return values
         }
-        frame.release(frame.heldByteCount - heldBefore)
-        return try pass(batch)
     }
 
     override func reset() {

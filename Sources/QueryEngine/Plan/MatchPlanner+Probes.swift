@@ -1,0 +1,73 @@
+internal import Cypher
+internal import GraphModel
+
+// Joins by OR, by IN and by a range.
+extension MatchPlanner {
+    /// Comparisons between a vertex alone and what the rows have by now, of which each wanted node meets at least one.
+    func probes(of vertex: Int) throws(GraphError) -> [Step.Probe] {
+        guard planner.options.usesIndexes, planner.context.dialect == .cypher9 else { return [] }
+        let name = graph.vertices[vertex].name
+        let joining = conditions.filter {
+            !$0.isSettled && $0.names.subtracting(available) == [name] && $0.expression.variables != [name]
+        }.map(\.expression)
+        for condition in joining {
+            var probes: [Step.Probe] = []
+            for alternative in condition.disjuncts {
+                guard let probe = try equality(among: alternative.conjuncts, vertex) else { break }
+                probes.append(probe)
+            }
+            if probes.count == condition.disjuncts.count, probes.count <= 8 { return probes }
+        }
+        return try range(among: joining, vertex).map { [$0] } ?? []
+    }
+
+    /// One that reads the row goes first, because a constant mostly leaves far more nodes.
+    private func equality(among conditions: [Expression], _ vertex: Int) throws(GraphError) -> Step.Probe? {
+        for condition in conditions.sorted(by: { $0.variables.count > $1.variables.count }) {
+            switch condition.kind {
+            case .compare(.equal, let left, let right):
+                for (key, value) in [(left, right), (right, left)] {
+                    guard let (own, other) = try sides(key, value, vertex) else { continue }
+                    return Step.Probe(nodeKey: own, wanted: .equal(other))
+                }
+            case .in(let element, let list):
+                guard let (own, other) = try sides(element, list, vertex) else { continue }
+                return Step.Probe(nodeKey: own, wanted: .among(other))
+            default: continue
+            }
+        }
+        return nil
+    }
+
+    /// The first range with two bounds, or else the first with one.
+    private func range(among conditions: [Expression], _ vertex: Int) throws(GraphError) -> Step.Probe? {
+        var ranges: [(key: Expression, own: Compiled, lower: Compiled?, upper: Compiled?)] = []
+        for condition in conditions {
+            guard case .compare(let written, let left, let right) = condition.kind, written != .equal,
+                written != .notEqual
+            else { continue }
+            for (comparison, key, bound) in [(written, left, right), (written.turned, right, left)] {
+                guard let (own, other) = try sides(key, bound, vertex) else { continue }
+                let place = ranges.firstIndex { $0.key.isSame(as: key) } ?? ranges.count
+                if place == ranges.count { ranges.append((key, own, nil, nil)) }
+                if comparison == .less || comparison == .lessOrEqual {
+                    ranges[place].upper = other
+                } else {
+                    ranges[place].lower = other
+                }
+            }
+        }
+        let best = ranges.first { $0.lower != nil && $0.upper != nil } ?? ranges.first
+        return best.map { Step.Probe(nodeKey: $0.own, wanted: .range(lower: $0.lower, upper: $0.upper)) }
+    }
+
+    /// nil unless the one is computed from the vertex alone, and the other without it.
+    private func sides(_ own: Expression, _ other: Expression, _ vertex: Int) throws(GraphError) -> (
+        Compiled, Compiled
+    )? {
+        let name = graph.vertices[vertex].name
+        guard own.variables == [name], !own.isVariable, !other.variables.contains(name) else { return nil }
+        let (key, value) = (try planner.compile(own), try planner.compile(other))
+        return key.slots == [graph.vertices[vertex].slot] && !key.isRandom && !value.isRandom ? (key, value) : nil
+    }
+}
