@@ -48,8 +48,8 @@ extension Transaction {
         }
     }
 
-    /// Counts values that were read from overlays one by one. Once these are more than all changed nodes, the decoded
-    /// column gets the values of the snapshot.
+    /// Counts values that were read from overlays one by one. Once these are twice as many as the changed nodes, the
+    /// decoded column gets the values of the snapshot.
     private func countChanged(_ count: Int, of key: TokenID) {
         let changedCount = view.layers.reduce(0) { $0 + $1.nodes.count }
         guard ownChanges(ofProperty: key, areNodes: true) == nil,
