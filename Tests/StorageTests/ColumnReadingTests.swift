@@ -50,12 +50,18 @@ import Testing
             let vector = Vector()
             // A transaction that writes takes ids beyond the last node for deleted ones.
             let end = transaction.isReadOnly ? 3300 : 3000
-            for (name, round) in keys.flatMap({ key in (0..<60).map { (key, $0) } }) {
+            for (name, round) in keys.flatMap({ key in (0..<160).map { (key, $0) } }) {
                 // So many rounds that the later ones read decoded columns.
                 let (key, first) = (try #require(transaction.token(.propertyKey, name)), chance(end - 300))
                 let close = first..<first + 1 + chance(300)
-                let numbers = [Array(close), close.filter { _ in chance(2) == 0 }, close.map { _ in chance(end) }]
-                let ids = ContiguousArray(numbers[round % 3].map(UInt64.init))
+                let runs = (0..<4).flatMap { _ in
+                    let (start, step) = (chance(end - 90), chance(2))
+                    return (0..<chance(90)).map { start + $0 * step }
+                }
+                let numbers = [
+                    Array(close), close.filter { _ in chance(2) == 0 }, close.map { _ in chance(end) }, runs,
+                ]
+                let ids = ContiguousArray(numbers[round % 4].map(UInt64.init))
                 let expected = ids.map { transaction.property(key, ofNode: NodeID($0)) ?? .null }
                 #expect(transaction.read(key, of: ids, areNodes: true, into: vector))
                 #expect(ids.indices.map(vector.value).elementsEqual(expected), "seed \(seed), \(name)")
@@ -94,6 +100,18 @@ import Testing
             let expected = ids.map { transaction.property(key, ofNode: NodeID($0)) ?? .null }
             #expect(transaction.read(key, of: ids, areNodes: true, into: vector))
             #expect(ids.indices.map(vector.value).elementsEqual(expected), "round \(round)")
+        }
+    }
+
+    @Test func longAndEmptyTextsAreReadInAnyOrder() throws {
+        func text(_ id: Int) -> Value { .string(String(repeating: "x", count: id % 100 == 1 ? 32_400 + id : id % 7)) }
+        let transaction = try Self.makeStore(count: 500, rangeBits: 8) { [("t", text($0))] }.0.beginRead()
+        let (key, vector) = (try #require(transaction.token(.propertyKey, "t")), Vector())
+        let ids = ContiguousArray<UInt64>((0..<500).map { $0 * 17 % 500 })
+        let expected = ids.map { transaction.property(key, ofNode: NodeID($0)) ?? .null }
+        for _ in 0..<3 {
+            #expect(transaction.read(key, of: ids, areNodes: true, into: vector))
+            #expect(ids.indices.map(vector.value).elementsEqual(expected))
         }
     }
 

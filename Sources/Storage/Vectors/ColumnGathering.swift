@@ -16,6 +16,10 @@ struct ColumnGathering {
         var values = BlockIntegers()
         /// Added to a stored number, it gives the word in the vector.
         var addend: UInt64 = 0
+
+        /// Whether the column is dense, and has a value in a slot.
+        @inline(__always)
+        func has(_ slot: Int) -> Bool { slot < denseCount && presence.unsafelyUnwrapped[slot >> 3] &>> slot & 1 != 0 }
     }
 
     let base: Base
@@ -72,10 +76,13 @@ struct ColumnGathering {
         let (cells, shift) = (vector.cells, shift)
         let rangeCount = isOfNodes ? base.nodeSegments.count : base.relationshipSegments.count
         let isLarge = rangeCount << shift > Self.cachedSlotCount
+        let hasRuns = decoded == nil && ids.hasRuns
         var row = 0
         while row < ids.count {
             if let decoded {
-                row = decoded.read(ids, from: row, into: cells.words)
+                row = decoded.read(ids, from: row, into: cells)
+            } else if vector.kind != .text, hasRuns {
+                row = Self.readRuns(ids, from: row, shift, sources, mask, into: cells.words)
             } else if vector.kind != .text {
                 row = Self.readDense(ids, from: row, shift, sources, mask, isLarge, into: cells.words)
             }
@@ -123,12 +130,39 @@ struct ColumnGathering {
             }
             let (range, slot) = (ids[row] &>> shift, Int(truncatingIfNeeded: ids[row] & slotMask))
             let source = sources + Int(truncatingIfNeeded: range) & mask
-            guard source.pointee.range == range, slot < source.pointee.denseCount,
-                source.pointee.presence.unsafelyUnwrapped[slot >> 3] &>> slot & 1 != 0
-            else { return row }
+            guard source.pointee.range == range, source.pointee.has(slot) else { return row }
             words[row] = Int64(bitPattern: source.pointee.values[slot] &+ source.pointee.addend)
         }
         return ids.count
+    }
+
+    /// The same where most ids equal the one before, or follow it. An expansion makes both kinds of runs.
+    @inline(never)
+    private static func readRuns(
+        _ ids: UnsafeBufferPointer<UInt64>, from first: Int, _ shift: UInt64, _ sources: UnsafePointer<Source>,
+        _ mask: Int, into words: UnsafeMutablePointer<Int64>
+    ) -> Int {
+        var row = first
+        while row < ids.count {
+            let id = ids[row]
+            let (range, slot) = (id &>> shift, Int(truncatingIfNeeded: id & (1 &<< shift &- 1)))
+            let source = sources + Int(truncatingIfNeeded: range) & mask
+            guard source.pointee.range == range, source.pointee.has(slot) else { return row }
+            var count = 1
+            while row &+ count < ids.count, ids[row &+ count] == id &+ UInt64(truncatingIfNeeded: count),
+                source.pointee.has(slot &+ count)
+            {
+                count &+= 1
+            }
+            if count > 1 {
+                source.pointee.values.read(slot..<slot &+ count, adding: source.pointee.addend, into: words + row)
+                row &+= count
+                continue
+            }
+            let word = Int64(bitPattern: source.pointee.values[slot] &+ source.pointee.addend)
+            while row < ids.count, ids[row] == id { (words[row], row) = (word, row &+ 1) }
+        }
+        return row
     }
 
     /// Reads numbers of ids that lie close together, as they do behind a filter: decodes all between them, and picks.
@@ -193,6 +227,15 @@ struct ColumnGathering {
 }
 
 extension UnsafeBufferPointer<UInt64> {
+    /// Whether most ids lie in runs of eight or more, as far as a few of them tell.
+    fileprivate var hasRuns: Bool {
+        count >= 64
+            && (0..<8).count { part in
+                let distance = self[part * (count / 8) + 7] &- self[part * (count / 8)]
+                return distance == 0 || distance == 7
+            } > 4
+    }
+
     /// The ids as a range; nil unless they follow one another and may be stored.
     var asRange: Range<UInt64>? {
         guard let first, first < Manifest.idLimit, self[count - 1] &- first == UInt64(count - 1) else { return nil }

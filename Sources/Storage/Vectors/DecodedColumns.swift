@@ -1,3 +1,4 @@
+internal import CPrefetch
 internal import GraphModel
 internal import Synchronization
 
@@ -65,6 +66,8 @@ final class DecodedColumn {
     /// Only one of the two is used. The least number of its type means that the segment must be asked.
     private var narrow: ContiguousArray<Int32> = []
     private var wide: ContiguousArray<Int64> = []
+    /// A text is its address in a segment, with its length above so many bits.
+    private static var addressBitCount: Int { 48 }
 
     /// What it has added to ``usedByteCount``.
     private let byteCount: Int
@@ -74,7 +77,8 @@ final class DecodedColumn {
 
     deinit { Self.usedByteCount.subtract(byteCount, ordering: .relaxed) }
 
-    /// nil when there is no room, and unless the values are all integers, all floats or all booleans.
+    /// nil when there is no room, and when the values are of several kinds. Also for current texts, which may lie in no
+    /// segment.
     ///
     /// - Parameter read: fills a vector with the values of `step` nodes, and returns false when they do not fit.
     init?(count: Int, step: Int, isCurrent: Bool, read: (Range<UInt64>, Vector) -> Bool) {
@@ -86,15 +90,25 @@ final class DecodedColumn {
         wide.reserveCapacity(count)
         for first in stride(from: 0, to: count, by: step) {
             let ids = UInt64(first)..<UInt64(min(first + step, count))
-            guard read(ids, vector), vector.kind != .text, kind == .null || vector.accepts(kind) else { return nil }
+            guard read(ids, vector), vector.kind != .text || !isCurrent, kind == .null || vector.accepts(kind) else {
+                return nil
+            }
             let cells = vector.cells
+            if vector.kind == .text { Self.pack(texts: cells) }
             if vector.hasNulls { for row in cells.rows where cells.isNull[row] { cells.words[row] = .min } }
             wide.append(contentsOf: UnsafeBufferPointer(start: cells.words, count: ids.count))
             kind = vector.kind
         }
-        guard wide.allSatisfy({ $0 == .min || $0.magnitude <= Int32.max }) else { return }
+        guard kind != .text, wide.allSatisfy({ $0 == .min || $0.magnitude <= Int32.max }) else { return }
         narrow = ContiguousArray(wide.lazy.map { Int32(clamping: $0) })
         wide = []
+    }
+
+    private static func pack(texts cells: Vector.Cells) {
+        for row in cells.rows {
+            let fits = cells.words[row] >> addressBitCount == 0 && cells.lengths[row] >> (63 - addressBitCount) == 0
+            cells.words[row] = fits ? cells.words[row] | Int64(cells.lengths[row]) << addressBitCount : .min
+        }
     }
 
     /// Whether it has a value for a node.
@@ -104,7 +118,8 @@ final class DecodedColumn {
     }
 
     /// Reads from a row on, as long as it has the values. Returns the row at which it stopped.
-    func read(_ ids: UnsafeBufferPointer<UInt64>, from first: Int, into words: UnsafeMutablePointer<Int64>) -> Int {
+    func read(_ ids: UnsafeBufferPointer<UInt64>, from first: Int, into cells: Vector.Cells) -> Int {
+        let words = cells.words
         @inline(__always) func read<Word: FixedWidthInteger>(_ all: UnsafeBufferPointer<Word>) -> Int {
             for row in Range(uncheckedBounds: (first, ids.count)) {
                 let id = ids[row]
@@ -115,6 +130,13 @@ final class DecodedColumn {
             }
             return ids.count
         }
-        return wide.isEmpty ? narrow.withUnsafeBufferPointer(read) : wide.withUnsafeBufferPointer(read)
+        let end = wide.isEmpty ? narrow.withUnsafeBufferPointer(read) : wide.withUnsafeBufferPointer(read)
+        guard kind == .text else { return end }
+        for row in Range(uncheckedBounds: (first, end)) {
+            cells.lengths[row] = Int(words[row] >> Self.addressBitCount)
+            words[row] &= 1 << Self.addressBitCount - 1
+            martlet_prefetch(cells.text(row).baseAddress)
+        }
+        return end
     }
 }
