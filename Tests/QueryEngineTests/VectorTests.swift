@@ -96,7 +96,7 @@ import Testing
     ]
 
     /// Takes some morsels before the query's thread goes on, and competes with it for the others.
-    private final class Helpers: QueryHelping {
+    final class Helpers: QueryHelping {
         let settings: [SettingDescription] = []
         let servers: [ServerDescription] = []
         let helperCountMaximum = 1

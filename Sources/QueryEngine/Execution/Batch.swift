@@ -234,7 +234,7 @@ extension ContiguousArray<UInt64> {
 
 extension ContiguousArray<Value> {
     /// Numbers have loops of their own, in which nothing asks each copy whether it holds a reference.
-    fileprivate mutating func append(_ value: Value, count: Int) {
+    mutating func append(_ value: Value, count: Int) {
         switch value {
         case .integer(let integer): append(count: count) { _ in .integer(integer) }
         case .float(let float): append(count: count) { _ in .float(float) }

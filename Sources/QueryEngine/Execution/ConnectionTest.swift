@@ -1,7 +1,8 @@
 internal import GraphModel
 internal import Storage
 
-/// A relationship that a row has already, by its ends. A pattern may not use it again, so it does not count for a degree.
+/// A relationship that a row has already, by its ends. A pattern may not use it again. So it does not count for a degree,
+/// and an expansion leaves out one of the relationships between these nodes.
 struct UsedRelationship {
     let near: Slot
     let far: Slot
@@ -93,8 +94,13 @@ struct ConnectionTest {
             if knownDegrees.isEmpty { beginRemembering(frame, end, labels, using: result) }
             return rememberedDegrees(frame, of: nodes, labels, into: result)
         }
-        guard labels.allSatisfy(frame.isLabelOfAll), let types = types.resolve(frame) else {
-            return result.produce(.integer, nodes.count) { Int64(degree(frame, of: nodes[$0], labels)) }
+        guard labels.allSatisfy(frame.isLabelOfAll), direction != .both, let types = types.resolve(frame) else {
+            // These go through the neighbours, and an expansion repeats its nodes.
+            var last = (node: noID, degree: 0)
+            return result.produce(.integer, nodes.count) { row in
+                if nodes[row] != last.node { last = (nodes[row], degree(frame, of: nodes[row], labels)) }
+                return Int64(last.degree)
+            }
         }
         frame.transaction.degrees(of: nodes, direction, types: types, into: result)
     }

@@ -70,7 +70,10 @@ private final class ExpandOperator: BatchingOperator {
         }
         for row in rows {
             let (node, start, relationshipStart) = (sources[row], neighbours.count, relationships.count)
-            if node != noID {
+            if node != noID, !plan.expansion.used.isEmpty {
+                transaction.expand(NodeID(node), direction, types: types, neighbours: &neighbours)
+                dropUsedNeighbours(batch, row, node, start)
+            } else if node != noID {
                 transaction.expand(
                     NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
                 dropUsed(batch, row, node, start, relationshipStart)
@@ -79,6 +82,11 @@ private final class ExpandOperator: BatchingOperator {
             counts.append(neighbours.count - start)
             if neighbours.count >= frame.batchRowCount { return }
         }
+    }
+
+    override func weigh(_ weight: Int) throws(GraphError) {
+        _ = try handOn()
+        try super.weigh(weight)
     }
 
     override func finish() throws(GraphError) {
@@ -107,7 +115,16 @@ private final class ExpandOperator: BatchingOperator {
             guard let condition = other.onlyWhereFromIs else { return true }
             if batch.columns[condition.index].ids[row] == node { return true }
         }
+        for other in plan.expansion.used where batch.columns[other.near.index].ids[row] == node { return true }
         return false
+    }
+
+    /// Removes a neighbour for each relationship that the row uses. Which of several parallel ones goes makes no difference.
+    private func dropUsedNeighbours(_ batch: Batch, _ row: Int, _ node: UInt64, _ start: Int) {
+        for other in plan.expansion.used where batch.columns[other.near.index].ids[row] == node {
+            let far = batch.columns[other.far.index].ids[row]
+            if let index = neighbours[start...].firstIndex(of: far) { neighbours.remove(at: index) }
+        }
     }
 
     /// Removes relationships that the row already uses, because a pattern may use each relationship only once.

@@ -30,6 +30,12 @@ class Operator {
     /// Whether it can read batches with ``Batch/runs``.
     var takesRuns: Bool { false }
 
+    /// Passes on all rows that wait. From then on each row that it gets stands for so many equal ones: see ``TallyPlan``.
+    func weigh(_ weight: Int) throws(GraphError) {
+        try frame.checkStack()
+        try following?.weigh(weight)
+    }
+
     /// Called after the last row.
     func finish() throws(GraphError) {
         try frame.checkStack()

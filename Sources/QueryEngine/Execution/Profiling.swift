@@ -50,6 +50,12 @@ private final class ProfileBoundary: Operator {
         return result
     }
 
+    override func weigh(_ weight: Int) throws(GraphError) {
+        let (start, hits) = (monotonicNanoseconds(), frame.hitCount)
+        try super.weigh(weight)
+        account(start, hits, rowCount: 0)
+    }
+
     override func finish() throws(GraphError) {
         let (start, hits) = (monotonicNanoseconds(), frame.hitCount)
         try super.finish()

@@ -27,7 +27,8 @@ private final class ProjectOperator: Operator {
         parts = plan.parts.map { items in
             items.map { expression, slot in
                 Item(
-                    evaluate: expression.evaluate, vector: expression.vector.flatMap { $0.isGiven ? nil : $0 },
+                    evaluate: expression.evaluate,
+                    vector: expression.vector.flatMap { $0.isNoFasterThanRows ? nil : $0 },
                     lists: expression.lists, target: slot.index)
             }
         }

@@ -46,6 +46,7 @@ private final class Gate: Operator {
 
     override var takesRuns: Bool { target.takesRuns }
     override func push(_ batch: Batch) throws(GraphError) -> Bool { try target.push(batch) }
+    override func weigh(_ weight: Int) throws(GraphError) { try target.weigh(weight) }
 }
 
 private final class SharedScanOperator: Operator {

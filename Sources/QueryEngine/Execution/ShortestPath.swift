@@ -14,11 +14,13 @@ private final class ShortestPathOperator: BatchingOperator {
     private let plan: ShortestPathPlan
     private let search: ShortestPathSearch
     private var types: TypeNumbers
+    private var trees: (from: PathTree, to: PathTree)
 
     init(_ frame: Frame, next: Operator, _ plan: ShortestPathPlan) {
         self.plan = plan
         search = ShortestPathSearch(frame, plan.step.direction)
         types = TypeNumbers(plan.types)
+        trees = (PathTree(plan.step.direction, leadsAway: true), PathTree(plan.step.direction, leadsAway: false))
         super.init(frame, next: next, carried: plan.carried, produced: [plan.step.relationships])
     }
 
@@ -38,18 +40,16 @@ private final class ShortestPathOperator: BatchingOperator {
                 if try !flushIfFull() { return false }
                 continue
             }
-            guard let types,
-                try search.find(
-                    from, to, types, maximum: plan.step.maximum, findsAll: plan.step.findsAll)
-            else { continue }
+            guard let types else { continue }
             if !plan.step.findsAll {
-                let path = search.path()
+                guard let path = try path(from, to, types) else { continue }
                 output.columns[column].values.append(.list(path))
                 output.append(row, of: batch, carried)
                 output.rowCount += 1
                 if try !flushIfFull(addedElementCount: path.count) { return false }
                 continue
             }
+            guard try search.find(from, to, types, maximum: plan.step.maximum, findsAll: true) else { continue }
             let goesOn = try search.forEachPath { path throws(GraphError) in
                 output.columns[column].values.append(.list(path))
                 output.append(row, of: batch, carried)
@@ -61,8 +61,21 @@ private final class ShortestPathOperator: BatchingOperator {
         return true
     }
 
+    /// One of the shortest paths between two different nodes; nil when there is none.
+    private func path(_ from: UInt64, _ to: UInt64, _ types: [TokenID]) throws(GraphError) -> [Value]? {
+        if trees.from.has(from, frame) { return trees.from.path(to) }
+        if trees.to.has(to, frame) { return trees.to.path(from) }
+        let maximum = plan.step.maximum
+        let isFound = try search.find(from, to, types, maximum: maximum, findsAll: false)
+        try trees.from.note(visitedCount: search.visitedCount, types, maximum: maximum, frame)
+        try trees.to.note(visitedCount: search.visitedCount, types, maximum: maximum, frame)
+        return isFound ? search.path() : nil
+    }
+
     override func reset() {
         search.reset()
+        trees.from.reset()
+        trees.to.reset()
         super.reset()
     }
 }
@@ -144,6 +157,9 @@ final class ShortestPathSearch {
         self.frame = frame
         self.direction = direction
     }
+
+    /// The number of nodes that the last search has reached.
+    var visitedCount: Int { forward.nodes.count + backward.nodes.count }
 
     func reset() {
         forward.nodes.removeAll(keepingAtMost: Self.keptByteCount)

@@ -146,13 +146,21 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     private func tests(after last: Int) -> [VectorExpression] {
         let known = zip(plan.keys.prefix(3), plan.deferred?.firstKeys ?? plan.keys.map { .column($0.slot) })
-        let parts = known.prefix { !$0.0.slot.isID }.map {
-            key, own -> (late: VectorExpression, same: VectorExpression) in
+        let parts = known.prefix { !$0.0.slot.isID }.enumerated().map {
+            place, part -> (late: VectorExpression, same: VectorExpression) in
+            let (key, own) = part
             let value = rows.value(key.slot, last)
+            // Of rows that are equal by all keys, the later ones are late.
+            let isLast = place == plan.keys.count - 1
             // Null comes last.
+            if value.isNull, isLast {
+                return (key.isDescending ? .literal(.boolean(true)) : .isNull(own), .isNull(own))
+            }
             if value.isNull { return (key.isDescending ? .not(.isNull(own)) : .literal(.boolean(false)), .isNull(own)) }
+            let late: Expression.Comparison =
+                key.isDescending ? (isLast ? .lessOrEqual : .less) : isLast ? .greaterOrEqual : .greater
             let bound = VectorExpression.literal(value)
-            return (.compare(key.isDescending ? .less : .greater, own, bound), .compare(.equal, own, bound))
+            return (.compare(late, own, bound), .compare(.equal, own, bound))
         }
         let isIndexOrder = plan.keys[0].isIndexOrder
         guard parts.count > 1, let end = parts.last else { return isIndexOrder ? [] : parts.map(\.late) }

@@ -11,10 +11,14 @@ struct SortKeys {
         var values: ContiguousArray<Value> = []
         var isPlain: Bool
 
-        init(_ key: Step.SortKey) {
+        /// Whether its ids are only the numbers of rows.
+        let areNumbers: Bool
+
+        init(_ key: Step.SortKey, areNumbers: Bool = false) {
             slot = key.slot
             isDescending = key.isDescending
-            isPlain = !key.slot.isID
+            self.areNumbers = areNumbers
+            isPlain = areNumbers || !key.slot.isID
         }
 
         private var mask: Int64 { isDescending ? -1 : 0 }
@@ -65,6 +69,7 @@ struct SortKeys {
         func isEqual(_ a: Int, _ b: Int) -> Bool { isPlain ? integers[a] == integers[b] : values[a] == values[b] }
 
         mutating func append(_ batch: Batch) {
+            if areNumbers { return integers += batch.columns[slot.index].ids.lazy.map(Int64.init(bitPattern:)) }
             if isPlain {
                 if appendIntegers(batch.columns[slot.index].values) { return }
                 becomeValues()
@@ -103,7 +108,7 @@ struct SortKeys {
         mutating func removeAll(keepingAtMost count: Int) {
             integers.removeAll(keepingCapacity: integers.capacity <= count)
             values.removeAll(keepingCapacity: values.capacity <= count)
-            isPlain = !slot.isID
+            isPlain = areNumbers || !slot.isID
         }
     }
 
@@ -111,9 +116,12 @@ struct SortKeys {
     private var rowCount = 0
     private let textUnit: TextUnit
 
-    /// - Parameter textUnit: the unit by which strings are ordered.
-    init(_ keys: [Step.SortKey], by textUnit: TextUnit) {
-        self.keys = keys.map(Key.init)
+    /// - Parameters:
+    ///   - row: a slot with numbers that come before all keys.
+    ///   - textUnit: the unit by which strings are ordered.
+    init(_ keys: [Step.SortKey], within row: Slot? = nil, by textUnit: TextUnit) {
+        self.keys = keys.map { Key($0) }
+        if let row { self.keys.insert(Key(.init(slot: row, isDescending: false, text: ""), areNumbers: true), at: 0) }
         self.textUnit = textUnit
     }
 

@@ -86,6 +86,12 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             stepCount += 1
             if stepCount & 0xFFF == 0 { try frame.checkControl() }
             let index = levels[depth].next
+            if index == 0, depth + 1 == maximum, end == noID, !levels[depth].relationships.isEmpty,
+                !plan.isRelationshipNeeded || plan.expansion.tellsOnlyLength
+            {
+                if try !emitAll(of: &levels[depth], row, batch) { return false }
+                continue
+            }
             guard index < levels[depth].relationships.count else {
                 depth -= 1
                 if depth >= 0 { path.removeLast() }
@@ -133,13 +139,40 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         if end != noID && node != end { return true }
         if plan.isEndNeeded { output.columns[plan.expansion.to.index].ids.append(node) }
         if plan.isRelationshipNeeded {
-            let list = path.relationships.map { Value.relationship(RelationshipID($0)) }
-            output.columns[plan.expansion.relationship.index].values.append(
-                .list(plan.expansion.isReversed ? list.reversed() : list))
+            output.columns[plan.expansion.relationship.index].values.append(list())
         }
         output.append(row, of: batch, carried)
         output.rowCount += 1
         return try flushIfFull(addedElementCount: plan.isRelationshipNeeded ? path.count : 0)
+    }
+
+    /// Makes the rows for all last hops from one node at once.
+    private func emitAll(of level: inout Level, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+        level.next = level.relationships.count
+        var count = level.next
+        if path.sharesAny(with: level.relationships) || used.sharesAny(with: level.relationships) {
+            count = 0
+            for (index, relationship) in level.relationships.enumerated()
+            where !path.contains(relationship) && !used.contains(relationship) {
+                (level.neighbours[count], count) = (level.neighbours[index], count + 1)
+            }
+        }
+        try frame.step(level.next)
+        guard count > 0, maximum >= minimum else { return true }
+        if plan.isEndNeeded { output.columns[plan.expansion.to.index].ids += level.neighbours[..<count] }
+        if plan.isRelationshipNeeded {
+            output.columns[plan.expansion.relationship.index].values.append(.integer(Int64(maximum)), count: count)
+        }
+        output.append(row, of: batch, carried, count: count)
+        output.rowCount += count
+        return try flushIfFull()
+    }
+
+    /// The relationships of the current path, in the order of the pattern, or only their number.
+    private func list() -> Value {
+        if plan.expansion.tellsOnlyLength { return .integer(Int64(path.count)) }
+        let list = path.relationships.map { Value.relationship(RelationshipID($0)) }
+        return .list(plan.expansion.isReversed ? list.reversed() : list)
     }
 
     override func reset() {
@@ -172,6 +205,10 @@ struct RelationshipTrail {
     @inline(__always)
     func contains(_ relationship: UInt64) -> Bool {
         usesSet ? members.contains(relationship) : relationships.contains(relationship)
+    }
+
+    func sharesAny(with others: ContiguousArray<UInt64>) -> Bool {
+        usesSet ? others.contains(where: contains) : relationships.contains(where: others.contains)
     }
 
     mutating func append(_ relationship: UInt64) {

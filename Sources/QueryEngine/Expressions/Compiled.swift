@@ -56,7 +56,11 @@ struct Compiled: Sendable {
     }
 
     /// The integer 1.
-    static let one = Compiled(evaluate: { _, _ in .integer(1) }, slots: [], text: "1")
+    static let one = integer(1)
+
+    static func integer(_ number: Int) -> Compiled {
+        Compiled(evaluate: { _, _ in .integer(Int64(number)) }, slots: [], text: "\(number)")
+    }
 
     /// The size of the list that `collect` has put into a slot.
     static func size(ofCollected slot: Slot) -> Compiled {

@@ -211,11 +211,11 @@ extension ExpressionCompiler {
     {
         let subplan = subplan(planner, needed: [slot], locals)
         let alone = once(planner, subplan, collect(slot, subplan))
-        guard context.rewords, locals.isEmpty, !subplan.imports.isEmpty, planner.isRepeatable,
-            planner.steps.allSatisfy(\.keepsRowsApart)
-        else { return alone }
+        guard context.rewords, locals.isEmpty, !subplan.imports.isEmpty, planner.isRepeatable else { return alone }
         let row = context.slot(.node)
-        let together = Subplan(planner.steps, needed: [row, slot], context: context)
+        guard let steps = planner.steps.allSatisfy(\.keepsRowsApart) ? planner.steps : planner.steps.sortingEach(row)
+        else { return alone }
+        let together = Subplan(steps, needed: [row, slot], context: context)
         listSubqueries[offset] = ListSubquery(subplan: together, row: row, element: slot)
         return { [number = together.number] frame, row throws(GraphError) in
             frame.batchLists[number].isEmpty ? try alone(frame, row) : frame.batchLists[number][row]

@@ -35,9 +35,12 @@ struct ExpressionCompiler {
         let randomCallCount = context.randomCallCount
         let composite = asWhole ? nil : try composite(expression)
         let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
+        let isRandom = context.randomCallCount > randomCallCount
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
-            vector: vector(expression), isRandom: context.randomCallCount > randomCallCount, composite: composite,
+            vector: vector(expression)
+                ?? (isRandom || composite != nil ? nil : vector(ofOneProperty: expression, evaluate)),
+            isRandom: isRandom, composite: composite,
             lists: neededLists(expression))
     }
 
@@ -45,9 +48,12 @@ struct ExpressionCompiler {
         slots = []
         let randomCallCount = context.randomCallCount
         let test = try predicate(expression)
+        let isRandom = context.randomCallCount > randomCallCount
+        let evaluate: Evaluator = { frame, row throws(GraphError) in try test(frame, row).value }
         return CompiledPredicate(
-            test: test, slots: slots, text: expression.text, vector: vector(expression),
-            isRandom: context.randomCallCount > randomCallCount, lists: neededLists(expression))
+            test: test, slots: slots, text: expression.text,
+            vector: vector(expression) ?? (isRandom ? nil : vector(ofOneProperty: expression, evaluate)),
+            isRandom: isRandom, lists: neededLists(expression))
     }
 
     private func shape(_ expression: Expression) throws(GraphError) -> Compiled.Shape {

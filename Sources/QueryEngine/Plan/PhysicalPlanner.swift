@@ -10,7 +10,8 @@ struct PhysicalPlanner {
 
     func operators(_ steps: [Step], needed: Set<Slot>) -> [any OperatorPlan] {
         // The steps of the whole plan have been rewritten before. Those of plans inside it are rewritten here.
-        let steps = steps.rewritten(needed: needed, context.options)
+        var steps = steps.rewritten(needed: needed, context.options)
+        if context.rewords { steps = steps.withoutUnreadRelationships(needed: needed) }
         let live = steps.liveSlots(after: needed)
         var result: [any OperatorPlan] = []
         var index = 0
@@ -115,6 +116,7 @@ struct PhysicalPlanner {
             case .sort(_, _, let limit): return limit == nil ? operators : [shared] + operators[(end + 1)...]
             // Each morsel would make the table again.
             case .join: return operators
+            case .tally: continue
             default: if !step.isRowByRow { return operators }
             }
         }
@@ -198,6 +200,11 @@ struct PhysicalPlanner {
                 keys: keys, skip: skip?.evaluate, limit: limit?.evaluate,
                 slots: Self.sorted(after.union(keys.map(\.slot))), carried: all)
         case .groupLeaders(let leaders): return GroupLeadersPlan(step: leaders, slots: all)
+        case .tally(let tally): return TallyPlan(step: tally, slots: Self.sorted(after.union([tally.node])))
+        case .numberRows(let slot): return NumberRowsPlan(slot: slot)
+        case .firstOfEach(let slot): return FirstOfEachPlan(slot: slot, slots: all)
+        case .sortEach(let sort):
+            return SortEachPlan(step: sort, slots: Self.sorted(after.union(step.reads)), carried: all)
         case .skip(let count): return SkipPlan(count: count.evaluate, slots: all)
         case .limit(let count): return LimitPlan(count: count.evaluate, slots: all)
         case .eager: return EagerPlan(slots: all)

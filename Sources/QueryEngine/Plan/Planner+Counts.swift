@@ -188,26 +188,9 @@ extension Planner {
         return filter + [.aggregate(keys: keys, aggregates: sums + others)]
     }
 
-    /// The earlier relationships of the pattern, each of which may be among those of the degree. nil when the nodes of the
-    /// rows do not tell that.
     private func usedRelationships(of counted: LabelledExpansion) -> [UsedRelationship]? {
-        let own = counted.expansion
-        let used = own.unique.compactMap { other -> UsedRelationship? in
-            for case .expand(let earlier) in steps where earlier.relationship == other.slot {
-                guard context.dialect == .cypher9, earlier.length == nil,
-                    own.types.isEmpty
-                        || !earlier.types.isEmpty
-                            && earlier.types.allSatisfy({ type in own.types.contains { codeUnitsEqual($0, type) } })
-                else { return nil }
-                // Two directed relationships have their corresponding ends here.
-                var ends = other.onlyWhereToIs.map { (near: other.onlyWhereFromIs ?? own.from, far: $0) }
-                if own.direction == .both, own.from == earlier.from { ends = (earlier.from, earlier.to) }
-                if own.direction == .both, own.from == earlier.to { ends = (earlier.to, earlier.from) }
-                return ends.map { UsedRelationship(near: $0.near, far: $0.far) }
-            }
-            return nil
-        }
-        return used.count == own.unique.count ? used : nil
+        context.dialect == .cypher9 || counted.expansion.unique.isEmpty
+            ? steps.usedRelationships(of: counted.expansion) : nil
     }
 
     /// The number of rows that an expansion would make for each node.

@@ -10,8 +10,8 @@ extension Step {
         let isDescending: Bool
         /// What is collected. A row in which one of them is null does not count.
         var values: [Compiled]
-        /// The number of rows that each group needs; at least 1.
-        let count: Int
+        /// The number of rows that each group needs.
+        let count: Compiled
 
         static let countMaximum = 1000
 
@@ -44,14 +44,21 @@ extension Planner {
         else { return }
         let count = clause.readElementCount(projection, later)
         guard count <= Step.GroupLeaders.countMaximum else { return }
-        var leaders = Step.GroupLeaders(
+        let leaders = Step.GroupLeaders(
             keys: keys.map(\.expression), order: .reading(order[0].slot), isDescending: order[0].isDescending,
-            values: aggregates.compactMap(\.argument), count: max(1, count))
-        var place = index - 1
-        while place > 0, case .project(let items) = steps[place - 1], let moved = leaders.before(items) {
+            values: aggregates.compactMap(\.argument), count: .integer(max(1, count)))
+        steps.insert(leaders, beforeSortAt: index - 1)
+    }
+}
+
+extension [Step] {
+    /// Inserts the step before as many of the sort's projections as it can.
+    mutating func insert(_ leaders: Step.GroupLeaders, beforeSortAt index: Int) {
+        var (leaders, place) = (leaders, index)
+        while place > 0, case .project(let items) = self[place - 1], let moved = leaders.before(items) {
             (leaders, place) = (moved, place - 1)
         }
-        steps.insert(.groupLeaders(leaders), at: place)
+        insert(.groupLeaders(leaders), at: place)
     }
 }
 

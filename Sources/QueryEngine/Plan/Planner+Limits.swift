@@ -74,7 +74,7 @@ extension Step {
 
 extension Compiled {
     /// The number after LIMIT, with the rows that SKIP leaves out.
-    fileprivate func after(_ skip: Compiled?) -> Compiled {
+    func after(_ skip: Compiled?) -> Compiled {
         guard let skip else { return self }
         let sum: Evaluator = { frame, _ throws(GraphError) in
             .integer(

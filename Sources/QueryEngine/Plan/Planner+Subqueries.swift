@@ -28,6 +28,10 @@ extension Planner {
         // To find such rows takes longer than to pass them on again.
         if isSameForAllRows, inner.steps.contains(where: { $0.isFilter || !$0.keepsRowsApart }) { return nil }
         guard let end = inner.steps.firstIndex(where: { !$0.keepsRowsApart }) else { return inner.steps }
+        if case .sort = inner.steps[end] {
+            let row = context.slot(.node)
+            return inner.steps.sortingEach(row).map { [.numberRows(row)] + $0 }
+        }
         let (before, behind) = (Array(inner.steps[..<end]), inner.steps[(end + 1)...])
         guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty,
             behind.allSatisfy(\.keepsRowsApart),

@@ -103,15 +103,18 @@ extension Planner {
         return true
     }
 
-    /// Turns the expansion round where its rows are only counted for each node at its end. Then degrees can count them, and
-    /// distinct values come group by group.
+    /// Turns the expansion round where its rows are only counted or collected for each node at its end. Then degrees can
+    /// count them, and values come group by group.
     private func beginAtGroupedEnd(_ start: FirstExpansion) {
         let old = start.expansion
         guard options.forcedStart == nil, start.toLabels.count <= 1,
             case .aggregate(let keys, let aggregates) = steps[start.end], !keys.isEmpty,
             keys.allSatisfy({ $0.expression.slots.isSubset(of: [old.to]) }),
             aggregates.allSatisfy({ aggregate in
-                aggregate.function == .count
+                if aggregate.function == .collect {
+                    return keys.contains(where: \.slot.isID) && aggregate.argument?.slots == [old.from]
+                }
+                return aggregate.function == .count
                     && (!aggregate.isDistinct
                         || aggregate.argumentSlot == nil && aggregate.argument?.slots == [old.from])
             }),

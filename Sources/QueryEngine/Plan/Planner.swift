@@ -68,7 +68,10 @@ final class Planner {
             planner.changeEachEntityOnce()
         }
         let needed = Set(planner.columns.map(\.slot))
-        let steps = planner.steps.rewritten(needed: needed, options)
+        planner.steps = planner.steps.rewritten(needed: needed, options)
+        planner.avoidProductsOfOptionalMatches()
+        planner.tallyRows()
+        let steps = planner.steps
         // Nothing fills a column that no step writes, so reading it would go beyond its end.
         guard steps.liveSlots(after: needed).first?.isEmpty ?? true else {
             throw GraphError(.general, "a plan reads a column that nothing in it fills: this is a fault of the planner")

@@ -11,7 +11,7 @@ extension Step {
             return .read
         // These only work with the values of their rows.
         case .filter, .unwind, .unwindRange, .project, .aggregate, .distinct, .sort, .groupLeaders, .skip, .limit,
-            .eager:
+            .eager, .tally, .numberRows, .firstOfEach, .sortEach:
             return .anyUser
         case .create, .update, .delete, .createUnique, .merge: return .write
         case .optional(let inner, _, _), .apply(let inner, _, _, _), .aggregateEach(let inner, _, _),

@@ -6,7 +6,8 @@ extension Step {
     /// The slots that the step needs from the rows before it.
     var reads: Set<Slot> {
         switch self {
-        case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .eager, .count, .schema, .accounts:
+        case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .eager, .count, .schema, .accounts,
+            .numberRows:
             return []
         // These depend on the slots that are needed afterwards: see `liveSlots`.
         case .optional, .apply, .aggregateEach, .inTransactions, .union, .merge, .forEach: return []
@@ -39,6 +40,7 @@ extension Step {
                 if let node = other.onlyWhereFromIs { slots.insert(node) }
                 if let node = other.onlyWhereToIs { slots.insert(node) }
             }
+            for other in expansion.used { slots.formUnion([other.near, other.far]) }
             return slots.union(expansion.hopTests?.imports ?? [])
         case .join(let join): return join.reads
         case .distinctWalk(let walk): return [walk.from]
@@ -47,7 +49,7 @@ extension Step {
             if ends.isFromBound { slots.insert(ends.from) }
             if ends.isToBound { slots.insert(ends.to) }
             return slots
-        case .entity(let from, _): return [from]
+        case .entity(let from, _), .firstOfEach(let from): return [from]
         case .filter(let predicate, _): return predicate.slots
         case .path(_, let shape): return Set(shape.nodes).union(shape.relationships)
         case .unwind(let list, _): return list.slots
@@ -60,6 +62,9 @@ extension Step {
         case .distinct(let slots): return Set(slots)
         case .sort(let keys, _, _): return Set(keys.map(\.slot))
         case .groupLeaders(let step): return Set((step.keys + step.values + [step.order]).flatMap(\.slots))
+        case .tally(let step):
+            return Set([step.node] + step.values.flatMap(\.slots) + step.apartWhereEqual.flatMap { [$0, $1] })
+        case .sortEach(let step): return Set(step.keys.map(\.slot) + [step.row])
         case .skip(let count), .limit(let count): return count.slots
         case .create(let creations): return creations.reduce(into: []) { $0.formUnion($1.reads) }
         case .update(let updates): return updates.reduce(into: []) { $0.formUnion($1.reads) }
@@ -72,7 +77,8 @@ extension Step {
         switch self {
         case .allNodes(let slot), .nodesByLabel(let slot, _), .nodesByID(let slot, _, _), .allRelationships(let slot),
             .relationshipsByType(let slot, _), .relationshipsByID(let slot, _, _), .entity(_, let slot),
-            .path(let slot, _), .unwind(_, let slot), .unwindRange(_, let slot), .startIndex(let slot, _, _, _):
+            .path(let slot, _), .unwind(_, let slot), .unwindRange(_, let slot), .startIndex(let slot, _, _, _),
+            .numberRows(let slot):
             return [slot]
         case .apply(_, let outputs, _, _), .union(_, let outputs): return Set(outputs)
         case .inTransactions(let call): return Set(call.outputs + [call.status].compactMap { $0 })
@@ -95,7 +101,8 @@ extension Step {
             if !ends.isFromBound { slots.insert(ends.from) }
             if !ends.isToBound { slots.insert(ends.to) }
             return slots
-        case .filter, .distinct, .sort, .groupLeaders, .skip, .limit, .eager, .update, .delete, .schema, .accounts:
+        case .filter, .distinct, .sort, .groupLeaders, .skip, .limit, .eager, .update, .delete, .schema, .accounts,
+            .tally, .sortEach, .firstOfEach:
             return []
         case .optional(_, let nulls, _): return Set(nulls)
         case .project(let items): return Set(items.map(\.slot))

@@ -36,6 +36,12 @@ indirect enum Step: Sendable {
     /// With a limit it leaves out the rows of SKIP itself.
     case sort([SortKey], skip: Compiled?, limit: Compiled?)
     case groupLeaders(GroupLeaders)
+    case tally(Tally)
+    /// Gives each row a number of its own, in ascending order.
+    case numberRows(Slot)
+    /// Keeps the first of the rows that have the same such number.
+    case firstOfEach(Slot)
+    case sortEach(SortEach)
     case skip(Compiled)
     case limit(Compiled)
     /// Collects all rows before the first one goes on.
@@ -229,7 +235,7 @@ indirect enum Step: Sendable {
         let types: [String]
         /// Whether `to` is already known.
         let isInto: Bool
-        let unique: [UniqueAgainst]
+        var unique: [UniqueAgainst]
         let length: PatternRelationship.VariableLength?
         /// A constant that a later condition allows as the greatest length.
         var lengthBound: Compiled?
@@ -242,6 +248,10 @@ indirect enum Step: Sendable {
         var wantsOnePath = false
         /// Whether it gets each node of the graph once, and may find its rows in any order: see ``TurnedExpandPlan``.
         var goesByStartNodes = false
+        /// Earlier relationships of the pattern that their nodes identify well enough, so that they are not in `unique`.
+        var used: [UsedRelationship] = []
+        /// For a variable length, whether the slot gets the number of the relationships instead of their list.
+        var tellsOnlyLength = false
     }
 
     /// Expansions one after the other, of which only the distinct nodes at the end are needed.

@@ -88,6 +88,12 @@ extension Step {
         }
     }
 
+    private static func text(of keys: [SortKey], _ skip: Compiled?, _ limit: Compiled?) -> String {
+        let by = keys.map { $0.text + ($0.isDescending ? " DESC" : "") }.joined(separator: ", ")
+        let skipped = skip.map { " after \($0.text)" } ?? ""
+        return limit.map { "Top \($0.text)\(skipped) by \(by)" } ?? "Sort\(skipped) by \(by)"
+    }
+
     var text: String {
         switch self {
         case .allNodes(let slot): return "AllNodesScan #\(slot.index)"
@@ -150,10 +156,13 @@ extension Step {
             return "AggregateEach " + aggregates.map(\.text).joined(separator: ", ")
         case .distinct: return "Distinct"
         case .sort(let keys, let skip, let limit):
-            let by = keys.map { $0.text + ($0.isDescending ? " DESC" : "") }.joined(separator: ", ")
-            let skipped = skip.map { " after \($0.text)" } ?? ""
-            return limit.map { "Top \($0.text)\(skipped) by \(by)" } ?? "Sort by \(by)"
-        case .groupLeaders(let step): return "TopOfGroups \(step.count) by \(step.order.text)"
+            return Self.text(of: keys, skip, limit)
+        case .sortEach(let step):
+            return Self.text(of: step.keys, step.skip, step.limit) + " for each #\(step.row.index)"
+        case .numberRows(let slot): return "NumberRows as #\(slot.index)"
+        case .firstOfEach(let slot): return "First for each #\(slot.index)"
+        case .tally(let step): return "Tally at #\(step.node.index)"
+        case .groupLeaders(let step): return "TopOfGroups \(step.count.text) by \(step.order.text)"
         case .skip(let count): return "Skip \(count.text)"
         case .limit(let count): return "Limit \(count.text)"
         case .eager: return "Eager"

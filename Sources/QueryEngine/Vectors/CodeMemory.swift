@@ -6,7 +6,8 @@ internal import Storage
 /// segment, and the other rows only look their code up.
 ///
 /// Other strings of nodes have no codes. Once there have been more rows than nodes, the id serves as the code. Labels and
-/// types have codes too, for `labels(n)` and `type(r)`.
+/// types have codes too, for `labels(n)` and `type(r)`. Integers that lie close together are their own codes, where the
+/// expression would go row by row.
 struct CodeMemory {
     /// What it needs once it is used.
     private final class Parts {
@@ -29,10 +30,14 @@ struct CodeMemory {
         case strings(generation: UInt32)
         case nodes(TransactionID)
         case kinds(TransactionID)
+        /// Code 0 stands for null, and code 1 for this integer.
+        case integers(from: Int64)
     }
 
     /// With more nodes the answers would take too much memory.
     static let nodeCountMaximum = 1 << 21
+
+    private static let integerCount = 1 << 16
 
     /// By code; -1 where nothing is known yet. During a call, -2 and less stand for the rows of ``Parts/unknown``.
     private var answers: ContiguousArray<Int32> = []
@@ -41,6 +46,7 @@ struct CodeMemory {
     private var rowCount = 0
     /// After a batch in which many rows had no code, it waits until `rowCount` reaches this.
     private var pauseEnd = 0
+    private var hasMetOtherValues = false
 
     /// Replaces `numbers` by an answer for each row of the frame's batch.
     ///
@@ -52,7 +58,7 @@ struct CodeMemory {
     ) throws(GraphError) -> Bool {
         rowCount += frame.batch.rowCount
         guard rowCount >= max(frame.batchRowCount, pauseEnd), frame.batch.rowCount >= frame.vectorRowCountMinimum,
-            let (slot, key) = expression?.onlyInput, let parts = readCodes(slot, key, frame)
+            let expression, let (slot, key) = expression.onlyInput, let parts = readCodes(slot, key, expression, frame)
         else { return false }
         let (batch, codes, hitCount) = (frame.batch, parts.codes.cells, frame.hitCount)
         defer { (frame.batch, frame.hitCount) = (batch, hitCount &+ (key == nil ? 0 : codes.count)) }
@@ -101,7 +107,9 @@ struct CodeMemory {
         parts.waiting = waiting
     }
 
-    private mutating func readCodes(_ slot: Slot, _ name: Int?, _ frame: Frame) -> Parts? {
+    private mutating func readCodes(_ slot: Slot, _ name: Int?, _ expression: VectorExpression, _ frame: Frame)
+        -> Parts?
+    {
         let (transaction, ids, areNodes) = (
             frame.transaction, frame.batch.columns[slot.index].ids, slot.holding == .node
         )
@@ -119,6 +127,11 @@ struct CodeMemory {
             transaction.readCodes(key, of: ids, areNodes: areNodes, into: parts.codes)
             return parts
         }
+        if count == 0, !hasMetOtherValues, expression.goesRowByRow,
+            let parts = readIntegers(key, of: ids, areNodes: areNodes, frame)
+        {
+            return parts
+        }
         let end = Int(transaction.nodeIDEnd)
         guard count == 0, areNodes, transaction.isReadOnly, end <= Self.nodeCountMaximum, rowCount > 2 * end,
             let first = ids.first
@@ -132,8 +145,32 @@ struct CodeMemory {
         return parts
     }
 
+    private mutating func readIntegers(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, _ frame: Frame)
+        -> Parts?
+    {
+        let codes = ownParts(frame).codes
+        guard frame.transaction.read(key, of: ids, areNodes: areNodes, into: codes), codes.kind == .integer else {
+            hasMetOtherValues = codes.kind != .null
+            return nil
+        }
+        let cells = codes.cells
+        var lowest =
+            (cells.rows.first { !cells.isNull[$0] }.map { cells.words[$0] } ?? 0) &- Int64(Self.integerCount / 2)
+        if case .integers(let known) = meaning { lowest = known }
+        let parts = begin(.integers(from: lowest), Self.integerCount + 1, frame)
+        for row in cells.rows {
+            let distance = cells.words[row] &- lowest
+            cells.words[row] = cells.isNull[row] ? 0 : 0..<Int64(Self.integerCount) ~= distance ? distance + 1 : -1
+        }
+        return parts
+    }
+
     private mutating func begin(_ meaning: Meaning, _ codeCount: Int, _ frame: Frame) -> Parts {
         if meaning != self.meaning { (answers, self.meaning) = (.init(repeating: -1, count: codeCount), meaning) }
+        return ownParts(frame)
+    }
+
+    private mutating func ownParts(_ frame: Frame) -> Parts {
         let parts = self.parts ?? Parts(frame)
         self.parts = parts
         return parts

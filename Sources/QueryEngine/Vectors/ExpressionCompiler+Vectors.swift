@@ -10,6 +10,27 @@ extension ExpressionCompiler {
         return form(expression)
     }
 
+    /// The form for the same expression if it has no other one, and reads nothing but one property.
+    func vector(ofOneProperty expression: Expression, _ evaluate: @escaping Evaluator) -> VectorExpression? {
+        guard context.rewords, locals.isEmpty, slots.count == 1, let slot = slots.first, slot.isID,
+            expression.depth <= 16
+        else { return nil }
+        var found: String?
+        func readsNothingElse(_ part: Expression) -> Bool {
+            guard substitution(part) == nil else { return false }
+            switch part.kind {
+            case .property(let subject, let key, _) where subject.isVariable && entity(subject) == slot:
+                found = found ?? key
+                return found.map { codeUnitsEqual($0, key) } ?? false
+            // These may bind variables, or read the row in other ways.
+            case .variable, .listComprehension, .quantifier, .reduce, .mapProjection: return false
+            default: return !part.looksAround && part.children.allSatisfy(readsNothingElse)
+            }
+        }
+        guard readsNothingElse(expression), let found else { return nil }
+        return .ofProperty(slot, key: context.references.name(.propertyKey, found), evaluate)
+    }
+
     private func form(_ expression: Expression) -> VectorExpression? {
         if let slot = substitution(expression) { return column(slot) }
         if let constant = constant(expression) { return .constant(constant) }
@@ -20,7 +41,7 @@ extension ExpressionCompiler {
             guard context.dialect == .cypher9, subject.isVariable, case .column(let slot)? = form(subject) else {
                 return nil
             }
-            return .entry(slot, key: key)
+            return .entry(slot, key: context.references.name(.propertyKey, key))
         case .hasLabels(let subject, let labels):
             guard let slot = entity(subject), slot.holding == .node, 1...8 ~= labels.count else { return nil }
             let tests = labels.map { VectorExpression.label(slot, name: context.references.name(.label, $0)) }

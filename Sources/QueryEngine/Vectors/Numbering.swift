@@ -11,6 +11,8 @@ struct ValueNumbering {
     private var integers = IntegerTable()
     /// By their bits.
     private var floats = IntegerTable()
+    /// Nodes by twice their id, and relationships by the odd numbers.
+    private var entities = IntegerTable()
     private var texts = TextTable()
     private var grid = PairGrid()
     /// Has all pairs until `hasRunsEnded`. From then on `integers` has them.
@@ -18,6 +20,7 @@ struct ValueNumbering {
     private var hasRunsEnded = false
     private var others: [Value: Int] = [:]
     private var otherByteCount = 0
+    private var hasFloats = false
     /// Many rows may share one long list. It is hashed only for the first of them.
     private var last: (container: AnyObject, number: Int)?
     /// The numbers of false, true and null.
@@ -26,6 +29,9 @@ struct ValueNumbering {
     var hasNull: Bool { constants[2] >= 0 }
     /// Whether it has neither NaN nor a list or the like. `=` is not true for NaN, nor for a list that holds null.
     var isPlain: Bool { others.isEmpty && floats.find(Self.bits(.nan)) < 0 }
+
+    /// Whether values with the same number are the same in every way. That is not so for 1 and 1.0, nor for lists of them.
+    var isExact: Bool { others.isEmpty && !hasFloats }
 
     /// Its memory, roughly.
     var byteCount: Int { addSaturating(count * 32 + texts.byteCount, otherByteCount) }
@@ -39,6 +45,8 @@ struct ValueNumbering {
         case .string(let string):
             var text = string.text
             return text.withUTF8 { number(UnsafeRawBufferPointer($0)) }
+        case .node(let id) where id.rawValue >> 62 == 0: return number(entity: Int64(2 * id.rawValue))
+        case .relationship(let id) where id.rawValue >> 62 == 0: return number(entity: Int64(2 * id.rawValue + 1))
         default:
             guard let container = value.container else { return number(other: value) }
             if let last, last.container === container { return last.number }
@@ -46,6 +54,13 @@ struct ValueNumbering {
             last = (container, number)
             return number
         }
+    }
+
+    private mutating func number(entity key: Int64) -> Int {
+        let known = entities.find(key)
+        if known >= 0 || isClosed { return known }
+        entities.insert(key, count)
+        return takeNumber()
     }
 
     private mutating func number(other value: Value) -> Int {
@@ -117,6 +132,7 @@ struct ValueNumbering {
     }
 
     private mutating func number(_ float: Double) -> Int {
+        hasFloats = true
         if let integer = Int64(exactly: float) { return number(integer) }
         let bits = Self.bits(float)
         let known = floats.find(bits)
@@ -193,11 +209,12 @@ struct ValueNumbering {
     }
 
     mutating func removeAll() {
-        (isClosed, hasRunsEnded, last) = (false, false, nil)
+        (isClosed, hasRunsEnded, hasFloats, last) = (false, false, false, nil)
         if count == 0 { return }
         runs.removeAll()
         integers.removeAll()
         floats.removeAll()
+        entities.removeAll()
         grid = PairGrid()
         if !texts.isEmpty { texts = TextTable() }
         if !others.isEmpty { others = [:] }

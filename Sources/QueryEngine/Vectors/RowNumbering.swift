@@ -20,12 +20,17 @@ struct RowNumbering {
     private var tables: ContiguousArray<ValueNumbering>
     private var memories: ContiguousArray<CodeMemory>
     private var sources: ContiguousArray<Source> = []
-    private var others: ContiguousArray<Int> = []
+    /// For each key but the first, the number that each row has for it alone.
+    private var others: ContiguousArray<ContiguousArray<Int>>
+    /// For the same keys, the strings that ``newValues(ofKey:_:)`` has made, by these numbers.
+    private var strings: ContiguousArray<ContiguousArray<StringValue?>>
     private var heldByteCount = 0
 
     init(keyCount: Int) {
         tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1))
         memories = ContiguousArray(repeating: CodeMemory(), count: keyCount)
+        others = ContiguousArray(repeating: [], count: max(0, keyCount - 1))
+        strings = ContiguousArray(repeating: [], count: others.count)
     }
 
     var count: Int { tables[tables.count - 1].count }
@@ -51,11 +56,12 @@ struct RowNumbering {
                 sources.append(try Self.number(key, &tables[0], &memories[0], frame, &vectors, into: &numbers))
             } else {
                 sources.append(
-                    try Self.number(key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others))
+                    try Self.number(
+                        key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others[index - 1]))
                 let counts = (
                     groups != nil && index == 1 ? nil : tables[2 * index - 2].count, tables[2 * index - 1].count
                 )
-                tables[2 * index].pair(&numbers, others, counts)
+                tables[2 * index].pair(&numbers, others[index - 1], counts)
             }
         }
         newRows.removeAll(keepingCapacity: true)
@@ -139,16 +145,30 @@ struct RowNumbering {
         }
     }
 
-    /// The same for all of ``newRows``.
-    func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
-        if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
-        return newRows.map { value(ofKey: key, $0, frame) }
+    /// The same for all of ``newRows``. Combinations share the strings of a later key that has far fewer values.
+    mutating func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
+        guard key > 0, tables[2 * key - 1].count * 4 < count else {
+            if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
+            return newRows.map { value(ofKey: key, $0, frame) }
+        }
+        var known = exchange(&strings[key - 1], with: [])
+        defer { strings[key - 1] = known }
+        known += repeatElement(nil, count: tables[2 * key - 1].count - known.count)
+        return newRows.map { [numbers = others[key - 1]] row in
+            if let string = known[numbers[row]] { return .string(string) }
+            let value = value(ofKey: key, row, frame)
+            if case .string(let string) = value { known[numbers[row]] = string }
+            return value
+        }
     }
 
     /// Whether `=` is true for all values with the same number, unless they are null.
     var areValuesPlain: Bool {
         tables.allSatisfy(\.isPlain)
     }
+
+    /// Whether rows with the same number have values that are the same in every way.
+    var isExact: Bool { tables.allSatisfy(\.isExact) }
 
     /// Whether a key has been null in any row. That does not tell of a slot with entities.
     func hasNull(key: Int) -> Bool {
@@ -169,7 +189,10 @@ struct RowNumbering {
         for index in tables.indices { tables[index].removeAll() }
         for index in memories.indices { memories[index].reset() }
         if !sources.isEmpty { sources.removeAll(keepingCapacity: true) }
-        if numbers.capacity > 1 << 12 { (numbers, newRows, others) = ([], [], []) }
+        for index in strings.indices where !strings[index].isEmpty { strings[index] = [] }
+        if numbers.capacity > 1 << 12 {
+            (numbers, newRows, others) = ([], [], ContiguousArray(repeating: [], count: others.count))
+        }
         heldByteCount = 0
     }
 }

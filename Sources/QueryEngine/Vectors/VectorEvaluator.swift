@@ -76,11 +76,20 @@ struct VectorEvaluator {
             return frame.transaction.read(
                 frame.token(key), of: frame.batch.columns[slot.index].ids, areNodes: slot.holding == .node, into: result
             )
-        case .entry(let slot, let key): return result.assign(key, of: frame.batch.columns[slot.index].values)
+        case .entry(let slot, let key):
+            let values = frame.batch.columns[slot.index].values
+            guard let (ids, areNodes) = values.entityIDs else { return result.assign(frame.name(key), of: values) }
+            frame.hitCount &+= ids.count
+            return frame.transaction.read(frame.token(key), of: ids, areNodes: areNodes, into: result)
         case .label(let slot, let name):
             frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
             return true
         case .ofKind: return false
+        case .ofProperty(_, _, let evaluate):
+            result.begin(.null, count: frame.batch.rowCount)
+            return result.cells.rows.allSatisfy { row in
+                (try? evaluate(frame, row)).map { result.set(row, $0) } ?? false
+            }
         case .degree(let slot, let number, let labels, let used):
             frame.connections[number].degrees(frame, of: frame.batch.columns[slot.index].ids, labels, into: result)
             for relationship in used { relationship.subtract(from: result, of: slot, labels, frame) }
@@ -157,6 +166,23 @@ struct VectorEvaluator {
         if sets.count == 16 { sets.removeFirst() }
         sets.append(ListSet(list))
         return sets.last
+    }
+}
+
+extension ContiguousArray<Value> {
+    /// With `noID` for null; nil unless the other values are all nodes, or all relationships.
+    fileprivate var entityIDs: (ids: ContiguousArray<UInt64>, areNodes: Bool)? {
+        var (ids, areNodes) = (ContiguousArray<UInt64>(), Bool?.none)
+        for value in self {
+            switch value {
+            case .node where areNodes != false: areNodes = true
+            case .relationship where areNodes != true: areNodes = false
+            case .null: break
+            default: return nil
+            }
+        }
+        ids.append(count: count) { self[$0].entityID }
+        return areNodes.map { (ids, $0) }
     }
 }
 

@@ -11,12 +11,15 @@ indirect enum VectorExpression: Sendable {
     /// The values in a slot, or the ids of its entities.
     case column(Slot)
     case property(Slot, key: Int)
-    /// An entry of the maps in a slot.
-    case entry(Slot, key: String)
+    /// An entry of the maps in a slot of values, or a property of the nodes or relationships there.
+    case entry(Slot, key: Int)
     case label(Slot, name: Int)
     /// A function of nothing but the labels of a node, or the type of a relationship. It has no vector, but a
     /// ``CodeMemory`` can remember it.
     case ofKind(Slot)
+    /// A whole expression that reads nothing but one property, and has no other form. It is computed for each row, unless a
+    /// ``CodeMemory`` remembers it.
+    case ofProperty(Slot, key: Int, Evaluator)
     /// The number of a node's relationships to nodes with these labels, without those that the row has used.
     case degree(Slot, connection: Int, labels: [Int], less: [UsedRelationship] = [])
     /// 1 where a relationship leads from the one node to the other, else 0.
@@ -76,6 +79,28 @@ indirect enum VectorExpression: Sendable {
         return (slot, key)
     }
 
+    /// Whether a test holds for all expressions whose vectors it needs.
+    func allOperands(_ test: (VectorExpression) -> Bool) -> Bool {
+        switch self {
+        case .constant, .column, .property, .entry, .label, .ofKind, .ofProperty, .degree, .connected, .rowCount: true
+        case .call(_, let arguments): arguments.allSatisfy(test)
+        case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): test(a)
+        case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
+            .xor(let a, let b), .coalesce(let a, let b), .contained(let a, let b), .match(_, let a, let b),
+            .right(let a, let b):
+            test(a) && test(b)
+        case .choice(let a, let b, let c), .substring(let a, let b, let c): test(a) && test(b) && test(c)
+        }
+    }
+
+    /// Whether a part of it makes a value or a text for each row.
+    var goesRowByRow: Bool {
+        switch self {
+        case .ofProperty, .call, .function(.tostring, _, _): true
+        default: !allOperands { !$0.goesRowByRow }
+        }
+    }
+
     /// The property that it reads, if that is all in which rows differ for it. The key is nil for labels or a type.
     var onlyInput: (slot: Slot, key: Int?)? {
         var found: (slot: Slot, key: Int?)?
@@ -85,18 +110,10 @@ indirect enum VectorExpression: Sendable {
         }
         func readsNothingElse(_ expression: VectorExpression) -> Bool {
             switch expression {
-            case .constant: true
             case .column, .entry, .label, .degree, .connected, .rowCount: false
-            case .call(_, let arguments): arguments.allSatisfy(readsNothingElse)
-            case .property(let slot, let key): isOnly(slot, key)
+            case .property(let slot, let key), .ofProperty(let slot, let key, _): isOnly(slot, key)
             case .ofKind(let slot): isOnly(slot, nil)
-            case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): readsNothingElse(a)
-            case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
-                .xor(let a, let b), .coalesce(let a, let b), .contained(let a, let b), .match(_, let a, let b),
-                .right(let a, let b):
-                readsNothingElse(a) && readsNothingElse(b)
-            case .choice(let a, let b, let c), .substring(let a, let b, let c):
-                readsNothingElse(a) && readsNothingElse(b) && readsNothingElse(c)
+            default: expression.allOperands(readsNothingElse)
             }
         }
         return readsNothingElse(self) ? found : nil
@@ -107,7 +124,7 @@ indirect enum VectorExpression: Sendable {
         var needsColumn = false
         func new(_ expression: VectorExpression) -> VectorExpression {
             switch expression {
-            case .constant, .property, .label, .ofKind, .degree, .connected: return expression
+            case .constant, .property, .label, .ofKind, .ofProperty, .degree, .connected: return expression
             case .column(let slot): return replacement(slot) ?? expression
             case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
             case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))
@@ -138,6 +155,9 @@ indirect enum VectorExpression: Sendable {
         let result = new(self)
         return needsColumn ? nil : result
     }
+
+    /// Whether a projection is faster without it.
+    var isNoFasterThanRows: Bool { if case .ofProperty = self { true } else { isGiven } }
 
     /// Whether its rows have their values already.
     var isGiven: Bool {

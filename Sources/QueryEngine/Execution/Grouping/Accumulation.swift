@@ -12,6 +12,8 @@ protocol Accumulation {
     mutating func add(_ value: Value) throws(GraphError)
     mutating func add(integer: Int64) throws(GraphError)
     mutating func add(float: Double)
+    mutating func add(integer: Int64, times: Int) throws(GraphError)
+    mutating func add(float: Double, times: Int)
     /// Adds all integers or floats of some rows.
     mutating func add(_ numbers: Vector.Numbers) throws(GraphError)
     /// Adds a string by its UTF-8 bytes.
@@ -26,6 +28,7 @@ protocol Accumulation {
     func fill(_ states: inout States, to count: Int)
     static func add(_ value: Value, _ group: Int, to states: inout States) throws(GraphError)
     static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
+    static func add(numbers: Vector, times: Int, _ groups: Groups, to states: inout States) throws(GraphError)
     static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
     static func absorb(_ others: States, _ groups: ContiguousArray<Int>, into states: inout States) throws(GraphError)
     static func appendResults(
@@ -72,6 +75,34 @@ extension Accumulation {
                     states[groups[row]].add(float: cells.float(row))
                 } else {
                     try states[groups[row]].add(integer: cells.words[row])
+                }
+            }
+        }
+    }
+
+    mutating func add(integer: Int64, times: Int) throws(GraphError) {
+        for _ in 0..<times { try add(integer: integer) }
+    }
+
+    mutating func add(float: Double, times: Int) { for _ in 0..<times { add(float: float) } }
+
+    mutating func add(_ value: Value, times: Int, _ frame: Frame) throws(GraphError) {
+        if case .integer(let integer) = value { return try add(integer: integer, times: times) }
+        if case .float(let float) = value { return add(float: float, times: times) }
+        for _ in 0..<times {
+            try frame.step()
+            try add(value)
+        }
+    }
+
+    static func add(numbers: Vector, times: Int, _ groups: Groups, to states: inout States) throws(GraphError) {
+        let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
+        try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
+            for row in cells.rows where !cells.isNull[row] {
+                if areFloats {
+                    states[groups?[row] ?? 0].add(float: cells.float(row), times: times)
+                } else {
+                    try states[groups?[row] ?? 0].add(integer: cells.words[row], times: times)
                 }
             }
         }

@@ -45,6 +45,13 @@ enum Sum: Accumulation {
         }
     }
 
+    @inline(__always) mutating func add(integer: Int64, times: Int) {
+        let (product, overflows) = integer.multipliedReportingOverflow(by: Int64(times))
+        if overflows { widened().add(whole: Int128(integer) * Int128(times)) } else { add(integer: product) }
+    }
+
+    @inline(__always) mutating func add(float: Double, times: Int) { add(float: float * Double(times)) }
+
     mutating func add(_ value: Value) throws(GraphError) {
         let wide = widened()
         wide.durations = try DurationSum(value, "sum").adding(wide.durations)
@@ -103,6 +110,8 @@ struct Average: Accumulation {
 
     mutating func add(integer: Int64) { add(float: Double(integer)) }
     mutating func add(float: Double) { (sum, count) = (sum + float, count &+ 1) }
+    mutating func add(integer: Int64, times: Int) { add(float: Double(integer), times: times) }
+    mutating func add(float: Double, times: Int) { (sum, count) = (sum + float * Double(times), count &+ times) }
     mutating func add(_ value: Value) throws(GraphError) { durations = try DurationSum(value, "avg").adding(durations) }
 
     mutating func add(_ numbers: Vector.Numbers) {

@@ -31,6 +31,7 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     private let groups: Batch
     private var vectors = VectorEvaluator()
     private let plan: AggregatePlan
+    private var total = RowTotal()
 
     override var takesRuns: Bool { plan.takesRuns }
 
@@ -51,9 +52,15 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        try total.add(batch)
         let numbers = try group(batch, by: keys, keyParts)
         for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
         return true
+    }
+
+    override func weigh(_ weight: Int) {
+        total.weight = weight
+        for (aggregator, _) in aggregators { aggregator.weight = weight }
     }
 
     /// The group of each row; nil when there are no keys. Makes the groups that are new.
@@ -91,6 +98,7 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 
     func absorb(_ other: Operator) throws(GraphError) {
         guard let other = other as? AggregateOperator else { return }
+        try total.add(other.total.count)
         let stored = zip(keys, carried).map { $0.stored(in: $1) }
         let numbers = try group(other.groups, by: stored, stored.flatMap(\.keyParts)) ?? [0]
         for (own, theirs) in zip(aggregators, other.aggregators) {
@@ -118,6 +126,8 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     }
 
     override func reset() {
+        if total.weight != 1 { weigh(1) }
+        total = RowTotal()
         numbering.removeAll()
         vectors.reset()
         groups.clear(carried)

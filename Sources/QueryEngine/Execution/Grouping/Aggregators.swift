@@ -6,6 +6,9 @@ typealias Groups = ContiguousArray<Int>?
 
 /// Computes one aggregate, such as `sum(n.age)`, for all groups at the same time.
 class Aggregator {
+    /// How many equal rows each row stands for. It is 1 unless the aggregate ``Step/Aggregate/takesWeights``.
+    final var weight = 1
+
     /// Makes room for this many groups.
     func grow(to count: Int) {}
     /// Adds the rows of the frame's batch.
@@ -50,8 +53,10 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     private var seen: RowNumbering
     private var parameter: Value?
     private var heldByteCount = 0
+    private let ignoresWeights: Bool
 
     init(_ aggregate: Step.Aggregate, _ isGrouped: Bool, _ empty: State) {
+        ignoresWeights = aggregate.ignoresEqualRows
         self.aggregate = aggregate
         self.empty = empty
         seen = RowNumbering(for: aggregate, isGrouped)
@@ -84,17 +89,19 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 
     private func add(_ value: Value, _ group: Int, _ frame: Frame) throws(GraphError) {
         if value.isNull { return }
+        if weight != 1, !ignoresWeights { return try states[group].add(value, times: weight, frame) }
         try State.add(value, group, to: &states)
         try hold(value.byteCount, frame)
     }
 
     private func add(_ vector: Vector, _ groups: Groups, _ frame: Frame) throws(GraphError) {
-        let cells = vector.cells
-        if vector.kind == .text {
+        let (cells, isWeighed) = (vector.cells, weight != 1 && !ignoresWeights)
+        if isWeighed, vector.isNumeric { return try State.add(numbers: vector, times: weight, groups, to: &states) }
+        if vector.kind == .text, !isWeighed {
             try hold(cells.rows.reduce(0) { $0 + 48 + cells.lengths[$1] }, frame)
             return try State.add(texts: vector, groups, to: &states)
         }
-        guard vector.hasOnlyNumbers else {
+        guard vector.hasOnlyNumbers, !isWeighed else {
             for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
             return
         }
@@ -155,7 +162,9 @@ private final class Counter: Aggregator {
         if isIdentified == nil { isIdentified = aggregate.identification.map(frame.isIdentified) ?? false }
         guard let argument = aggregate.argument, isIdentified == false else {
             // In one group each row would have to wait for the one before it to store its count.
-            if let group = groups?.withUnsafeBufferPointer({ $0.onlyValue }) { return counts[group] += rows.count }
+            if let group = groups?.withUnsafeBufferPointer({ $0.onlyValue }) {
+                return counts[group] += rows.count * weight
+            }
             return count(rows, groups) { _ in true }
         }
         if aggregate.isDistinct {
@@ -173,15 +182,16 @@ private final class Counter: Aggregator {
         } else if let cells = vectors.evaluate(argument.vector, frame)?.cells {
             count(rows, groups) { !cells.isNull[$0] }
         } else {
-            for row in rows where try !argument.evaluate(frame, row).isNull { counts[groups?[row] ?? 0] += 1 }
+            for row in rows where try !argument.evaluate(frame, row).isNull { counts[groups?[row] ?? 0] += weight }
         }
     }
 
     @inline(__always)
     private func count(_ rows: some Sequence<Int>, _ groups: Groups, where counted: (Int) -> Bool) {
-        guard let groups else { return counts[0] += rows.reduce(0) { $0 &+ (counted($1) ? 1 : 0) } }
+        let weight = aggregate.isDistinct ? 1 : weight
+        guard let groups else { return counts[0] += weight * rows.reduce(0) { $0 &+ (counted($1) ? 1 : 0) } }
         counts.withUnsafeMutableBufferPointer { counts in
-            for row in rows where counted(row) { counts[groups[row]] &+= 1 }
+            for row in rows where counted(row) { counts[groups[row]] &+= weight }
         }
     }
 

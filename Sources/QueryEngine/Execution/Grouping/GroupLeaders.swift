@@ -1,7 +1,7 @@
 internal import GraphModel
 internal import Storage
 
-/// Drops each row that comes after enough earlier rows of its group, by the first key of a sort.
+/// Drops each row that comes after enough rows of its group in its own batch or an earlier one, by the first key of a sort.
 ///
 /// It compares ranks of 64 bits. A row with a higher rank comes later, and equal ranks decide nothing. So the rows that stay
 /// are still sorted.
@@ -19,6 +19,10 @@ private final class GroupLeadersOperator: Operator {
     private var numbering: RowNumbering
     /// For each group its lowest ranks so far, in ascending order.
     private var lowest: ContiguousArray<Int64> = []
+    /// The number of ranks that each group has there.
+    private var count = 1
+    /// The rank of each row of the batch.
+    private var ranks: ContiguousArray<Int64> = []
     /// Whether the ranks stand for texts or for numbers; nil before the first ones.
     private var ranksTexts: Bool?
     /// Set when there are too many groups.
@@ -40,17 +44,25 @@ private final class GroupLeadersOperator: Operator {
             order.kind != .boolean, ranksTexts ?? (order.kind == .text) == (order.kind == .text), try numberGroups()
         else { return try pass(batch) }
         ranksTexts = order.kind == .text
-        let (cells, kind, count) = (order.cells, order.kind, plan.step.count)
-        let (groups, mask) = (keys.isEmpty ? nil : numbering.numbers, plan.step.isDescending ? -1 : 0 as Int64)
+        let (cells, kind, mask) = (order.cells, order.kind, plan.step.isDescending ? -1 : 0 as Int64)
+        ranks.overwrite(count: cells.count) { for row in cells.rows { $0[row] = cells.rank(row, kind) ^ mask } }
+        let (groups, count) = (keys.isEmpty ? nil : numbering.numbers, count)
+        let counted = try rowsWithAllValues(
+            among: cells.rows.filter { ranks[$0] < lowest[((groups?[$0] ?? 0) + 1) * count - 1] })
+        lowest.withUnsafeMutableBufferPointer { lowest in
+            for row in counted {
+                let (rank, first) = (ranks[row], (groups?[row] ?? 0) * count)
+                var place = first + count - 1
+                if rank >= lowest[place] { continue }
+                while place > first, lowest[place - 1] > rank {
+                    (lowest[place], place) = (lowest[place - 1], place - 1)
+                }
+                lowest[place] = rank
+            }
+        }
         selection.removeAll(keepingCapacity: true)
-        for row in cells.rows {
-            let (rank, first) = (cells.rank(row, kind) ^ mask, (groups?[row] ?? 0) * count)
-            var place = first + count - 1
-            if rank > lowest[place] { continue }
+        for row in cells.rows where ranks[row] <= lowest[((groups?[row] ?? 0) + 1) * count - 1] {
             selection.append(row)
-            guard rank < lowest[place], try hasAllValues(row) else { continue }
-            while place > first, lowest[place - 1] > rank { (lowest[place], place) = (lowest[place - 1], place - 1) }
-            lowest[place] = rank
         }
         batch.keep(selection, plan.slots)
         return try pass(batch)
@@ -58,22 +70,32 @@ private final class GroupLeadersOperator: Operator {
 
     /// Returns false when the ranks of all groups would take too much memory.
     private func numberGroups() throws(GraphError) -> Bool {
+        if lowest.isEmpty { count = max(1, try frame.rowCount(plan.step.count.evaluate, "LIMIT")) }
         if !keys.isEmpty { try numbering.number(keys, frame, &vectors) }
-        let count = (keys.isEmpty ? 1 : numbering.count) * plan.step.count
-        passesAll = count * 8 > min(32 << 20, frame.control.byteCountMaximum / 16)
+        let groupCount = keys.isEmpty ? 1 : numbering.count
+        passesAll =
+            count > Step.GroupLeaders.countMaximum
+            || groupCount * count * 8 > min(32 << 20, frame.control.byteCountMaximum / 16)
         if passesAll { return false }
-        try frame.hold((count - lowest.count) * 8)
-        lowest += repeatElement(.max, count: count - lowest.count)
+        try frame.hold((groupCount * count - lowest.count) * 8)
+        lowest += repeatElement(.max, count: groupCount * count - lowest.count)
         return true
     }
 
-    private func hasAllValues(_ row: Int) throws(GraphError) -> Bool {
-        for value in plan.step.values where try value.evaluate(frame, row).isNull { return false }
-        return true
+    private func rowsWithAllValues(among rows: [Int]) throws(GraphError) -> [Int] {
+        var rows = rows
+        for value in plan.step.values {
+            if rows.count * 8 > frame.batch.rowCount, let vector = vectors.evaluate(value.vector, frame) {
+                if vector.hasNulls { rows.removeAll { vector.cells.isNull[$0] } }
+            } else {
+                for row in exchange(&rows, with: []) where try !value.evaluate(frame, row).isNull { rows.append(row) }
+            }
+        }
+        return rows
     }
 
     override func reset() {
-        (lowest, ranksTexts, passesAll) = ([], nil, false)
+        (lowest, ranks, ranksTexts, passesAll) = ([], [], nil, false)
         numbering.removeAll()
         vectors.reset()
         super.reset()
