@@ -31,8 +31,16 @@ func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
 }
 
+// The code of these tests mostly waits for the product. To optimise it would take longer than to run it.
+let waitingTests = [
+    "BackupTests", "BoltServerTests", "DatabaseTests", "EndToEndTests", "EtcdCoordinationTests", "HTTPServerTests",
+    "MartletTests", "RESTServerTests", "ServerRuntimeTests", "TLSTests", "ToolsTests", "TransportTests",
+]
+
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
+    .testTarget(
+        name: name, dependencies: dependencies, exclude: exclude,
+        swiftSettings: swiftSettings + (waitingTests.contains(name) ? [.unsafeFlags(["-Onone"])] : []))
 }
 
 var targets: [Target] = [
@@ -320,8 +328,16 @@ if withBenchmarks && !coreOnly {
             swiftSettings: swiftSettings))
 }
 
-let package = Package(
-    name: "Martlet",
-    products: [.library(name: "Martlet", targets: ["Martlet"])]
-        + (coreOnly ? [] : [.library(name: "MartletBackup", targets: ["Backup"])]),
-    dependencies: dependencies, targets: targets)
+var products: [Product] = [.library(name: "Martlet", targets: ["Martlet"])]
+if !coreOnly { products.append(.library(name: "MartletBackup", targets: ["Backup"])) }
+
+// The sanitizer's build has only the two targets whose tests it runs, and what these need.
+if sanitizesThreads {
+    var needed: Set = ["StorageTests", "QueryEngineTests"]
+    for target in targets.reversed() where needed.contains(target.name) {
+        for case .byNameItem(let name, _) in target.dependencies { needed.insert(name) }
+    }
+    (products, targets) = ([], targets.filter { needed.contains($0.name) })
+}
+
+let package = Package(name: "Martlet", products: products, dependencies: dependencies, targets: targets)

@@ -63,8 +63,8 @@ extension EndToEnd {
             /// Returns once HAProxy knows what members answer now. A check is taken in before the next one of its backend
             /// begins, and two backends may ask for the same.
             func waitForChecks() throws {
-                for member in members {
-                    let (checks, agentChecks) = member.state.withLock { ($0.checks, $0.agentChecks) }
+                let before = members.map { member in member.state.withLock { ($0.checks, $0.agentChecks) } }
+                for (member, (checks, agentChecks)) in zip(members, before) {
                     try waitUntil("HAProxy has looked at every member") {
                         member.state.withLock { state in
                             let hasAsked = state.statuses.keys.allSatisfy {
