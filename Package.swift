@@ -31,16 +31,8 @@ func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
 }
 
-// The code of these tests mostly waits for the product. To optimise it would take longer than to run it.
-let waitingTests = [
-    "BackupTests", "BoltServerTests", "DatabaseTests", "EndToEndTests", "EtcdCoordinationTests", "HTTPServerTests",
-    "MartletTests", "RESTServerTests", "ServerRuntimeTests", "TLSTests", "ToolsTests", "TransportTests",
-]
-
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(
-        name: name, dependencies: dependencies, exclude: exclude,
-        swiftSettings: swiftSettings + (waitingTests.contains(name) ? [.unsafeFlags(["-Onone"])] : []))
+    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
 }
 
 var targets: [Target] = [

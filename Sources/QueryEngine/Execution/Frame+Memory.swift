@@ -19,6 +19,12 @@ extension Frame {
         heldByteCount -= byteCount
     }
 
+    /// Records that what took `held` bytes so far now takes `byteCount`.
+    func hold(_ byteCount: Int, insteadOf held: inout Int) throws(GraphError) {
+        if byteCount < held { release(held - byteCount) } else { try hold(byteCount - held) }
+        held = byteCount
+    }
+
     private func tooMuchMemory() -> GraphError {
         GraphError(
             .queryMemory,

@@ -122,14 +122,7 @@ private final class SortOperator: BatchingOperator, Gathering {
     }
 
     /// Tells the frame that the rows take this many bytes altogether.
-    private func hold(_ byteCount: Int) throws(GraphError) {
-        if byteCount < heldByteCount {
-            frame.release(heldByteCount - byteCount)
-        } else {
-            try frame.hold(byteCount - heldByteCount)
-        }
-        heldByteCount = byteCount
-    }
+    private func hold(_ byteCount: Int) throws(GraphError) { try frame.hold(byteCount, insteadOf: &heldByteCount) }
 
     private func keepFirst() throws(GraphError) {
         let first = try order(sorts: false)

@@ -36,7 +36,7 @@ private final class SortEachOperator: BatchingOperator {
         guard wantsMore else { return false }
         rows.append(all: batch, plan.slots)
         keys.append(batch)
-        try hold(addSaturating(heldByteCount, batch.byteCount(plan.slots)))
+        try frame.hold(addSaturating(heldByteCount, batch.byteCount(plan.slots)), insteadOf: &heldByteCount)
         // Few rows are sorted fastest, and keep the memory near that of a single outer row.
         if rows.rowCount > 2 * leftCount { try sort(isEnd: false) }
         return wantsMore
@@ -63,12 +63,7 @@ private final class SortEachOperator: BatchingOperator {
         rows.keep(left, plan.slots)
         keys.keep(left)
         leftCount = left.count
-        try hold(rows.byteCount(plan.slots))
-    }
-
-    private func hold(_ byteCount: Int) throws(GraphError) {
-        frame.release(exchange(&heldByteCount, with: byteCount))
-        try frame.hold(byteCount)
+        try frame.hold(rows.byteCount(plan.slots), insteadOf: &heldByteCount)
     }
 
     override func finish() throws(GraphError) {

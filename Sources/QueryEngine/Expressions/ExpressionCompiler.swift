@@ -204,17 +204,7 @@ struct ExpressionCompiler {
         if let slot = try entitySlot(entity) {
             context.notify(.unknownProperty(key), at: entity.offset)
             slots.insert(slot)
-            let index = slot.index
-            if slot.holding == .node {
-                return { frame, row throws(GraphError) in
-                    let id = frame.batch.columns[index].ids[row]
-                    return id == noID ? .null : try frame.property(name, ofNode: id, missingIsError)
-                }
-            }
-            return { frame, row throws(GraphError) in
-                let id = frame.batch.columns[index].ids[row]
-                return id == noID ? .null : try frame.property(name, ofRelationship: id, missingIsError)
-            }
+            return Self.property(name, of: slot, missingIsError: missingIsError)
         }
         let entity = try evaluator(entity)
         let component = TemporalComponents.Component(key)
@@ -226,6 +216,21 @@ struct ExpressionCompiler {
             case .map(let map): return map[key] ?? .null
             case let other: return try component.value(of: other)
             }
+        }
+    }
+
+    /// Reads a property of the entities in a slot, by the number of its name.
+    static func property(_ name: Int, of slot: Slot, missingIsError: Bool) -> Evaluator {
+        let index = slot.index
+        if slot.holding == .node {
+            return { frame, row throws(GraphError) in
+                let id = frame.batch.columns[index].ids[row]
+                return id == noID ? .null : try frame.property(name, ofNode: id, missingIsError)
+            }
+        }
+        return { frame, row throws(GraphError) in
+            let id = frame.batch.columns[index].ids[row]
+            return id == noID ? .null : try frame.property(name, ofRelationship: id, missingIsError)
         }
     }
 

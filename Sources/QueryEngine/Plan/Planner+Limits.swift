@@ -34,7 +34,7 @@ extension Planner {
     func limitBeforeOptionalMatches() {
         guard context.rewords, !context.isWrite, !context.commitsParts, let node = steps.first?.distinctNode,
             let start = steps.indices.dropFirst().first(where: { !steps[$0].isFilter }),
-            let end = steps[start...].firstIndex(where: { if case .optional = $0 { false } else { true } }),
+            let end = steps[start...].firstIndex(where: { !$0.isOptional }),
             end > start,
             case .aggregate(let keys, _) = steps[end], keys.count == 1, keys[0].slot.holding == .node,
             case .slot(node) = keys[0].expression.shape
@@ -69,6 +69,7 @@ extension Step {
         }
     }
 
+    var isOptional: Bool { if case .optional = self { true } else { false } }
     var isFilter: Bool { if case .filter = self { true } else { false } }
 }
 

@@ -35,8 +35,6 @@ extension Planner {
 }
 
 extension Step {
-    fileprivate var isOptional: Bool { if case .optional = self { true } else { false } }
-
     /// Whether it is a part of a pattern that keeps the order of its rows.
     fileprivate var onlyMatches: Bool {
         switch self {

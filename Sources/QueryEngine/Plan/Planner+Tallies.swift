@@ -139,11 +139,7 @@ extension Compiled {
     /// A property of the entities in a slot, by the number of its name.
     fileprivate static func property(_ key: Int, of slot: Slot) -> Compiled {
         Compiled(
-            evaluate: { frame, row throws(GraphError) in
-                let id = frame.batch.columns[slot.index].ids[row]
-                if id == noID { return .null }
-                return slot.holding == .node
-                    ? try frame.property(key, ofNode: id, false) : try frame.property(key, ofRelationship: id, false)
-            }, slots: [slot], text: "#\(slot.index)", vector: .property(slot, key: key))
+            evaluate: ExpressionCompiler.property(key, of: slot, missingIsError: false), slots: [slot],
+            text: "#\(slot.index)", vector: .property(slot, key: key))
     }
 }
