@@ -63,6 +63,37 @@ import Testing
         #expect(try #require(seek.rowCount) < 200 && answer.rows.count == 5)
     }
 
+    /// Each change, and whether the serial numbers still rise with the ids afterwards.
+    @Test(
+        arguments: [
+            ("RETURN 1", true), ("MATCH (n:P {k: 0}) SET n.k = 0.5", false),
+            ("MATCH (n:P {k: 700}) SET n.k = -1", false),
+            ("MATCH (n:P {k: 1499}) SET n.k = 'last'", false), ("MATCH (n:P {k: 0}) REMOVE n.k", false),
+            ("MATCH (n:P) WHERE n.k % 7 = 3 DELETE n", true), ("MATCH (n:P) SET n.k = -1 - n.k", false),
+        ], [false, true])
+    func aSerialNumberAsTheSecondKeyNeedsNoSort(change: (text: String, rises: Bool), isMerged: Bool) throws {
+        var options = Store.Options()
+        (options.usesLogThread, options.indexChunkEntryCount) = (false, 64)
+        let graph = try Graph(try Store.open("store", fileSystem: CrashableFileSystem(), options: options))
+        try graph.run("CREATE CONSTRAINT FOR (n:P) REQUIRE n.k IS UNIQUE")
+        try graph.run("CREATE INDEX FOR (n:P) ON (n.i)")
+        try graph.run("UNWIND range(0, 1499) AS k CREATE (:P {k: k, i: CASE WHEN k % 2 = 0 THEN 11 ELSE k % 47 END})")
+        try graph.committer.finishSchemaWork()
+        try graph.store.checkpoint()
+        try graph.run(change.text)
+        if isMerged { try graph.store.checkpoint() }
+        for order in ["n.i, n.k", "n.i DESC, n.k DESC", "n.i, n.k DESC"] {
+            let query = "MATCH (n:P) RETURN n.i, n.k ORDER BY \(order)"
+            let all = try graph.run(query).rows
+            for (skip, limit) in [(0, 5), (170, 30), (600, 5), (100, 1200), (1490, 20)] {
+                let page = try graph.run("PROFILE \(query) SKIP \(skip) LIMIT \(limit)")
+                #expect(page.rows == Array(all.dropFirst(skip).prefix(limit)), "\(query): \(skip), \(limit)")
+                guard skip == 600, change.rises, isMerged, order != "n.i, n.k DESC" else { continue }
+                #expect(page.statistics.plan?.operators.first { $0.name == "NodeIndexSeek" }?.rowCount == limit + 1)
+            }
+        }
+    }
+
     @Test(arguments: ["MATCH (n:P)", "MATCH (n:P) WHERE n.k < 0", "MATCH (n:Nothing)"])
     func wrongSkipIsRefusedWithOrWithoutRows(start: String) throws {
         let graph = try Self.makeGraph(isChanged: false)

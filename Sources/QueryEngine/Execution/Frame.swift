@@ -81,6 +81,8 @@ final class Frame {
     /// Whether the index seek at the beginning of the plan finds its rows in the order that ORDER BY wants. Not when the
     /// index has been dropped since the query was planned.
     var isInIndexOrder = false
+    /// Whether the further sort keys change nothing about that order, because the second one rises with the ids.
+    var areTiesInIndexOrder = false
     /// How many of the rows that SKIP leaves out that seek has passed over.
     var skippedInIndexCount = 0
     /// For the slot of a hash join, whether its equalities are true for all rows that it has made so far.

@@ -44,7 +44,11 @@ private final class IndexSeekOperator: BatchingOperator {
         if token == noToken { return true }
         index = findIndex(token)
         if index == nil { try frame.control.checkFound(nil) }
-        if plan.seek.order != nil { (frame.isInIndexOrder, frame.skippedInIndexCount) = (index != nil, 0) }
+        if plan.seek.order != nil {
+            (frame.isInIndexOrder, frame.skippedInIndexCount) = (index != nil, 0)
+            frame.areTiesInIndexOrder =
+                plan.seek.tieKey.map { frame.transaction.risesWithIDs(frame.token($0), label: token) } ?? false
+        }
         if let index, let values = exactValues(of: batch) { return try seek(values, in: index, batch) }
         prepareTest(batch)
         for row in 0..<batch.rowCount {
@@ -190,7 +194,7 @@ private final class IndexSeekOperator: BatchingOperator {
             let count = try? frame.rowCount(number.evaluate, "SKIP")
         else { return }
         let skipped = try frame.transaction.skip(
-            index, range, order: order, count: count, keepsTiesTogether: keepsTiesTogether
+            index, range, order: order, count: count, keepsTiesTogether: keepsTiesTogether && !frame.areTiesInIndexOrder
         ) { frame.control.isOver }
         try frame.checkControl()
         guard let skipped, let last = frame.transaction.property(tokens[0], ofNode: NodeID(skipped.lastID)),

@@ -83,13 +83,18 @@ private final class SortOperator: BatchingOperator, Gathering {
         try hold(addSaturating(heldByteCount, byteCount(batch)))
         rows.append(all: batch, plan.slots)
         keys.append(batch)
-        if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder, keys.isComplete(first: wanted) {
-            sortedCount = plan.keys.count == 1 ? wanted : nil
+        if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder,
+            keys.isComplete(first: wanted, areTiesInOrder: areTiesInOrder)
+        {
+            sortedCount = areTiesInOrder ? wanted : nil
             return false
         }
         if let wanted, rows.rowCount > max(2 * wanted, frame.batchRowCount / 4) { try keepFirst() }
         return true
     }
+
+    /// Whether rows from an index that have the same first key come in their final order.
+    private var areTiesInOrder: Bool { plan.keys.count == 1 || frame.areTiesInIndexOrder }
 
     /// Evaluates SKIP and LIMIT, once for each execution.
     private func readCounts() throws(GraphError) {
@@ -102,7 +107,7 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     /// Whether an index has delivered all wanted rows in its first batch, and in their final order.
     private func isSorted(_ batch: Batch, first count: Int) -> Bool {
-        guard plan.keys.count == 1, plan.keys[0].isIndexOrder, frame.isInIndexOrder, rows.rowCount == 0,
+        guard areTiesInOrder, plan.keys[0].isIndexOrder, frame.isInIndexOrder, rows.rowCount == 0,
             batch.rowCount >= count
         else { return false }
         return batch.columns[plan.keys[0].slot.index].values.prefix(count).allSatisfy(\.isOrderedAlikeInIndexes)

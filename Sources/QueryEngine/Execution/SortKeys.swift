@@ -131,11 +131,11 @@ struct SortKeys {
     }
 
     /// Whether the first rows in order are here already, if an index finds the rows in the order of the first key.
-    func isComplete(first wanted: Int) -> Bool {
+    func isComplete(first wanted: Int, areTiesInOrder: Bool) -> Bool {
         guard wanted > 0 else { return true }
         guard rowCount >= wanted, let first = keys.first, first.isOrderedAlike(first: wanted) else { return false }
         // Other keys decide between rows with the same first one, and more of these may come.
-        return keys.count == 1 || !first.isEqual(wanted - 1, rowCount - 1)
+        return areTiesInOrder || !first.isEqual(wanted - 1, rowCount - 1)
     }
 
     /// Keeps some rows. They must be in ascending order.

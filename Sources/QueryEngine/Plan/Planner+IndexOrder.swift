@@ -16,21 +16,21 @@ extension Planner {
         case .equal, .list: return
         case .range, .prefix: break
         }
-        // The columns that have the values of the index.
-        var columns: Set<Slot> = []
+        // The columns that have properties of the nodes, with the names of these.
+        var properties: [Slot: Int] = [:]
         var isFiltered = false
         for index in steps.indices.dropFirst() {
             switch steps[index] {
             case .filter: isFiltered = true
             case .project(let items):
                 for item in items {
-                    guard case .nodeProperty(seek.slot, let name) = item.expression.shape,
-                        codeUnitsEqual(context.references.names[name].text, seek.keys[0])
-                    else { continue }
-                    columns.insert(item.slot)
+                    if case .nodeProperty(seek.slot, let name) = item.expression.shape { properties[item.slot] = name }
                 }
             case .sort(var keys, let skip, let limit):
-                guard limit != nil, let first = keys.first, columns.contains(first.slot) else { return }
+                guard limit != nil, let first = keys.first, let name = properties[first.slot],
+                    codeUnitsEqual(context.references.names[name].text, seek.keys[0])
+                else { return }
+                if keys.count > 1, keys[1].isDescending == first.isDescending { seek.tieKey = properties[keys[1].slot] }
                 seek.order = first.isDescending ? .descending : .ascending
                 seek.wantedCounts = [skip, limit].compactMap { $0 }
                 seek.skipped = isFiltered ? nil : skip.map { ($0, keys.count > 1) }

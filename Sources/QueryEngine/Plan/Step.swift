@@ -224,6 +224,8 @@ indirect enum Step: Sendable {
         var skipped: (count: Compiled, keepsTiesTogether: Bool)?
         /// Set when the first rows in this order of the index may be enough.
         var order: IndexOrder?
+        /// The name of the second sort key, if that is a property in the same direction. See ``Frame/areTiesInIndexOrder``.
+        var tieKey: Int?
     }
 
     struct Expansion: Sendable {

@@ -19,6 +19,8 @@ final class IndexRun: @unchecked Sendable {
     let entryCount: Int
     /// The number of distinct keys. A key with entries in two chunks counts twice.
     let keyCount: Int
+    /// What ``risingIDs`` has found out.
+    private let rising = Mutex<ClosedRange<UInt64>??>(nil)
 
     init(_ rule: SchemaRuleID, _ files: [SegmentFile], damage: StoreDamage) throws(GraphError) {
         self.rule = rule
@@ -193,6 +195,24 @@ final class IndexRun: @unchecked Sendable {
     func last(before key: UnsafeRawBufferPointer?, id: UInt64) -> Place? {
         if let key, let after = first(from: key, id: id) { return previous(after) }
         return end(chunkCount - 1)
+    }
+
+    /// The first and the last entity, if each entry has a higher id than the one before. The first call may read all entries.
+    var risingIDs: ClosedRange<UInt64>? {
+        if let known = rising.withLock({ $0 }) { return known }
+        var found: ClosedRange<UInt64>?
+        search: for number in 0..<chunkCount {
+            let chunk = self[number]
+            for id in (0..<chunk.entryCount).lazy.map(chunk.id) {
+                guard found.map({ $0.upperBound < id }) ?? true else {
+                    found = nil
+                    break search
+                }
+                found = (found?.lowerBound ?? id)...id
+            }
+        }
+        rising.withLock { [found] in $0 = .some(found) }
+        return found
     }
 
     /// The number of entries before a place.

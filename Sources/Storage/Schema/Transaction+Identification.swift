@@ -22,6 +22,24 @@ extension Transaction {
         return false
     }
 
+    /// Whether all nodes with a label are known to have numbers in a property that rise with their ids.
+    /// That is so for serial numbers. Never while the property's index has changes since the last checkpoint.
+    package func risesWithIDs(_ key: TokenID, label: TokenID) -> Bool {
+        guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index), index.isMerged,
+            index.rule.kind == .uniqueness, index.rule.state == .online,
+            index.run?.entryCount == nodeCount(label: label),
+            let ids = index.run?.risingIDs
+        else { return false }
+        // An index has only numbers between two numbers.
+        return [ids.lowerBound, ids.upperBound].allSatisfy {
+            if case .integer(let integer)? = property(key, ofNode: NodeID($0)) {
+                integer.magnitude < 1 << 53
+            } else {
+                false
+            }
+        }
+    }
+
     /// Whether an index of one property is known to have every node of its label. Never in a write transaction.
     package func indexHasAllNodes(label: TokenID, key: TokenID) -> Bool {
         guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index) else { return false }
