@@ -74,9 +74,12 @@ import Testing
             "RETURN reduce(s = 1, x IN [2, 0.5, 'a', 3, true, 1.5, [1], 'b'] | s + x + x), reduce(s = '', s IN [1] | s + 1)",
             "Pro"
         ),
-        ("MATCH p = (a:P)<-[r:S]-()-[:R]->() RETURN sum(nodes(p)[1].k), sum(last(relationships(p)).w)", "!ProjectPath"),
-        ("MATCH p = (a:P)-[:S]->()-[:R*..2]->() RETURN sum(nodes(p)[1].k), sum(last(nodes(p)).k)", "!ProjectPath"),
-        ("MATCH p = (a:P)-[:S*0..1]->()-[:R]->() RETURN sum(nodes(p)[1].k), count(nodes(p)[3].k)", "ProjectPath"),
+        (
+            "MATCH p = (a:P)<-[r:S]-()-[:R]->() RETURN sum(nodes(p)[1].k), sum(last(relationships(p)).w)",
+            "!Projection path"
+        ),
+        ("MATCH p = (a:P)-[:S]->()-[:R*..2]->() RETURN sum(nodes(p)[1].k), sum(last(nodes(p)).k)", "!Projection path"),
+        ("MATCH p = (a:P)-[:S*0..1]->()-[:R]->() RETURN sum(nodes(p)[1].k), count(nodes(p)[3].k)", "!Projection path"),
         ("MATCH (a:P)<-[r:R]-() RETURN sum(startNode(r).k), sum(endNode(r).i)", "Aggregation"),
         ("MATCH (a:P)-[r:S]-() RETURN sum(startNode(r).k), [r IN [null] | endNode(r).k]", "Aggregation"),
         (

@@ -47,6 +47,7 @@ import Testing
             ],
             "¶": [
                 "toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)",
+                "CASE WHEN ¿ THEN coalesce(n.no, r.no) ELSE ¶ END",
                 "right(¶, 2)", "reverse(¶)", "replace(¶, 'b', ¶)", "toString(№)", "trim(¶)",
                 "substring(¶, abs(n.k % 5), size(¶))", "right(¶, abs(n.k % 3))", "replace(¶, 'a', 'ää')",
                 "replace(¶, ' ', '')",
@@ -142,6 +143,25 @@ import Testing
         #expect(threads.count > 20)
     }
 
+    @Test(arguments: [
+        "RETURN type(r), count(*)", "WHERE n.k IN [1, 2.0, 'a', 50] RETURN id(r)",
+        "WHERE n.s? IN ['ab', ''] RETURN id(r)",
+        "WHERE not(n.i! IN [1, null]) RETURN id(r)", "WHERE n.k IN [n.i?, 7] RETURN id(r)",
+        "WHERE n.s IN ['ab'] RETURN id(r)",
+        "WHERE id(n) % 3 = 0 AND type(r) IN ['S'] RETURN id(n) + 1",
+    ])
+    func theManualsLanguageGetsTheSameFromVectors(ending: String) throws {
+        let graph = try Self.makeGraph(isChanged: false)
+        let answers = try [1, Int.max].map { rowCount in
+            var options = QueryEngine.Options()
+            (options.vectorRowCountMinimum, options.batchRowCount) = (rowCount, 4)
+            let (query, transaction) = ("START a=node(*) MATCH a-[r]->n \(ending)", graph.store.beginRead())
+            let prepared = try QueryEngine(options).prepare(query, dialect: .cypher18, over: transaction)
+            return (try? Graph.run(prepared, transaction).lines) ?? ["error"]
+        }
+        #expect(answers[0] == answers[1] && (answers[0] == ["error"]) == ending.contains("n.s IN"))
+    }
+
     /// `[x][0]` makes the whole list or map for each row.
     @Test(arguments: [
         "RETURN § AS k, count(*)", "RETURN a.s, § AS k, n.b, sum(n.i)", "WITH § AS k RETURN k, count(k)",
@@ -179,7 +199,7 @@ import Testing
             #expect(try graph.sorted(query("length(p)")) == graph.sorted(query("size(relationships(p))")))
         }
         let plan = try graph.lines("EXPLAIN \(match) RETURN length(p)").joined()
-        #expect(plan.contains("ProjectPath") == match.contains("OPTIONAL"))
+        #expect((plan.contains("ProjectPath") || plan.contains("Projection path")) == match.contains("OPTIONAL"))
     }
 
     @Test func allInAnAggregateIsAQuantifierOrTheOppositeOfDistinct() throws {

@@ -111,6 +111,9 @@ final class Frame {
     var random = FastRandom()
     /// Variables that expressions bind while they run, such as the x of `[x IN list | …]`.
     var locals: ContiguousArray<Value>
+    var loopScratch: LoopScratch?
+    /// For the elements of lists that expressions make.
+    var strings = StringCache()
     /// The tests for connections between nodes in expressions, by number.
     var connections: ContiguousArray<ConnectionTest>
     /// The subplans of expressions and operators, by number. Each is made when it is first run.
@@ -232,7 +235,7 @@ final class Frame {
         heldByteCountPeak = 0
         for index in listSearches.indices { listSearches[index] = ListSearch() }
         patterns = PatternCache()
-        batch = noBatch
+        (batch, loopScratch, strings) = (noBatch, nil, StringCache())
         for index in locals.indices { locals[index] = .null }
         for index in subplans.indices { subplans[index]?.argument.trim() }
         forgetGraph()

@@ -7,9 +7,30 @@ struct VariableLengthExpandPlan: OperatorPlan {
     let types: [Int]
     let isRelationshipNeeded: Bool
     let isEndNeeded: Bool
+    let hops: [HopColumn]
     let carried: [Slot]
 
     func make(_ frame: Frame, next: Operator) -> Operator { VariableLengthExpandOperator(frame, next: next, self) }
+}
+
+/// One of ``Step/Expansion/hops`` as the walk sees it.
+struct HopColumn: Sendable {
+    let slot: Slot
+    /// The number of the hop, from 0. Shorter paths have `noID` in the column.
+    let hop: Int
+    /// The number of hops after which the walk is at its node, or has taken its relationship.
+    let distance: Int
+
+    static func all(of expansion: Step.Expansion, needed: Set<Slot>) -> [HopColumn] {
+        guard let hops = expansion.hops else { return [] }
+        return [hops.nodes, hops.relationships].flatMap { slots in
+            slots.enumerated().filter { needed.contains($1) }.map { place, slot in
+                let hop = expansion.isReversed ? slots.count - 1 - place : place
+                return HopColumn(
+                    slot: slot, hop: hop, distance: expansion.isReversed && slot.holding == .node ? hop : hop + 1)
+            }
+        }
+    }
 }
 
 private final class VariableLengthExpandOperator: BatchingOperator {
@@ -25,6 +46,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private var maximum = 0
     /// The nodes of the current path. Levels behind its end are kept for their memory.
     private var levels: [Level] = []
+    private var start = noID
     private var path = RelationshipTrail()
     /// Relationships that other parts of the pattern use.
     private var used = RelationshipTrail()
@@ -41,7 +63,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         hopFilter = plan.expansion.hopTests.map { HopFilter($0, frame) }
         distances = DistancesToEnd(plan.expansion.direction)
         search = plan.expansion.wantsOnePath ? ShortestPathSearch(frame, plan.expansion.direction) : nil
-        var produced = [plan.expansion.relationship]
+        var produced = [plan.expansion.relationship] + plan.hops.map(\.slot)
         // Even when the end node is already known, it is written here and not copied from the row. Both are the same.
         produced.append(plan.expansion.to)
         super.init(frame, next: next, carried: plan.carried, produced: produced)
@@ -57,7 +79,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         // The query may have changed the graph since the last batch.
         distances.reset()
         for row in 0..<batch.rowCount {
-            let start = batch.columns[plan.expansion.from.index].ids[row]
+            start = batch.columns[plan.expansion.from.index].ids[row]
             if start == noID { continue }
             let end = plan.expansion.isInto ? batch.columns[plan.expansion.to.index].ids[row] : noID
             if plan.expansion.isInto && end == noID { continue }
@@ -74,12 +96,12 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             }
             if search != nil, minimum == 0 { continue }
             if end != noID { distances.begin(to: end) }
-            if try !walk(from: start, to: end, row, batch) { return false }
+            if try !walk(to: end, row, batch) { return false }
         }
         return true
     }
 
-    private func walk(from start: UInt64, to end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+    private func walk(to end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
         var depth = 0
         try open(start, depth, row, batch)
         while depth >= 0 {
@@ -89,7 +111,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             if index == 0, depth + 1 == maximum, end == noID, !levels[depth].relationships.isEmpty,
                 !plan.isRelationshipNeeded || plan.expansion.tellsOnlyLength
             {
-                if try !emitAll(of: &levels[depth], row, batch) { return false }
+                if try !emitAll(at: depth, row, batch) { return false }
                 continue
             }
             guard index < levels[depth].relationships.count else {
@@ -141,25 +163,46 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         if plan.isRelationshipNeeded {
             output.columns[plan.expansion.relationship.index].values.append(list())
         }
+        for column in plan.hops {
+            output.columns[column.slot.index].ids.append(column.hop < path.count ? id(column) : noID)
+        }
         output.append(row, of: batch, carried)
         output.rowCount += 1
         return try flushIfFull(addedElementCount: plan.isRelationshipNeeded ? path.count : 0)
     }
 
+    /// The entity of the current path that belongs in a column.
+    private func id(_ column: HopColumn) -> UInt64 {
+        if column.slot.holding == .relationship { return path.relationships[column.hop] }
+        return column.distance == 0
+            ? start : levels[column.distance - 1].neighbours[levels[column.distance - 1].next - 1]
+    }
+
     /// Makes the rows for all last hops from one node at once.
-    private func emitAll(of level: inout Level, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
-        level.next = level.relationships.count
-        var count = level.next
-        if path.sharesAny(with: level.relationships) || used.sharesAny(with: level.relationships) {
-            count = 0
-            for (index, relationship) in level.relationships.enumerated()
-            where !path.contains(relationship) && !used.contains(relationship) {
-                (level.neighbours[count], count) = (level.neighbours[index], count + 1)
+    private func emitAll(at depth: Int, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
+        var count = levels[depth].relationships.count
+        try frame.step(count)
+        if path.sharesAny(with: levels[depth].relationships) || used.sharesAny(with: levels[depth].relationships) {
+            let kept = ContiguousArray(
+                levels[depth].relationships.enumerated().lazy.filter {
+                    !self.path.contains($1) && !self.used.contains($1)
+                }.map(\.offset))
+            levels[depth].relationships.keep(kept)
+            levels[depth].neighbours.keep(kept)
+            count = kept.count
+        }
+        levels[depth].next = count
+        guard count > 0, maximum >= minimum else { return true }
+        if plan.isEndNeeded { output.columns[plan.expansion.to.index].ids += levels[depth].neighbours }
+        for column in plan.hops {
+            if column.hop == depth, column.distance > depth {
+                output.columns[column.slot.index].ids +=
+                    column.slot.holding == .node ? levels[depth].neighbours : levels[depth].relationships
+            } else {
+                output.columns[column.slot.index].ids += repeatElement(
+                    column.hop > depth ? noID : id(column), count: count)
             }
         }
-        try frame.step(level.next)
-        guard count > 0, maximum >= minimum else { return true }
-        if plan.isEndNeeded { output.columns[plan.expansion.to.index].ids += level.neighbours[..<count] }
         if plan.isRelationshipNeeded {
             output.columns[plan.expansion.relationship.index].values.append(.integer(Int64(maximum)), count: count)
         }

@@ -92,7 +92,7 @@ final class PropertyEntry: Sendable {
 
 struct CompiledPredicate: Sendable {
     let test: Predicate
-    let slots: Set<Slot>
+    var slots: Set<Slot>
     let text: String
     /// The same for many rows at once, if that is possible.
     var vector: VectorExpression?

@@ -7,21 +7,27 @@ extension ExpressionCompiler {
         _ variable: String, _ list: Expression, _ predicate: Expression?, _ result: Expression?
     ) throws(GraphError) -> Evaluator {
         let kinds = elementTypes(of: list)
-        let list = try evaluator(list)
-        let local = bind(variable, kinds)
+        let source = try evaluator(ofList: list)
+        _ = bind(variable, kinds)
         defer { unbind() }
-        let test: Predicate = if let predicate { try self.predicate(predicate) } else { { _, _ in .true } }
-        let map: Evaluator = if let result { try evaluator(result) } else { { frame, _ in frame.locals[local] } }
+        let test = try predicate.map { own throws(GraphError) in try loopCondition(own, over: list) }
+        let map = try result.map { own throws(GraphError) in try loopValue(own, over: list) }
         return { frame, row throws(GraphError) in
-            guard let elements = try Self.elements(try list(frame, row)) else { return .null }
+            guard var elements = try Self.elements(try source(frame, row)) else { return .null }
+            if let test {
+                var kept: [Value] = []
+                kept.reserveCapacity(min(elements.count, 1024))
+                try test.forEachTruth(of: elements, frame, row) { place, truth in
+                    if truth == .true { kept.append(elements[place]) }
+                    return true
+                }
+                elements = kept
+            }
+            guard let map else { return try frame.list(elements) }
             var values: [Value] = []
             values.reserveCapacity(elements.count)
             var byteCount = 0
-            for element in elements {
-                try frame.step()
-                frame.locals[local] = element
-                if try test(frame, row) != .true { continue }
-                let value = try map(frame, row)
+            try map.forEachValue(of: elements, frame, row) { value throws(GraphError) in
                 byteCount = addSaturating(byteCount, value.byteCount)
                 try frame.requireRoom(forValueOf: byteCount)
                 values.append(value)
@@ -44,31 +50,24 @@ extension ExpressionCompiler {
     mutating func quantified(
         _ quantifier: Expression.Quantifier, _ variable: String, _ list: Expression, _ predicate: Expression
     ) throws(GraphError) -> Predicate {
+        if let counted = counted(quantifier, variable, list, predicate) { return counted }
         let kinds = elementTypes(of: list)
         let search = quantifier == .any || quantifier == .none ? try membership(variable, list, predicate) : nil
-        let list = try evaluator(list)
-        let local = bind(variable, kinds)
+        let source = try evaluator(ofList: list)
+        _ = bind(variable, kinds)
         defer { unbind() }
         try require(predicate, .boolean, "WHERE takes a condition")
-        let test = try self.predicate(predicate)
+        let test = try loopCondition(predicate, over: list)
         return { frame, row throws(GraphError) in
-            guard let elements = try Self.elements(try list(frame, row)) else { return .unknown }
+            guard let elements = try Self.elements(try source(frame, row)) else { return .unknown }
             if elements.count > 32, let truth = try? search?(frame, row) { return quantifier == .any ? truth : !truth }
-            var trueCount = 0
-            var hasUnknown = false
-            for element in elements {
-                try frame.step()
-                frame.locals[local] = element
-                switch try test(frame, row) {
-                case .true: trueCount += 1
-                case .unknown: hasUnknown = true
-                case .false: if quantifier == .all { return .false }
-                }
-                if trueCount > 0, quantifier == .any || quantifier == .none { return Truth(quantifier == .any) }
-                if trueCount > 1, quantifier == .single { return .false }
+            var (hitCount, hasUnknown) = (0, false)
+            try test.forEachTruth(of: elements, frame, row) { _, truth in
+                if truth == .unknown { hasUnknown = true }
+                if truth == Truth(quantifier != .all) { hitCount += 1 }
+                return !quantifier.isDecided(hitCount: hitCount)
             }
-            if hasUnknown { return .unknown }
-            return Truth(quantifier == .single ? trueCount == 1 : quantifier != .any)
+            return quantifier.truth(hitCount: hitCount, hasUnknown: hasUnknown)
         }
     }
 
@@ -78,21 +77,28 @@ extension ExpressionCompiler {
         if let aggregate = result.first(where: \.isAggregate) { throw misplacedAggregate(aggregate) }
         let kinds = elementTypes(of: list)
         let initial = try evaluator(initial)
-        let list = try evaluator(list)
+        let source = try evaluator(ofList: list)
         let total = bind(accumulator)
         let local = bind(variable, kinds)
         defer {
             unbind()
             unbind()
         }
-        if !codeUnitsEqual(accumulator, variable), let summands = try summands(of: result, addedTo: accumulator) {
+        if !codeUnitsEqual(accumulator, variable), let parts = try summands(of: result, addedTo: accumulator) {
+            let summands = try parts.map { own throws(GraphError) in try loopValue(own, over: list, boundCount: 2) }
             return { frame, row throws(GraphError) in
                 var sum = GrowingSum(try initial(frame, row))
-                guard let elements = try Self.elements(try list(frame, row)) else { return .null }
+                guard let elements = try Self.elements(try source(frame, row)) else { return .null }
+                if summands.count == 1 {
+                    try summands[0].forEachValue(of: elements, frame, row) { value throws(GraphError) in
+                        try sum.add(value, frame)
+                    }
+                    return try sum.result(frame)
+                }
                 for element in elements {
                     try frame.step()
                     frame.locals[local] = element
-                    for summand in summands { try sum.add(try summand(frame, row), frame) }
+                    for summand in summands { try sum.add(try summand.single(frame, row), frame) }
                 }
                 return try sum.result(frame)
             }
@@ -100,7 +106,7 @@ extension ExpressionCompiler {
         let step = try evaluator(result)
         return { frame, row throws(GraphError) in
             let start = try initial(frame, row)
-            guard let elements = try Self.elements(try list(frame, row)) else { return .null }
+            guard let elements = try Self.elements(try source(frame, row)) else { return .null }
             frame.locals[total] = start
             for element in elements {
                 try frame.step()

@@ -183,8 +183,9 @@ extension ExpressionCompiler {
     // MARK: IN
 
     private mutating func contained(_ element: Expression, _ list: Expression) throws(GraphError) -> Predicate {
+        if let counted = counted(element, in: list) { return counted }
         let value = try evaluator(element)
-        let listValue = try evaluator(list)
+        let listValue = try evaluator(ofList: list)
         let number = context.references.listSearch()
         let test: Predicate = { frame, row throws(GraphError) in
             let value = try value(frame, row)

@@ -6,7 +6,7 @@ internal import Storage
 /// execution looks up no variable by its name. Common forms become a single closure.
 struct ExpressionCompiler {
     let context: PlanContext
-    let scope: Scope
+    var scope: Scope
     /// Expressions whose values are already in a slot: grouping keys, aggregates and projected columns.
     var substitutions: [(expression: Expression, slot: Slot)] = []
     /// When this is set, a variable that no substitution covers is an error with this text.
@@ -23,6 +23,10 @@ struct ExpressionCompiler {
     var constantLocalCount: Int?
     /// The variables that expressions around this one bind. The innermost one is last.
     var locals: [(name: String, index: Int, types: TypeSet)] = []
+    /// The number of loops over a path's columns around the form that is being made.
+    var loopDepth = 0
+    /// Set for an expression of the shape ``Compiled/Shape/length(_:)``, which must read that slot.
+    private(set) var countsByList = false
 
     init(_ context: PlanContext, _ scope: Scope) {
         self.context = context
@@ -33,6 +37,8 @@ struct ExpressionCompiler {
     mutating func compile(_ expression: Expression, asWhole: Bool = false) throws(GraphError) -> Compiled {
         slots = []
         let randomCallCount = context.randomCallCount
+        if case .length? = try? shape(expression) { countsByList = true }
+        defer { countsByList = false }
         let composite = asWhole ? nil : try composite(expression)
         let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
         let isRandom = context.randomCallCount > randomCallCount

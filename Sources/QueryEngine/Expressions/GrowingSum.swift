@@ -18,6 +18,8 @@ struct GrowingSum {
     /// Throws what `+` throws in openCypher.
     mutating func add(_ more: Value, _ frame: Frame) throws(GraphError) {
         switch (value, more) {
+        case (.float(let a), .float(let b)): value = .float(a + b)
+        case (.integer(let a), .integer(let b)) where !a.addingReportingOverflow(b).overflow: value = .integer(a + b)
         case (.string, .string), (.string, .integer), (.string, .float):
             try frame.requireRoom(forValueOf: addSaturating(text.utf8.count, more.byteCount))
             text += Converting.text(more)
@@ -47,7 +49,7 @@ struct GrowingSum {
 
 extension ExpressionCompiler {
     /// `a` and `b` of `total + a + b`; nil for other expressions, and when these read the total.
-    mutating func summands(of result: Expression, addedTo total: String) throws(GraphError) -> [Evaluator]? {
+    func summands(of result: Expression, addedTo total: String) throws(GraphError) -> [Expression]? {
         var (first, others) = (result, [Expression]())
         while case .arithmetic(.add, let left, let right) = first.kind {
             try refuseWrongTypes(first)
@@ -56,8 +58,6 @@ extension ExpressionCompiler {
         guard context.rewords, case .variable(let name) = first.kind, codeUnitsEqual(name, total),
             others.allSatisfy({ !$0.variables.contains(total) && $0.first(where: \.looksAround) == nil })
         else { return nil }
-        var evaluators: [Evaluator] = []
-        for other in others { evaluators.append(try evaluator(other)) }
-        return evaluators
+        return others
     }
 }

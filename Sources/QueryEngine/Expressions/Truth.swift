@@ -24,6 +24,17 @@ enum Truth: UInt8, Sendable {
     }
 }
 
+extension Expression.Quantifier {
+    /// The answer for some elements. A hit is one whose condition is true, or for `all` one whose condition is false.
+    func truth(hitCount: Int, hasUnknown: Bool) -> Truth {
+        if isDecided(hitCount: hitCount) { return Truth(self == .any) }
+        return hasUnknown ? .unknown : Truth(self == .single ? hitCount == 1 : self != .any)
+    }
+
+    /// Whether further elements cannot change the answer.
+    func isDecided(hitCount: Int) -> Bool { hitCount > (self == .single ? 1 : 0) }
+}
+
 /// The comparisons of values in both dialects.
 enum Comparing {
     /// `a = b` in openCypher. Unknown when the answer depends on a null.

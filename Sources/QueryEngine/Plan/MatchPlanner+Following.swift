@@ -13,11 +13,10 @@ extension MatchPlanner {
         } else if let part = edge.pattern.repeated {
             let near = bound.contains(edge.from) ? edge.from : edge.to
             let stretch = try stretch(edge, repeating: part, isReversed: near != edge.from)
-            planner.steps.append(
-                .repetition(
-                    .init(
-                        from: graph.vertices[near].slot, stretch: stretch,
-                        unique: uniqueness(index, near).map(\.slot))))
+            var repetition = Step.Repetition(
+                from: graph.vertices[near].slot, stretch: stretch, unique: uniqueness(index, near).map(\.slot))
+            if repetition.isOfOneRelationship { repetition.hops = makeHopColumns(index) }
+            planner.steps.append(.repetition(repetition))
         } else if isBound(edge: index) {
             planner.steps.append(
                 .endpoints(
@@ -44,6 +43,7 @@ extension MatchPlanner {
                 settlePairs(&tests, of: index, isReversed: !fromStart)
                 if !tests.conditions.isEmpty { expansion.hopTests = tests }
                 expansion.lengthBound = try lengthBound(index)
+                expansion.hops = makeHopColumns(index)
             }
             planner.steps.append(.expand(expansion))
         }
@@ -94,7 +94,12 @@ extension MatchPlanner {
         let foundLater = graph.names.subtracting(available)
         for (index, condition) in conditions.enumerated()
         where !condition.isSettled && (condition.isOfPattern || start != nil && planner.options.mergesRows) {
-            guard let each = condition.expression.testOfEach(path: path?.name, relationships: edge.name),
+            let (whole, leftOut) =
+                start != nil && path?.edges.count == 1
+                ? condition.expression.overAllNodes : (condition.expression, (false, false))
+            let isReversed = start != graph.vertices[edge.from].slot
+            let (skipsStart, skipsEnd) = isReversed ? (leftOut.1, leftOut.0) : leftOut
+            guard let each = whole.testOfEach(path: path?.name, relationships: edge.name),
                 each.predicate.variables.subtracting([each.variable]).isDisjoint(with: foundLater)
             else { continue }
             func compile(_ slot: Slot) throws(GraphError) -> CompiledPredicate {
@@ -105,9 +110,17 @@ extension MatchPlanner {
                 return try compiler.compilePredicate(each.predicate)
             }
             // What is wrong with the condition shows when it is compiled as it stands.
-            guard let test = try? compile(each.isNode ? tests.to : tests.relationship), !test.isRandom else { continue }
+            guard var test = try? compile(!each.isNode ? tests.relationship : skipsEnd ? tests.from : tests.to),
+                !test.isRandom
+            else { continue }
+            if skipsStart, skipsEnd {
+                // The first hop passes a condition that reads the one before it.
+                let previous = tests.previous ?? planner.context.slot(.relationship)
+                tests.previous = previous
+                test.slots.insert(previous)
+            }
             tests.conditions.append(test)
-            if each.isNode {
+            if each.isNode, !skipsStart, !skipsEnd {
                 guard let start else { continue }
                 planner.steps.append(.filter(try compile(start), isLenient: false))
             }
@@ -183,5 +196,35 @@ extension MatchPlanner {
         if a.shortest != .none || b.shortest != .none { return false }
         if a.pattern.types.isEmpty || b.pattern.types.isEmpty { return true }
         return a.pattern.types.contains { type in b.pattern.types.contains { codeUnitsEqual($0, type) } }
+    }
+}
+
+extension Expression {
+    /// For a quantifier over `nodes(p)` without its first node or its last one, the same over all nodes, and which of the two it
+    /// has left out. Another condition stays as it is.
+    fileprivate var overAllNodes: (Expression, leftOut: (Bool, Bool)) {
+        if case .not(let inner) = kind {
+            let (whole, leftOut) = inner.overAllNodes
+            return (Expression(.not(whole), at: offset), leftOut)
+        }
+        guard case .quantifier(let quantifier, let variable, let list, let predicate) = kind,
+            let (whole, leftOut) = list.withoutEnds, case .function("nodes", _, _) = whole.kind
+        else { return (self, (false, false)) }
+        return (
+            Expression(.quantifier(quantifier, variable: variable, list: whole, predicate: predicate), at: offset),
+            leftOut
+        )
+    }
+
+    /// The list from which `tail(list)` or `list[1..-1]` takes its elements, and whether it leaves out the first and the last.
+    private var withoutEnds: (Expression, (Bool, Bool))? {
+        if case .function("tail", false, let lists) = kind, lists.count == 1 { return (lists[0], (true, false)) }
+        guard case .slice(let list, let from, let to) = kind else { return nil }
+        switch (from?.kind ?? .literal(.integer(0)), to?.kind) {
+        case (.literal(.integer(let first)), nil) where first == 1: return (list, (true, false))
+        case (.literal(.integer(let first)), .literal(.integer(-1))?) where 0...1 ~= first:
+            return (list, (first == 1, true))
+        default: return nil
+        }
     }
 }

@@ -19,6 +19,8 @@ struct MatchPlanner {
     var soughtEdges: Set<Int> = []
     /// The edges that have been followed.
     var done: Set<Int> = []
+    /// ``Step/Expansion/hops`` for those that have them.
+    var hopColumns: [Int: PathColumns] = [:]
     var conditions: [Condition] = []
     /// While an optional part is planned, the names that had a value before it. Only Cypher 1.8 has optional parts
     /// inside a pattern.
@@ -106,22 +108,6 @@ struct MatchPlanner {
         }
         try addPaths()
         try test(isEnd: true)
-    }
-
-    /// Builds the named paths whose nodes and relationships have all been found.
-    mutating func addPaths() throws(GraphError) {
-        for path in graph.paths where !available.contains(path.name) && done.isSuperset(of: path.edges) {
-            planner.steps.append(step(building: path))
-            available.insert(path.name)
-        }
-    }
-
-    func step(building path: PatternGraph.NamedPath) -> Step {
-        .path(
-            path.slot,
-            .init(
-                nodes: path.vertices.map { graph.vertices[$0].slot },
-                relationships: path.edges.map { graph.edges[$0].slot }))
     }
 
     // MARK: Conditions

@@ -11,7 +11,7 @@ struct PhysicalPlanner {
     func operators(_ steps: [Step], needed: Set<Slot>) -> [any OperatorPlan] {
         // The steps of the whole plan have been rewritten before. Those of plans inside it are rewritten here.
         var steps = steps.rewritten(needed: needed, context.options)
-        if context.rewords { steps = steps.withoutUnreadRelationships(needed: needed) }
+        if context.rewords { steps = steps.withoutUnreadRelationships(needed: needed).makingPathsLate(needed: needed) }
         let live = steps.liveSlots(after: needed)
         var result: [any OperatorPlan] = []
         var index = 0
@@ -296,7 +296,7 @@ struct PhysicalPlanner {
         if expansion.length != nil {
             return VariableLengthExpandPlan(
                 expansion: expansion, types: types, isRelationshipNeeded: isRelationshipNeeded,
-                isEndNeeded: after.contains(expansion.to),
+                isEndNeeded: after.contains(expansion.to), hops: HopColumn.all(of: expansion, needed: after),
                 carried: carried.filter { $0 != expansion.to })
         }
         if expansion.isInto {

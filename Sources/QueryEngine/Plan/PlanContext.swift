@@ -30,6 +30,8 @@ final class PlanContext {
     var partsWrite = false
     /// Behind LOAD CSV, the slots with the results of `linenumber()` and `file()`, by these names.
     var loadedRow: [String: Slot] = [:]
+    /// By their slots, the lists of the aggregations whose planners have not finished yet.
+    var collectedLists: [Slot: CollectedList] = [:]
     /// Counts calls of functions and procedures that may return something else each time.
     var randomCallCount = 0
     private(set) var slotCount = 0

@@ -28,7 +28,9 @@ extension Planner {
         let hasComma = zip(parts, parts.dropFirst()).contains { $0.matchNumber == $1.matchNumber }
         if planner.hasCartesianProduct, hasComma { context.notify(.cartesianProduct, at: offset) }
         if isOptional {
-            let nulls = scope.variables.filter { outer.find($0.name) == nil }.map(\.slot)
+            let own = scope.variables.filter { outer.find($0.name) == nil }
+            for variable in own { scope.describe(variable.name) { $0.columns = nil } }
+            let nulls = own.map(\.slot)
             steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]
         } else if context.dialect == .cypher9 {
             for path in graph.paths {

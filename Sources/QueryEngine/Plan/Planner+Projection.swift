@@ -82,7 +82,7 @@ extension Planner {
                 variables.append(
                     Variable(
                         name: item.name, slot: known.slot, type: known.type, types: known.types, size: known.size,
-                        entities: known.entities))
+                        entities: known.entities, columns: known.columns))
                 continue
             }
             let slot = context.slot(.value)
@@ -124,6 +124,7 @@ extension Planner {
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
         context.loadedRow = [:]
+        if context.rewords { noteCollectedLists(aggregates, keys, substitutions) }
         let sizes = context.rewords ? addSizes(of: aggregates, &substitutions) : [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {

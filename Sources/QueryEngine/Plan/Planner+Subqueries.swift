@@ -104,13 +104,7 @@ extension Planner {
     }
 
     private func add(_ name: String, in slot: Slot) {
-        let type: VariableType =
-            switch slot.holding {
-            case .node: .node
-            case .relationship: .relationship
-            case .value: .any
-            }
-        scope.add(Variable(name: name, slot: slot, type: type))
+        scope.add(Variable(name: name, slot: slot, type: VariableType(slot.holding)))
     }
 
     private var visibleScope: Scope {

@@ -224,6 +224,7 @@ final class Planner {
                 sortOnlyGroupLeaders(for: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])
             }
         }
+        addCountsOfCollectedLists()
     }
 
     /// Notes whether the expressions of a clause read from the graph.

@@ -123,7 +123,7 @@ struct RowMerging {
     private func onePath(_ index: Int) -> Step? {
         guard case .expand(var expansion) = steps[index], expansion.isInto, let length = expansion.length,
             (length.minimum ?? 1) <= 1, expansion.unique.isEmpty, expansion.hopTests == nil, merges[index + 1],
-            !live[index + 1].contains(expansion.relationship)
+            live[index + 1].isDisjoint(with: expansion.pathSlots)
         else { return nil }
         expansion.wantsOnePath = true
         return .expand(expansion)
@@ -170,7 +170,7 @@ struct RowMerging {
                             isReported: step >= length.lowerBound))
                     hopOfRelationship[expansion.relationship, default: []].append(position)
                 }
-                produced.formUnion([expansion.relationship, expansion.to])
+                produced.formUnion(expansion.pathSlots + [expansion.to])
                 from = expansion.to
             } else {
                 break
@@ -230,7 +230,7 @@ struct RowMerging {
             expansion.hopTests?.previous == nil,
             steps[index].isRowByRow, merges[index + 1],
             length.maximum ?? 1 >= 1, length.maximum != 1 || length.minimum == 0,
-            !live[index + 1].contains(expansion.relationship)
+            live[index + 1].isDisjoint(with: expansion.pathSlots)
         else { return nil }
         let hop = Step.DistinctWalk.Hop(
             direction: expansion.direction, types: expansion.types, comparable: [], patternStart: 0, filters: [],

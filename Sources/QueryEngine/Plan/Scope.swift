@@ -7,6 +7,15 @@ enum VariableType: Sendable {
     /// Any other value. The variable's `types` may say more.
     case any
 
+    /// The type of a variable that is only known by its slot.
+    init(_ holding: Slot.Holding) {
+        switch holding {
+        case .node: self = .node
+        case .relationship: self = .relationship
+        case .value: self = .any
+        }
+    }
+
     var text: String {
         switch self {
         case .node: "a node"
@@ -37,6 +46,8 @@ struct Variable: Sendable {
     /// For a path that is never null, the slots of its parts. They tell its length and its ends, so the path itself may not
     /// be needed.
     var path: Step.PathShape?
+    /// For a path, or a list of its nodes or relationships, the columns that have these. Never for one that may be null.
+    var columns: PathColumns?
     /// For a relationship that is never null, the slots of its nodes.
     var ends: (start: Slot, end: Slot)?
     /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
@@ -46,8 +57,9 @@ struct Variable: Sendable {
 
     init(
         name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false, size: Slot? = nil,
-        entities: VariableType? = nil
+        entities: VariableType? = nil, columns: PathColumns? = nil
     ) {
+        self.columns = columns
         self.size = size
         self.entities = entities
         self.name = name
@@ -91,7 +103,13 @@ struct Scope: Sendable {
     /// ``Variable/entities`` for the value of an expression.
     func entities(in list: Expression) -> VariableType? {
         switch list.kind {
-        case .variable(let name): return find(name)?.entities
+        case .variable(let name):
+            guard let own = find(name), own.type != .path else { return nil }
+            return own.columns?.all.first.map { VariableType($0.holding) } ?? own.entities
+        case .function("nodes", _, _): return .node
+        case .function("relationships", _, let arguments):
+            guard case .variable(let name)? = arguments.first?.kind, find(name)?.type == .path else { return nil }
+            return .relationship
         case .slice(let whole, _, _): return entities(in: whole)
         case .function("collect", _, let arguments):
             guard case .variable(let name)? = arguments.first?.kind, let own = find(name), own.slot.isID else {

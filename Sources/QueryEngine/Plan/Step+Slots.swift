@@ -89,13 +89,13 @@ extension Step {
         case .forEach: return []
         case .call(let call): return Set(call.outputs.map(\.slot))
         case .shortestPath(let step): return [step.relationships]
-        case .repetition(let step): return step.stretch.writes
+        case .repetition(let step): return step.stretch.writes.union(step.hops?.all ?? [])
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
         case .join(let join): return join.part.reduce(into: [join.slot]) { $0.formUnion($1.writes) }
         case .distinctWalk(let walk): return walk.distance.map { [walk.to, $0] } ?? [walk.to]
         case .expand(let expansion):
-            return expansion.isInto ? [expansion.relationship] : [expansion.relationship, expansion.to]
+            return Set(expansion.pathSlots + (expansion.isInto ? [] : [expansion.to]))
         case .endpoints(let ends):
             var slots: Set<Slot> = []
             if !ends.isFromBound { slots.insert(ends.from) }

@@ -254,6 +254,8 @@ indirect enum Step: Sendable {
         var used: [UsedRelationship] = []
         /// For a variable length, whether the slot gets the number of the relationships instead of their list.
         var tellsOnlyLength = false
+        /// For a short variable length, columns for each relationship and the node behind it, in the order of the pattern.
+        var hops: PathColumns?
     }
 
     /// Expansions one after the other, of which only the distinct nodes at the end are needed.
@@ -311,6 +313,7 @@ indirect enum Step: Sendable {
     struct PathShape: Sendable {
         let nodes: [Slot]
         let relationships: [Slot]
+        var columns: PathColumns?
     }
 
     struct SortKey: Sendable {

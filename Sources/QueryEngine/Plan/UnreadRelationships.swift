@@ -6,7 +6,7 @@ extension [Step] {
     /// With more of them, reading the ids costs less than comparing nodes.
     private static let usedCountMaximum = 4
 
-    /// The last of all rewrites, because the others know neither of its forms.
+    /// It comes behind the other rewrites, because these know neither of its forms.
     func withoutUnreadRelationships(needed: Set<Slot>) -> [Step] {
         var (steps, live) = (self, needed)
         guard

@@ -31,9 +31,10 @@ extension ExpressionCompiler {
         return .ofProperty(slot, key: context.references.name(.propertyKey, found), evaluate)
     }
 
-    private func form(_ expression: Expression) -> VectorExpression? {
+    func form(_ expression: Expression) -> VectorExpression? {
         if let slot = substitution(expression) { return column(slot) }
         if let constant = constant(expression) { return .constant(constant) }
+        if let loop = loopForm(expression) { return loop }
         switch expression.kind {
         case .variable(let name): return scope.find(name).flatMap { column($0.slot) }
         case .property(let subject, let key, _):
@@ -177,9 +178,12 @@ extension ExpressionCompiler {
     }
 
     // Only the slots that the compiled expression reads are sure to have rows.
-    private func column(_ slot: Slot) -> VectorExpression? { !slot.isID && slots.contains(slot) ? .column(slot) : nil }
+    private func column(_ slot: Slot) -> VectorExpression? {
+        guard !slot.isID, slots.contains(slot) else { return nil }
+        return slot.index < 0 ? .total(slot) : .column(slot)
+    }
 
-    private func entity(_ expression: Expression) -> Slot? {
+    func entity(_ expression: Expression) -> Slot? {
         (try? entitySlot(expression)).flatMap { slots.contains($0) ? $0 : nil }
     }
 
@@ -213,7 +217,7 @@ extension Expression {
     fileprivate var meansTheSameIn18: Bool {
         switch kind {
         case .literal, .parameter, .variable, .property, .hasLabels, .compare, .and, .or, .not, .arithmetic,
-            .stringMatch:
+            .stringMatch, .in, .list, .function("type", _, _), .function("id", _, _):
             children.allSatisfy(\.meansTheSameIn18)
         default: false
         }

@@ -135,7 +135,7 @@ struct RowNumbering {
     }
 
     /// The value of a key in one of the rows that were numbered last.
-    func value(ofKey key: Int, _ row: Int, _ frame: Frame) -> Value {
+    private func value(ofKey key: Int, _ row: Int, _ frame: Frame) -> Value {
         switch sources[key] {
         case .slot(let slot): frame.batch.value(slot, row)
         case .vector(let vector): vector.value(row)
@@ -147,14 +147,15 @@ struct RowNumbering {
 
     /// The same for all of ``newRows``. Combinations share the strings of a later key that has far fewer values.
     mutating func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
-        guard key > 0, tables[2 * key - 1].count * 4 < count else {
+        let index = index(ofKey: key)
+        guard index > 0, tables[2 * index - 1].count * 4 < count else {
             if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
             return newRows.map { value(ofKey: key, $0, frame) }
         }
-        var known = exchange(&strings[key - 1], with: [])
-        defer { strings[key - 1] = known }
-        known += repeatElement(nil, count: tables[2 * key - 1].count - known.count)
-        return newRows.map { [numbers = others[key - 1]] row in
+        var known = exchange(&strings[index - 1], with: [])
+        defer { strings[index - 1] = known }
+        known += repeatElement(nil, count: tables[2 * index - 1].count - known.count)
+        return newRows.map { [numbers = others[index - 1]] row in
             if let string = known[numbers[row]] { return .string(string) }
             let value = value(ofKey: key, row, frame)
             if case .string(let string) = value { known[numbers[row]] = string }
@@ -171,10 +172,10 @@ struct RowNumbering {
     var isExact: Bool { tables.allSatisfy(\.isExact) }
 
     /// Whether a key has been null in any row. That does not tell of a slot with entities.
-    func hasNull(key: Int) -> Bool {
-        let index = key + memories.count - sources.count
-        return tables[max(0, 2 * index - 1)].hasNull
-    }
+    func hasNull(key: Int) -> Bool { tables[max(0, 2 * index(ofKey: key) - 1)].hasNull }
+
+    /// The place of a key among all, of which the first may be the groups.
+    private func index(ofKey key: Int) -> Int { key + memories.count - sources.count }
 
     /// Whether the value of a key is null in a row.
     func isNull(key: Int, _ row: Int, _ frame: Frame) -> Bool {

@@ -166,14 +166,20 @@ extension Vector {
             let (p, q, wholes) = (a.numbers, b.numbers, (a.wholes, b.wholes))
             produce(.mixed, x.count) { Int64(bitPattern: (takesFirst($0) ? p : q)[$0].bitPattern) }
             for row in x.rows { cells.lengths[row] = (takesFirst(row) ? wholes.0 : wholes.1)[row] }
+            if a.hasNulls || b.hasNulls {
+                for row in x.rows where (takesFirst(row) ? x : y).isNull[row] { cells.lengths[row] = 0 }
+            }
         } else {
             produce(a.kind, x.count) { takesFirst($0) ? x.words[$0] : y.words[$0] }
             guard accepts(b.kind) else { return false }
-            if kind == .text || kind == .mixed {
+            if kind == .text || kind == .mixed || kind == .null {
                 for row in x.rows { cells.lengths[row] = (takesFirst(row) ? x : y).lengths[row] }
             }
         }
-        if a.hasNulls || b.hasNulls { for row in x.rows where (takesFirst(row) ? x : y).isNull[row] { setNull(row) } }
+        guard a.hasNulls || b.hasNulls else { return true }
+        let isNull = cells.isNull
+        for row in x.rows { isNull[row] = (takesFirst(row) ? x.isNull : y.isNull)[row] }
+        hasNulls = x.rows.contains { isNull[$0] }
         return true
     }
 

@@ -14,6 +14,8 @@ struct VectorEvaluator {
     private var properties: [(slot: Slot, key: Int, vector: Vector)] = []
     /// The lists that IN has looked into.
     private var sets: [ListSet] = []
+    /// The totals of the loops around the expression that is being computed.
+    var totals: [(slot: Slot, vector: Vector)] = []
     private static let keptCapacity = 1 << 12
 
     /// Begins with other rows. Earlier results are no longer valid.
@@ -40,9 +42,22 @@ struct VectorEvaluator {
         return vector
     }
 
-    private mutating func compute(_ expression: VectorExpression, _ frame: Frame) -> Vector? {
-        if case .property(let slot, let key) = expression {
+    /// How many results there are by now.
+    var mark: (vectorCount: Int, propertyCount: Int) { (usedCount, properties.count) }
+
+    /// Lets later results have the memory of those that came after a mark.
+    mutating func release(to mark: (vectorCount: Int, propertyCount: Int)) {
+        usedCount = mark.vectorCount
+        properties.removeLast(properties.count - mark.propertyCount)
+    }
+
+    mutating func compute(_ expression: VectorExpression, _ frame: Frame) -> Vector? {
+        switch expression {
+        case .property(let slot, let key):
             for known in properties where known.slot == slot && known.key == key { return known.vector }
+        case .reduced(let start, let total, let rounds): return reduce(start, total: total, rounds, frame)
+        case .total(let slot): return totals.last { $0.slot == slot }?.vector
+        default: break
         }
         let result = nextVector()
         guard fill(result, expression, frame) else { return nil }
@@ -52,7 +67,7 @@ struct VectorEvaluator {
         return result
     }
 
-    private mutating func nextVector() -> Vector {
+    mutating func nextVector() -> Vector {
         if usedCount == vectors.count { vectors.append(Vector()) }
         usedCount += 1
         return vectors[usedCount - 1]
@@ -84,7 +99,8 @@ struct VectorEvaluator {
         case .label(let slot, let name):
             frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
             return true
-        case .ofKind: return false
+        case .ofKind, .reduced, .total: return false
+        case .counted(let quantifier, let rounds): return count(quantifier, rounds, frame, into: result)
         case .ofProperty(_, _, let evaluate):
             result.begin(.null, count: frame.batch.rowCount)
             return result.cells.rows.allSatisfy { row in

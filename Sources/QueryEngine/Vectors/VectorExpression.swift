@@ -33,6 +33,12 @@ indirect enum VectorExpression: Sendable {
     /// Whether a condition is true for any element of a constant list, or for all. It finds the element in a local variable
     /// of the frame.
     case quantified(isAny: Bool, VectorExpression, local: Int, list: Evaluator)
+    /// A quantifier over the columns of a path. Without one, the number of entities for which the condition is true.
+    case counted(Expression.Quantifier?, [Round])
+    /// `reduce` over the columns of a path, with its first total.
+    case reduced(VectorExpression, total: Slot, [Round])
+    /// The total so far of such a `reduce`.
+    case total(Slot)
     case isNull(VectorExpression)
     /// The second where the first is true, else the third.
     case choice(VectorExpression, VectorExpression, VectorExpression)
@@ -82,7 +88,11 @@ indirect enum VectorExpression: Sendable {
     /// Whether a test holds for all expressions whose vectors it needs.
     func allOperands(_ test: (VectorExpression) -> Bool) -> Bool {
         switch self {
-        case .constant, .column, .property, .entry, .label, .ofKind, .ofProperty, .degree, .connected, .rowCount: true
+        case .constant, .column, .property, .entry, .label, .ofKind, .ofProperty, .degree, .connected, .rowCount,
+            .total:
+            true
+        case .counted(_, let rounds): rounds.allSatisfy { test(.column($0.column)) && test($0.body) }
+        case .reduced(let start, _, let rounds): test(start) && test(.counted(nil, rounds))
         case .call(_, let arguments): arguments.allSatisfy(test)
         case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): test(a)
         case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
@@ -122,9 +132,13 @@ indirect enum VectorExpression: Sendable {
     /// The same with other expressions in place of some columns; nil when a part needs such a column itself, or may.
     func replacingColumns(_ replacement: (Slot) -> VectorExpression?) -> VectorExpression? {
         var needsColumn = false
+        func newRound(_ round: Round) -> Round { Round(column: round.column, body: new(round.body)) }
         func new(_ expression: VectorExpression) -> VectorExpression {
             switch expression {
-            case .constant, .property, .label, .ofKind, .ofProperty, .degree, .connected: return expression
+            case .constant, .property, .label, .ofKind, .ofProperty, .degree, .connected, .total: return expression
+            case .counted(let quantifier, let rounds): return .counted(quantifier, rounds.map(newRound))
+            case .reduced(let start, let total, let rounds):
+                return .reduced(new(start), total: total, rounds.map(newRound))
             case .column(let slot): return replacement(slot) ?? expression
             case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
             case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))

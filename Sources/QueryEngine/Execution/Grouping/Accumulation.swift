@@ -18,6 +18,8 @@ protocol Accumulation {
     mutating func add(_ numbers: Vector.Numbers) throws(GraphError)
     /// Adds a string by its UTF-8 bytes.
     mutating func add(text: UnsafeRawBufferPointer) throws(GraphError)
+    /// Prepares for so many more values.
+    mutating func reserve(_ count: Int)
     /// Adds what another one has made of later rows.
     mutating func absorb(_ other: Self) throws(GraphError)
     /// - Parameter parameter: the second argument of the aggregate, if it has one and there were rows.
@@ -30,6 +32,9 @@ protocol Accumulation {
     static func add(numbers: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
     static func add(numbers: Vector, times: Int, _ groups: Groups, to states: inout States) throws(GraphError)
     static func add(texts: Vector, _ groups: Groups, to states: inout States) throws(GraphError)
+    static func add(
+        entities: ContiguousArray<UInt64>, _ holding: Slot.Holding, _ groups: Groups, to states: inout States)
+        throws(GraphError)
     static func absorb(_ others: States, _ groups: ContiguousArray<Int>, into states: inout States) throws(GraphError)
     static func appendResults(
         _ states: inout States, _ groups: Range<Int>, _ parameter: Value?, to values: inout ContiguousArray<Value>
@@ -79,6 +84,23 @@ extension Accumulation {
             }
         }
     }
+
+    static func add(
+        entities: ContiguousArray<UInt64>, _ holding: Slot.Holding, _ groups: Groups, to states: inout States
+    ) throws(GraphError) {
+        var start = 0
+        while start < entities.count {
+            let group = groups?[start] ?? 0
+            let end = groups?[start...].firstIndex { $0 != group } ?? entities.count
+            states[group].reserve(end - start)
+            for id in entities[start..<end] where id != noID {
+                try states[group].add(holding == .node ? .node(NodeID(id)) : .relationship(RelationshipID(id)))
+            }
+            start = end
+        }
+    }
+
+    func reserve(_ count: Int) {}
 
     mutating func add(integer: Int64, times: Int) throws(GraphError) {
         for _ in 0..<times { try add(integer: integer) }

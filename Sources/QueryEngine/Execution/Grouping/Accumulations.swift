@@ -249,12 +249,16 @@ struct Collected: Accumulation {
 
     mutating func add(_ numbers: Vector.Numbers) {
         let cells = numbers.cells
-        if values.isEmpty { values.reserveCapacity(cells.count) }
+        reserve(cells.count)
+        if !texts.isEmpty { makeValuesOfTexts() }
         for row in cells.rows where !cells.isNull[row] {
-            add(numbers.areFloats ? .float(cells.float(row)) : .integer(cells.words[row]))
+            values.append(numbers.areFloats ? .float(cells.float(row)) : .integer(cells.words[row]))
         }
     }
 
+    mutating func reserve(_ count: Int) { if values.isEmpty { values.reserveCapacity(count) } }
+
+    @inline(__always)
     mutating func add(_ value: Value) {
         if !texts.isEmpty { makeValuesOfTexts() }
         values.append(value)

@@ -51,6 +51,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     private let empty: State
     private var states: ContiguousArray<State> = []
     private var seen: RowNumbering
+    private var strings = StringCache()
     private var parameter: Value?
     private var heldByteCount = 0
     private let ignoresWeights: Bool
@@ -69,10 +70,14 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         if parameter == nil { parameter = try aggregate.parameter?.evaluate(frame, 0) }
         if aggregate.isDistinct {
             try seen.number(argument.keyParts, within: groups, frame, &vectors)
-            for row in seen.newRows {
-                let value = argument.isKeyOfParts ? try argument.evaluate(frame, row) : seen.value(ofKey: 0, row, frame)
+            let values = argument.isKeyOfParts ? nil : seen.newValues(ofKey: 0, frame)
+            for (place, row) in seen.newRows.enumerated() {
+                let value = if let values { values[place] } else { try argument.evaluate(frame, row) }
                 try add(value, groups?[row] ?? 0, frame)
             }
+        } else if State.keepsValues, case .slot(let slot) = argument.shape, slot.isID {
+            try hold(frame.batch.rowCount * MemoryLayout<Value>.stride, frame)
+            try State.add(entities: frame.batch.columns[slot.index].ids, slot.holding, groups, to: &states)
         } else if let runs = frame.batch.runs, runs.has(argument) {
             if let vector = runs.evaluate(argument, frame) { return try add(vector, groups, frame) }
             try runs.forEachValue(argument, frame) { row, value throws(GraphError) in
@@ -99,7 +104,11 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         if isWeighed, vector.isNumeric { return try State.add(numbers: vector, times: weight, groups, to: &states) }
         if vector.kind == .text, !isWeighed {
             try hold(cells.rows.reduce(0) { $0 + 48 + cells.lengths[$1] }, frame)
-            return try State.add(texts: vector, groups, to: &states)
+            guard State.keepsValues, strings.isUseful else { return try State.add(texts: vector, groups, to: &states) }
+            for row in cells.rows where !cells.isNull[row] {
+                try State.add(strings.value(cells.text(row)), groups?[row] ?? 0, to: &states)
+            }
+            return
         }
         guard vector.hasOnlyNumbers, !isWeighed else {
             for row in cells.rows { try add(vector.value(row), groups?[row] ?? 0, frame) }
@@ -130,7 +139,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     override func reset() {
         State.clear(&states, keepingAtMost: keptCount)
         seen.removeAll()
-        (parameter, heldByteCount) = (nil, 0)
+        (parameter, heldByteCount, strings) = (nil, 0, StringCache())
     }
 }
 

@@ -5,7 +5,10 @@ final class HopFilter {
     private let tests: Step.HopTests
     private let frame: Frame
     private let imports: [Slot]
+    /// All that the batch has, and the two that the walk gets back.
     private let slots: [Slot]
+    private let results: [Slot]
+    private let readsStart: Bool
     private let hops: Batch
     private var filter = RowFilter()
 
@@ -13,7 +16,10 @@ final class HopFilter {
         self.tests = tests
         self.frame = frame
         imports = Array(tests.imports)
-        slots = imports + tests.slots
+        let readsStart = tests.conditions.contains { $0.slots.contains(tests.from) }
+        self.readsStart = readsStart
+        slots = imports + tests.slots.filter { readsStart || $0 != tests.from }
+        results = [tests.relationship, tests.to]
         hops = Batch(slotCount: frame.slotCount)
     }
 
@@ -26,16 +32,16 @@ final class HopFilter {
     ) throws(GraphError) {
         if neighbours.isEmpty { return }
         hops.rowCount = neighbours.count
-        hops.columns[tests.from.index].ids.append(contentsOf: repeatElement(node, count: hops.rowCount))
+        if readsStart { hops.columns[tests.from.index].ids += repeatElement(node, count: hops.rowCount) }
         if let outer { hops.append(outer.row, of: outer.batch, imports, count: hops.rowCount) }
         if let slot = tests.previous {
             hops.columns[slot.index].ids.append(contentsOf: repeatElement(previous ?? noID, count: hops.rowCount))
         }
         swap(&hops.columns[tests.to.index].ids, &neighbours)
         swap(&hops.columns[tests.relationship.index].ids, &relationships)
-        for condition in tests.conditions {
+        for (index, condition) in tests.conditions.enumerated() {
             if previous == nil, let slot = tests.previous, condition.slots.contains(slot) { continue }
-            try filter.keep(hops, slots, where: condition, frame)
+            try filter.keep(hops, index == tests.conditions.count - 1 ? results : slots, where: condition, frame)
         }
         swap(&hops.columns[tests.to.index].ids, &neighbours)
         swap(&hops.columns[tests.relationship.index].ids, &relationships)

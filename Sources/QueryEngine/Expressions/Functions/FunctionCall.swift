@@ -38,7 +38,10 @@ extension ExpressionCompiler {
                 at: argument.offset)
         }
         if let slot = context.loadedRow[name] { return read(slot) }
+        if let count = evaluator(ofCount: expression) { return count }
         if name == "length", let length = try length(ofPath: arguments[0]) { return length }
+        if name == "size", let size = counted(size: arguments[0]) { return size }
+        if columns(of: expression) != nil { return try evaluator(ofList: expression) }
         var evaluators: [Evaluator] = []
         for argument in arguments { evaluators.append(try evaluator(argument)) }
         switch function.body {

@@ -114,27 +114,42 @@ extension Function {
             try frame.requireRoom(forValueOf: text.unicodeScalars.count * characterByteCount)
             return text.unicodeScalars.map { .string(String(Character($0))) }
         }
+        var text = text
+        return try text.withUTF8 { bytes in
+            Result { () throws(GraphError) in try split(bytes: UnsafeRawBufferPointer(bytes), by: delimiters, frame) }
+        }.get()
+    }
+
+    /// - Parameter delimiters: none of them may be empty.
+    private static func split(bytes: UnsafeRawBufferPointer, by delimiters: [String], _ frame: Frame) throws(GraphError)
+        -> [Value]
+    {
         var parts: [Value] = []
+        parts.reserveCapacity(4)
         var byteCount = 0
         var start = 0
         func take(_ end: Int) throws(GraphError) {
-            let value = Value.string(String(part(of: text, start..<end)))
+            let value = frame.strings.value(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
             byteCount = addSaturating(byteCount, value.byteCount)
             try frame.requireRoom(forValueOf: byteCount)
             parts.append(value)
         }
+        func find(_ delimiter: String) -> Int {
+            var delimiter = delimiter
+            return delimiter.withUTF8 { bytes.offset(of: UnsafeRawBufferPointer($0), from: start) } ?? .max
+        }
         // Where each delimiter comes next. Each is searched for only once in the whole text.
-        var next = delimiters.map { firstOffset(of: $0, in: text) ?? .max }
+        var next = delimiters.map(find)
         while true {
             try frame.step(max(1, delimiters.count))
             for index in next.indices where next[index] < start {
-                next[index] = firstOffset(of: delimiters[index], in: text, from: start) ?? .max
+                next[index] = find(delimiters[index])
             }
             guard let found = next.min(), found < .max, let index = next.firstIndex(of: found) else { break }
             try take(found)
             start = found + delimiters[index].utf8.count
         }
-        try take(text.utf8.count)
+        try take(bytes.count)
         return parts
     }
 }
