@@ -1,4 +1,5 @@
 // swift-tools-version:6.2
+import Foundation
 import PackageDescription
 
 // The module graph of docs/internals/architecture.md: a target depends only on targets above it.
@@ -323,9 +324,18 @@ if withBenchmarks && !coreOnly {
 var products: [Product] = [.library(name: "Martlet", targets: ["Martlet"])]
 if !coreOnly { products.append(.library(name: "MartletBackup", targets: ["Backup"])) }
 
-// The sanitizer's build has only the two targets whose tests it runs, and what these need.
+// The sanitizer's build has only the files whose tests it runs, and what these need.
 if sanitizesThreads {
-    var needed: Set = ["StorageTests", "QueryEngineTests"]
+    let files = [
+        "StorageTests": ["ConcurrencyTests.swift"], "QueryEngineTests": ["VectorTests.swift", "Support.swift"],
+    ]
+    for target in targets {
+        guard let wanted = files[target.name] else { continue }
+        let all = try FileManager.default.contentsOfDirectory(
+            atPath: "\(Context.packageDirectory)/Tests/\(target.name)")
+        target.exclude = all.filter { !wanted.contains($0) }
+    }
+    var needed = Set(files.keys)
     for target in targets.reversed() where needed.contains(target.name) {
         for case .byNameItem(let name, _) in target.dependencies { needed.insert(name) }
     }
