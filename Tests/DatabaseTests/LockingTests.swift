@@ -126,6 +126,31 @@ import Testing
         await test.database.close()
     }
 
+    /// The other holder comes and goes between the snapshot and the lock, and leaves the locked node as it is.
+    @Test(arguments: [false, true])
+    func bodyThatLocksSeesWhatTheLastHolderLeft(failsWithoutUser: Bool) async throws {
+        let (test, tries) = (try TestDatabase(), Notes())
+        _ = try await test.database.write { tx throws(GraphError) in
+            tries.note("try")
+            if tries.all.count == 1 {
+                onThreads([
+                    {
+                        _ = try? test.database.writeBlocking { other throws(GraphError) in
+                            try other.acquireWriteLock(on: NodeID(0))
+                            _ = try other.createNode(labels: ["User"])
+                        }
+                    }
+                ])
+            }
+            try tx.acquireWriteLock(on: NodeID(0))
+            if let label = tx.token(.label, "User"), tx.nodeCount(label: label) > 0 { return }
+            if failsWithoutUser { throw GraphError(.entityNotFound, "there is no user") }
+            _ = try tx.createNode(labels: ["User"])
+        }
+        #expect(test.store.nodeCount == 2 && tries.all.count == 2)
+        await test.database.close()
+    }
+
     /// The same by hand: the lock comes before the snapshot.
     @Test func handTakenLockIsFollowedByWhatTheLastHolderLeft() async throws {
         let test = try TestDatabase()

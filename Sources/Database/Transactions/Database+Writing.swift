@@ -274,6 +274,7 @@ extension Database {
         }
         do throws(GraphError) {
             let value = try body(transaction)
+            if transaction.hasLockedLate { throw Self.lockedLate }
             return (value, try makeReady(transaction))
         } catch {
             let missing = transaction.missingIDs
@@ -282,9 +283,13 @@ extension Database {
             if let failure = transaction.failure, failure.isRetryable || error.code == .transactionFailed {
                 throw .failed(failure)
             }
-            throw .failed(error)
+            throw .failed(transaction.hasLockedLate && transaction.failure == nil ? Self.lockedLate : error)
         }
     }
+
+    /// The body may have decided without what the last holder of a lock has left. Its next try has the lock from the start.
+    private static let lockedLate = GraphError(
+        .conflict, "the transaction got a lock after a commit that it does not see: run it again")
 
     /// Asks the handlers, and checks what can be checked here.
     func makeReady(_ transaction: Transaction) throws(GraphError) -> ReadyTransaction? {

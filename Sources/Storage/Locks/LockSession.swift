@@ -39,6 +39,8 @@ public final class LockSession: Sendable {
         var held: [LockTable.Key] = []
         /// Those of them that are explicit locks.
         var explicit: Set<LockTable.Key> = []
+        /// The modes in which those were granted, here and by the ``LockSession/authority``.
+        var granted: [LockTable.Key: LockMode] = [:]
     }
 
     public let manager: LockManager
@@ -101,13 +103,19 @@ public final class LockSession: Sendable {
         }
     }
 
-    /// Acquires an explicit lock, first in this process, then from the ``authority``.
+    /// Acquires an explicit lock, first in this process, then from the ``authority``. Returns whether the session did not
+    /// have it in this mode before.
     ///
     /// - Throws: what ``acquire(_:_:)`` and ``LockAuthority/acquire(_:_:timeout:)`` throw.
-    package func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) {
+    @discardableResult
+    package func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) -> Bool {
         if state.withLock({ $0.explicit.insert(key).inserted }) { manager.recordExplicit(key) }
         try acquire(key, mode)
         try authority?.acquire(key.entity, mode, timeout: timeout)
+        return state.withLock { state in
+            let joined = state.granted[key]?.joined(with: mode) ?? mode
+            return state.granted.updateValue(joined, forKey: key) != joined
+        }
     }
 
     /// Ends the session's wait early, with `.lockTimeout`. Does nothing when it does not wait.
@@ -119,6 +127,7 @@ public final class LockSession: Sendable {
         state.withLock { state in
             swap(&held, &state.held)
             swap(&explicit, &state.explicit)
+            state.granted = [:]
         }
         if held.isEmpty && explicit.isEmpty { return }
         authority?.release()

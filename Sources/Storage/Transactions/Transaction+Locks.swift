@@ -50,7 +50,10 @@ extension Transaction {
     }
 
     private func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) {
-        do throws(GraphError) { try locks?.acquireExplicitly(key, mode) } catch {
+        do throws(GraphError) {
+            let isNew = try locks?.acquireExplicitly(key, mode) ?? false
+            if isNew, let now = currentState, now.at > at { hasLockedLate = true }
+        } catch {
             markForRollback(error)
             throw error
         }

@@ -39,6 +39,8 @@ public final class Transaction {
     /// The reason why the transaction can only be rolled back; nil while it can be committed.
     public private(set) var failure: GraphError?
     private(set) var isClosed = false
+    /// Whether it got an explicit lock after a commit that its snapshot lacks. The last holder may have made that commit.
+    package internal(set) var hasLockedLate = false
     /// The highest privilege that a statement has needed to write in it.
     package var usedPrivilege = Privilege.anybody
     /// The client, for captured changes.
