@@ -103,19 +103,19 @@ public final class LockSession: Sendable {
         }
     }
 
-    /// Acquires an explicit lock, first in this process, then from the ``authority``. Returns whether the session did not
-    /// have it in this mode before.
+    /// Acquires an explicit lock, first in this process, then from the ``authority``.
     ///
     /// - Throws: what ``acquire(_:_:)`` and ``LockAuthority/acquire(_:_:timeout:)`` throw.
-    @discardableResult
-    package func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) -> Bool {
+    package func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) {
         if state.withLock({ $0.explicit.insert(key).inserted }) { manager.recordExplicit(key) }
         try acquire(key, mode)
         try authority?.acquire(key.entity, mode, timeout: timeout)
-        return state.withLock { state in
-            let joined = state.granted[key]?.joined(with: mode) ?? mode
-            return state.granted.updateValue(joined, forKey: key) != joined
-        }
+        state.withLock { $0.granted[key] = $0.granted[key]?.joined(with: mode) ?? mode }
+    }
+
+    /// Whether the session has an explicit lock in this mode, or in a stronger one.
+    func holdsExplicitly(_ key: LockTable.Key, _ mode: LockMode) -> Bool {
+        state.withLock { $0.granted[key] }.map { $0.joined(with: mode) == $0 } ?? false
     }
 
     /// Ends the session's wait early, with `.lockTimeout`. Does nothing when it does not wait.

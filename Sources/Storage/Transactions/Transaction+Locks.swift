@@ -51,7 +51,8 @@ extension Transaction {
 
     private func acquireExplicitly(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) {
         do throws(GraphError) {
-            let isNew = try locks?.acquireExplicitly(key, mode) ?? false
+            let isNew = locks?.holdsExplicitly(key, mode) == false
+            try locks?.acquireExplicitly(key, mode)
             if isNew, let now = currentState, now.at > at { hasLockedLate = true }
         } catch {
             markForRollback(error)
