@@ -22,6 +22,8 @@ struct MatchPlanner {
     /// ``Step/Expansion/hops`` for those that have them.
     var hopColumns: [Int: PathColumns] = [:]
     var conditions: [Condition] = []
+    /// The conditions that draw random numbers. Each match needs its own, so these come last.
+    private var randomTests: [CompiledPredicate] = []
     /// While an optional part is planned, the names that had a value before it. Only Cypher 1.8 has optional parts
     /// inside a pattern.
     var namesOutside: Set<String>?
@@ -138,13 +140,18 @@ struct MatchPlanner {
                 try add(condition, isLenient: false)
             }
         }
+        if isEnd { planner.steps += exchange(&randomTests, with: []).map { .filter($0, isLenient: false) } }
     }
 
-    func add(_ condition: Condition, isLenient: Bool) throws(GraphError) {
+    mutating func add(_ condition: Condition, isLenient: Bool) throws(GraphError) {
         var compiler = planner.compiler()
         var predicate = try compiler.compilePredicate(condition.expression)
         predicate.joinedSlot = condition.joinedSlot
-        planner.steps.append(.filter(predicate, isLenient: isLenient))
+        guard predicate.isRandom, namesOutside == nil || !condition.isOfPattern else {
+            return planner.steps.append(.filter(predicate, isLenient: isLenient))
+        }
+        // Only the final test of a condition draws a number.
+        if !isLenient, namesOutside == nil { randomTests.append(predicate) }
     }
 
     // MARK: Order

@@ -210,6 +210,8 @@ extension MatchPlanner {
         switch comparison {
         case .equal: .equal(value)
         case .notEqual: nil
+        // `rand() < n.chance` needs a number for each node.
+        case _ where value.first(where: \.isRandom) != nil: nil
         case .less: .upper(value, isIncluded: false)
         case .lessOrEqual: .upper(value, isIncluded: true)
         case .greater: .lower(value, isIncluded: false)
