@@ -44,6 +44,9 @@ import Testing
                 "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
                 "round(№)", "toInteger(right(¶, 1))", "coalesce(n.f, 0)", "log(№)", "(№ ^ 2)",
                 "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
+                "point.distance(point({x: №, y: №}), point({y: 1, x: 2.5}))",
+                "point.distance(point({latitude: №, longitude: n.k}), point({longitude: r.i, latitude: №}))",
+                "point.distance(point({latitude: 9, longitude: 1, height: 2}), point({longitude: n.i, latitude: №}))",
             ],
             "¶": [
                 "toLower(¶)", "toUpper(¶)", "substring(¶, 1, 12)", "left(¶, 2)", "coalesce(¶, ¶)", "(¶ + ¶)",
@@ -96,7 +99,8 @@ import Testing
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
 
-    /// Takes some morsels before the query's thread goes on, and competes with it for the others.
+    /// Takes some morsels before the query's thread goes on, and competes with it for the others. From query to query these are
+    /// none, a few or all.
     final class Helpers: QueryHelping {
         let settings: [SettingDescription] = []
         let servers: [ServerDescription] = []
@@ -107,7 +111,7 @@ import Testing
         func wait(_ control: ExecutionControl, untilSchema isMet: (Transaction) throws(GraphError) -> Bool) {}
 
         func help(_ work: @escaping @Sendable () -> Bool) {
-            for _ in 0..<3 { _ = work() }
+            for _ in 0..<threads.withLock({ $0.count % 13 }) { _ = work() }
             threads.withLock { $0.append(DedicatedThread(name: "helper") { while work() {} }) }
         }
     }

@@ -114,6 +114,7 @@ final class Frame {
     var loopScratch: LoopScratch?
     /// For the elements of lists that expressions make.
     var strings = StringCache()
+    var propertyKeys = PropertyKeys()
     /// The tests for connections between nodes in expressions, by number.
     var connections: ContiguousArray<ConnectionTest>
     /// The subplans of expressions and operators, by number. Each is made when it is first run.
@@ -198,6 +199,7 @@ final class Frame {
     /// Forgets what holds only in one transaction.
     private func forgetGraph() {
         lastFindings = nil
+        propertyKeys.reset()
         if lookups?.isEmpty != true { (lookups, lookupByteCount) = ([:], 0) }
         for index in connections.indices { connections[index].reset() }
         for index in rememberedValues.indices { rememberedValues[index] = nil }

@@ -317,10 +317,10 @@ struct ExpressionCompiler {
                 return position >= 0 && position < count ? list.elements[Int(position)] : .null
             case (.map(let map), .string(let key)): return map[key.text] ?? .null
             case (.node(let id), .string(let key)):
-                guard let token = frame.transaction.token(.propertyKey, key.text) else { return .null }
+                guard let token = frame.propertyKeys.token(key, frame.transaction) else { return .null }
                 return frame.transaction.property(token, ofNode: id) ?? .null
             case (.relationship(let id), .string(let key)):
-                guard let token = frame.transaction.token(.propertyKey, key.text) else { return .null }
+                guard let token = frame.propertyKeys.token(key, frame.transaction) else { return .null }
                 return frame.transaction.property(token, ofRelationship: id) ?? .null
             case (let list, let index):
                 throw GraphError(

@@ -122,6 +122,7 @@ extension ExpressionCompiler {
             if case .pattern = arguments[0].kind { return form(arguments[0]) }
             return form(arguments[0]).map { .not(.isNull($0)) }
         }
+        if name == "point.distance" || name == "distance" { return distance(arguments) }
         if name == "labels" || name == "type" { return entity(arguments[0]).map(VectorExpression.ofKind) }
         let (all, constants) = (arguments.compactMap(form), arguments.dropFirst().compactMap(constant))
         guard let first = all.first, all.count == arguments.count else { return nil }
@@ -167,9 +168,12 @@ extension ExpressionCompiler {
         return .compare(.greater, degree, .literal(.integer(0)))
     }
 
-    /// The property of a node or relationship that a string literal names.
+    /// The property of a node or relationship that an expression names.
     private func property(_ key: Expression, of owner: Expression) -> VectorExpression? {
-        guard case .literal(.string(let name)) = key.kind, let slot = entity(owner) else { return nil }
+        guard let slot = entity(owner) else { return nil }
+        guard case .literal(.string(let name)) = key.kind else {
+            return form(key).flatMap { $0.isGiven ? .named(slot, name: $0) : nil }
+        }
         return .property(slot, key: context.references.name(.propertyKey, name.text))
     }
 
@@ -187,7 +191,7 @@ extension ExpressionCompiler {
         (try? entitySlot(expression)).flatMap { slots.contains($0) ? $0 : nil }
     }
 
-    private func constant(_ expression: Expression) -> Evaluator? {
+    func constant(_ expression: Expression) -> Evaluator? {
         if case .parameter(let name) = expression.kind {
             let index = context.references.parameter(name)
             return { frame, _ in frame.parameters[index] }

@@ -21,8 +21,9 @@ struct ValueNumbering {
     private var others: [Value: Int] = [:]
     private var otherByteCount = 0
     private var hasFloats = false
-    /// Many rows may share one long list. It is hashed only for the first of them.
+    /// Many rows may share a few lists or maps. The last two that were hashed are known by their addresses.
     private var last: (container: AnyObject, number: Int)?
+    private var lastButOne: (container: AnyObject, number: Int)?
     /// The numbers of false, true and null.
     private var constants = SIMD3<Int>(repeating: -1)
 
@@ -50,8 +51,9 @@ struct ValueNumbering {
         default:
             guard let container = value.container else { return number(other: value) }
             if let last, last.container === container { return last.number }
+            if let lastButOne, lastButOne.container === container { return lastButOne.number }
             let number = number(other: value)
-            last = (container, number)
+            (lastButOne, last) = (last, (container, number))
             return number
         }
     }
@@ -209,7 +211,7 @@ struct ValueNumbering {
     }
 
     mutating func removeAll() {
-        (isClosed, hasRunsEnded, hasFloats, last) = (false, false, false, nil)
+        (isClosed, hasRunsEnded, hasFloats, last, lastButOne) = (false, false, false, nil, nil)
         if count == 0 { return }
         runs.removeAll()
         integers.removeAll()

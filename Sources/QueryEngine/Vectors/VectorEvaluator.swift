@@ -91,6 +91,11 @@ struct VectorEvaluator {
             return frame.transaction.read(
                 frame.token(key), of: frame.batch.columns[slot.index].ids, areNodes: slot.holding == .node, into: result
             )
+        case .named(let slot, let name):
+            guard case .string(let name)? = onlyValue(of: name, frame) else { return false }
+            let key = frame.propertyKeys.token(name, frame.transaction) ?? noToken
+            let ids = frame.batch.columns[slot.index].ids
+            return frame.transaction.read(key, of: ids, areNodes: slot.holding == .node, into: result)
         case .entry(let slot, let key):
             let values = frame.batch.columns[slot.index].values
             guard let (ids, areNodes) = values.entityIDs else { return result.assign(frame.name(key), of: values) }
@@ -158,6 +163,9 @@ struct VectorEvaluator {
             guard let texts = compute(a, frame) else { return false }
             return two(start, length) { result.cut(texts, from: $0, length: $1) }
         case .right(let a, let length): return two(a, length) { result.cut($0, last: $1) }
+        case .distance(let isOnEarth, let coordinates):
+            let vectors = coordinates.compactMap { compute($0, frame) }
+            return vectors.count == coordinates.count && result.measure(vectors, isOnEarth: isOnEarth)
         case .call(let body, let arguments):
             let vectors = arguments.compactMap { compute($0, frame) }
             return vectors.count == arguments.count && result.call(body, vectors, frame)
@@ -170,14 +178,24 @@ struct VectorEvaluator {
         }
     }
 
+    /// The value of a constant, or the one string or list that all rows of a column share; else nil.
+    private func onlyValue(of expression: VectorExpression, _ frame: Frame) -> Value? {
+        if case .constant(let evaluate) = expression { return try? evaluate(frame, 0) }
+        guard case .column(let slot) = expression, !slot.isID else { return nil }
+        let values = frame.batch.columns[slot.index].values
+        let areAllFirst = values.allSatisfy { value in
+            switch (value, values[0]) {
+            case (.list(let own), .list(let first)): own === first
+            case (.string(let own), .string(let first)): own === first
+            default: false
+            }
+        }
+        return areAllFirst ? values.first : nil
+    }
+
     /// The elements of a list that all rows have; nil when they have different ones.
     private mutating func set(of expression: VectorExpression, _ frame: Frame) -> ListSet? {
-        var values: ContiguousArray<Value> = []
-        if case .constant(let evaluate) = expression, let value = try? evaluate(frame, 0) { values = [value] }
-        if case .column(let slot) = expression, !slot.isID { values = frame.batch.columns[slot.index].values }
-        guard case .list(let list)? = values.first,
-            values.allSatisfy({ if case .list(let other) = $0 { other === list } else { false } })
-        else { return nil }
+        guard case .list(let list)? = onlyValue(of: expression, frame) else { return nil }
         if let known = sets.first(where: { $0.list === list }) { return known }
         if sets.count == 16 { sets.removeFirst() }
         sets.append(ListSet(list))

@@ -11,6 +11,8 @@ indirect enum VectorExpression: Sendable {
     /// The values in a slot, or the ids of its entities.
     case column(Slot)
     case property(Slot, key: Int)
+    /// `n[name]`, with a constant or a column as the name. All rows must have the same one.
+    case named(Slot, name: VectorExpression)
     /// An entry of the maps in a slot of values, or a property of the nodes or relationships there.
     case entry(Slot, key: Int)
     case label(Slot, name: Int)
@@ -50,6 +52,8 @@ indirect enum VectorExpression: Sendable {
     case function(Function, FunctionBody?, VectorExpression)
     case substring(VectorExpression, start: VectorExpression, length: VectorExpression)
     case right(VectorExpression, length: VectorExpression)
+    /// The distance between two points, by x and y of the one and of the other.
+    case distance(isOnEarth: Bool, [VectorExpression])
     /// Any other function of plain values. It is called for each row.
     case call(FunctionBody, [VectorExpression])
     /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
@@ -93,7 +97,8 @@ indirect enum VectorExpression: Sendable {
             true
         case .counted(_, let rounds): rounds.allSatisfy { test(.column($0.column)) && test($0.body) }
         case .reduced(let start, _, let rounds): test(start) && test(.counted(nil, rounds))
-        case .call(_, let arguments): arguments.allSatisfy(test)
+        case .call(_, let arguments), .distance(_, let arguments): arguments.allSatisfy(test)
+        case .named(let slot, let name): test(.column(slot)) && test(name)
         case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): test(a)
         case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
             .xor(let a, let b), .coalesce(let a, let b), .contained(let a, let b), .match(_, let a, let b),
@@ -142,6 +147,9 @@ indirect enum VectorExpression: Sendable {
             case .column(let slot): return replacement(slot) ?? expression
             case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
             case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))
+            case .named(_, let name):
+                if case .column(let own) = name, replacement(own) != nil { needsColumn = true }
+                return expression
             case .not(let a): return .not(new(a))
             case .and(let a, let b): return .and(new(a), new(b))
             case .or(let a, let b): return .or(new(a), new(b))
@@ -158,6 +166,7 @@ indirect enum VectorExpression: Sendable {
                 return .substring(new(a), start: new(start), length: new(length))
             case .right(let a, let length): return .right(new(a), length: new(length))
             case .call(let body, let arguments): return .call(body, arguments.map(new))
+            case .distance(let isOnEarth, let coordinates): return .distance(isOnEarth: isOnEarth, coordinates.map(new))
             case .entry(let slot, _):
                 if replacement(slot) != nil { needsColumn = true }
                 return expression

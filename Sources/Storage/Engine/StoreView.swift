@@ -87,6 +87,20 @@ final class StoreView: Sendable {
         return segment.columns.properties(slot: slot)
     }
 
+    /// The columns of an entity's segment, and its slot there; nil unless these have all of its properties.
+    func columns(of id: UInt64, isNode: Bool, at transaction: UInt64) -> (set: ColumnSet, slot: Int)? {
+        for index in 0..<layers.count {
+            let isChanged =
+                isNode
+                ? layers[index].nodes.mayHave(id) && layers[index].nodeVersion(id, at: transaction) != nil
+                : layers[index].relationshipVersion(id, at: transaction) != nil
+            if isChanged { return nil }
+        }
+        return isNode
+            ? base.node(id).map { ($0.segment.columns, $0.slot) }
+            : base.relationship(id).map { ($0.segment.columns, $0.slot) }
+    }
+
     /// The first id, from `id` on, near which an overlay may have changed an aspect of nodes or of relationships. Returns
     /// `end` when there is none below it.
     func firstChanged(_ aspect: ChangeMarks.Aspect, ofNodes: Bool, from id: UInt64, upTo end: UInt64) -> UInt64 {

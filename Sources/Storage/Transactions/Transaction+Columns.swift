@@ -89,6 +89,20 @@ extension Transaction {
         }
     }
 
+    /// Replaces `keys` by those of the properties of a node or relationship, sorted. It reads no value from a segment.
+    package func readKeys(of id: UInt64, isNode: Bool, into keys: inout [TokenID]) {
+        keys.removeAll(keepingCapacity: true)
+        let hasDraft = !isReadOnly && (isNode ? writes?.nodes[id] != nil : writes?.relationships[id] != nil)
+        if !hasDraft, id < VirtualEntities.idMinimum, let (set, slot) = view.columns(of: id, isNode: isNode, at: at) {
+            for index in set.columns.indices where set.columns[index].index(of: slot) != nil {
+                keys.append(set.columns[index].key)
+            }
+        } else {
+            let all = isNode ? properties(ofNode: NodeID(id)) : properties(ofRelationship: RelationshipID(id))
+            for property in all { keys.append(property.key) }
+        }
+    }
+
     /// So many label sets of each segment have a code.
     private static let labelSetCountMaximum = 32
 

@@ -43,8 +43,13 @@ extension Function {
             "keys", .graph, ["entity": [.node, .relationship, .map]], .list,
             "The keys of the properties of a node or relationship, or of a map.",
             .reading { frame, value throws(GraphError) in
-                if case .map(let map) = value { return .list(map.entries.map { .string($0.key) }) }
-                return .list(try properties("keys", frame, value).map { .string($0.key) })
+                switch value {
+                case .node, .relationship:
+                    try requireUndeleted(value, frame)
+                    let isNode = if case .node = value { true } else { false }
+                    return frame.propertyKeys.list(of: value.entityID, isNode: isNode, frame.transaction)
+                default: return .list(try properties("keys", frame, value).map { .string($0.key) })
+                }
             }),
         Function(
             "properties", .graph, ["entity": [.node, .relationship, .map]], .map,
@@ -85,18 +90,21 @@ extension Function {
         GraphError(.entityNotFound, "the \(value.kindName.lowercased()) has been deleted in this transaction")
     }
 
+    private static func requireUndeleted(_ value: Value, _ frame: Frame) throws(GraphError) {
+        if frame.transaction.isReadOnly { return }
+        if case .node(let id) = value, !frame.transaction.nodeExists(id) { throw deleted(value) }
+        if case .relationship(let id) = value, frame.transaction.relationship(id) == nil { throw deleted(value) }
+    }
+
     /// The properties of a node, relationship or map, by name.
     static func properties(
         _ function: String, _ frame: Frame, _ value: Value
     ) throws(GraphError) -> [(key: String, value: Value)] {
+        try requireUndeleted(value, frame)
         let stored: [(key: TokenID, value: Value)]
         switch value {
-        case .node(let id):
-            if !frame.transaction.isReadOnly, !frame.transaction.nodeExists(id) { throw deleted(value) }
-            stored = frame.transaction.properties(ofNode: id)
-        case .relationship(let id):
-            if !frame.transaction.isReadOnly, frame.transaction.relationship(id) == nil { throw deleted(value) }
-            stored = frame.transaction.properties(ofRelationship: id)
+        case .node(let id): stored = frame.transaction.properties(ofNode: id)
+        case .relationship(let id): stored = frame.transaction.properties(ofRelationship: id)
         case .map(let map): return map.entries
         default: throw wrong(function, "a node, a relationship or a map", value)
         }

@@ -33,7 +33,7 @@ extension Function {
         "How far two points of one coordinate system are apart: in its units, or in metres on the earth.",
         .binary { a, b in
             guard case .point(let x) = a, case .point(let y) = b, x.system == y.system else { return .null }
-            return .float(metres(x, y))
+            return .float(metres(SIMD3(x.x, x.y, x.z), SIMD3(y.x, y.y, y.z), isOnEarth: x.system.isGeographic))
         })
 
     private static let components: [String: Int] = [
@@ -100,8 +100,9 @@ extension Function {
     /// The radius of the earth that Neo4j uses.
     private static let earthRadiusMetres = 6_378_140.0
 
-    private static func metres(_ a: PointValue, _ b: PointValue) -> Double {
-        guard a.system.isGeographic else {
+    /// The distance between the coordinates of two points.
+    static func metres(_ a: SIMD3<Double>, _ b: SIMD3<Double>, isOnEarth: Bool) -> Double {
+        guard isOnEarth else {
             let (x, y, z) = (a.x - b.x, a.y - b.y, a.z - b.z)
             return (x * x + y * y + z * z).squareRoot()
         }
