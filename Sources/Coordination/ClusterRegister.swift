@@ -184,10 +184,10 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
             throw MalformedBytes(
                 offset: 0, detail: "expected register format 1 to \(Self.formatVersion), found \(version)")
         }
-        revision = try reader.read()
+        revision = try reader.readCounter()
         clusterName = try reader.readString()
         storeID = StoreID(try reader.read())
-        epoch = Epoch(try reader.read())
+        epoch = Epoch(try reader.readCounter())
         let hasMaster = try reader.readBool()
         let masterID = MemberID(try reader.read())
         master = hasMaster ? masterID : nil
@@ -229,7 +229,7 @@ extension LogPosition {
 
     public init(_ reader: inout ByteReader) throws(MalformedBytes) {
         self.init(
-            epoch: Epoch(try reader.read()), transactionID: TransactionID(try reader.read()),
+            epoch: Epoch(try reader.readCounter()), transactionID: TransactionID(try reader.readCounter()),
             checksum: try reader.read())
     }
 }

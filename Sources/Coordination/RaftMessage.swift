@@ -111,8 +111,8 @@ public struct RaftEntry: Sendable, Equatable {
     }
 
     public init(_ reader: inout ByteReader, hasVoters: Bool = false) throws(MalformedBytes) {
-        index = try reader.read()
-        term = try reader.read()
+        index = try reader.readCounter()
+        term = try reader.readCounter()
         register = try ClusterRegister(&reader)
         if hasVoters { voters = try reader.readAddresses() }
     }
@@ -191,7 +191,7 @@ public struct RaftHardState: Sendable, Equatable {
         guard (1...Self.formatVersion).contains(version) else {
             throw MalformedBytes(offset: 4, detail: "expected format 1 to \(Self.formatVersion), found \(version)")
         }
-        term = try reader.read()
+        term = try reader.readCounter()
         let vote = try reader.readString()
         votedFor = vote.isEmpty ? nil : vote
         entry = try RaftEntry(&reader, hasVoters: version >= 3)

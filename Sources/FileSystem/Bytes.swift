@@ -91,6 +91,17 @@ public struct ByteReader: Sendable {
         return bytes.withUnsafeBytes { T(littleEndian: $0.loadUnaligned(fromByteOffset: position, as: T.self)) }
     }
 
+    /// Reads a `UInt64` that the program will raise, such as a transaction id. It must be below 2^62, so that this cannot
+    /// overflow.
+    package mutating func readCounter() throws(MalformedBytes) -> UInt64 {
+        let value: UInt64 = try read()
+        guard value < 1 << 62 else {
+            throw MalformedBytes(
+                offset: offset - 8, detail: "\(value) is too high for a counter, which stays below 2^62")
+        }
+        return value
+    }
+
     public mutating func readBool() throws(MalformedBytes) -> Bool {
         let value: UInt8 = try read()
         guard value <= 1 else { throw MalformedBytes(offset: offset - 1, detail: "\(value) is not a boolean") }

@@ -77,8 +77,8 @@ public struct MemberHardState: Sendable, Equatable {
         guard version >= 1, version <= Self.formatVersion, byteCounts[Int(version) - 1] == bytes.count else {
             throw MalformedBytes(offset: 4, detail: "expected format 1 to \(Self.formatVersion), found \(version)")
         }
-        promised = Epoch(try reader.read())
-        mastered = Epoch(try reader.read())
+        promised = Epoch(try reader.readCounter())
+        mastered = Epoch(try reader.readCounter())
         isComplete = try reader.readBool()
         acknowledged = LogPosition(
             epoch: Epoch(try reader.read()), transactionID: TransactionID(try reader.read()),

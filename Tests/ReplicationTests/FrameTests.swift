@@ -192,6 +192,10 @@ import Testing
                 #expect(throws: MalformedBytes.self) { try decode(damaged) }
             }
         }
+        // The next election would overflow these.
+        (member.promised, raft.term) = (Epoch(.max), .max)
+        #expect(throws: MalformedBytes.self) { try MemberHardState(decoding: member.encode()) }
+        #expect(throws: MalformedBytes.self) { try RaftHardState(decoding: raft.encode()) }
     }
 
     @Test func twoQuorumsAlwaysMeet() {

@@ -34,12 +34,12 @@ struct Counts: Sendable, Equatable {
     init() {}
 
     init(_ reader: inout ByteReader) throws(MalformedBytes) {
-        nodes = Int(truncatingIfNeeded: try reader.read(UInt64.self))
-        relationships = Int(truncatingIfNeeded: try reader.read(UInt64.self))
+        nodes = Int(try reader.readCounter())
+        relationships = Int(try reader.readCounter())
         func list(_ reader: inout ByteReader) throws(MalformedBytes) -> [Int] {
             var result: [Int] = []
             for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) {
-                result.append(Int(truncatingIfNeeded: try reader.read(UInt64.self)))
+                result.append(Int(try reader.readCounter()))
             }
             return result
         }

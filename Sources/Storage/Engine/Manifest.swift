@@ -140,7 +140,7 @@ struct Manifest: Sendable {
                     offset: 14, detail: "ranges of 2^\(nodeRangeBits) and 2^\(relationshipRangeBits) ids")
             }
             position = LogPosition(
-                epoch: Epoch(try reader.read()), transactionID: TransactionID(try reader.read()),
+                epoch: Epoch(try reader.readCounter()), transactionID: TransactionID(try reader.readCounter()),
                 checksum: try reader.read())
             wallClockMilliseconds = try reader.read()
             nextNodeID = try reader.read()
@@ -150,7 +150,7 @@ struct Manifest: Sendable {
                     offset: 56,
                     detail: "ids up to \(max(nextNodeID, nextRelationshipID)) are more than a store can have")
             }
-            generation = try reader.read()
+            generation = try reader.readCounter()
             counts = try Counts(&reader)
             tokens = try TokenTable(&reader)
             nodeSegments = try Self.references(&reader)

@@ -110,8 +110,8 @@ package struct LogEntryHeader: Sendable, Equatable {
         }
         _ = try reader.read(UInt8.self)
         let commandCount: UInt32 = try reader.read()
-        let epoch = Epoch(try reader.read())
-        let transactionID = TransactionID(try reader.read())
+        let epoch = Epoch(try reader.readCounter())
+        let transactionID = TransactionID(try reader.readCounter())
         let wallClock: Int64 = try reader.read()
         let previous: UInt64 = try reader.read()
         let checksum: UInt64 = try reader.read()

@@ -82,9 +82,7 @@ struct LogFile {
             let version: UInt16 = try reader.read()
             _ = try reader.read(UInt16.self)
             let storeID = StoreID(try reader.read())
-            let before = LogPosition(
-                epoch: Epoch(try reader.read()), transactionID: TransactionID(try reader.read()),
-                checksum: try reader.read())
+            var position = ByteReader(try reader.readRaw(24))
             let crc: UInt32 = try reader.read()
             guard crc == CRC32C.checksum(Array(bytes[..<(4 + 4 + 8 + 24)])) else {
                 if size <= UInt64(headerByteCount) { return .neverWritten }
@@ -93,6 +91,9 @@ struct LogFile {
             guard version == formatVersion else {
                 throw GraphError(.formatVersion, "\(path): expected log format \(formatVersion), found \(version)")
             }
+            let before = LogPosition(
+                epoch: Epoch(try position.readCounter()), transactionID: TransactionID(try position.readCounter()),
+                checksum: try position.read())
             return .file(
                 LogFile(
                     path: path, file: file, storeID: storeID, before: before, offsets: nil,
