@@ -166,6 +166,20 @@ import Testing
         #expect(answers[0] == answers[1] && (answers[0] == ["error"]) == ending.contains("n.s IN"))
     }
 
+    /// `[x][0]` makes the point for each row.
+    @Test(arguments: ["point({longitude: 3, latitude: a.k % 90})", "point({x: 3, y: a.i})", "a", "a.k", "null"])
+    func aDistanceToAVariableIsThatOfThePoints(other: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        for point in [
+            "point({latitude: n.f, longitude: n.k})", "point({latitude: n.f, longitude: n.i})", "point({x: n.i, y: 2})",
+        ] {
+            let query = "MATCH (a:P) WITH a, \(other) AS p MATCH (a)-->(n) RETURN sum(point.distance(p, §)), count(p)"
+            #expect(
+                try graph.lines(query.replacing("§", with: point))
+                    == graph.lines(query.replacing("§", with: "[\(point)][0]")))
+        }
+    }
+
     /// `[x][0]` makes the whole list or map for each row.
     @Test(arguments: [
         "RETURN § AS k, count(*)", "RETURN a.s, § AS k, n.b, sum(n.i)", "WITH § AS k RETURN k, count(k)",

@@ -191,7 +191,7 @@ extension ExpressionCompiler {
         (try? entitySlot(expression)).flatMap { slots.contains($0) ? $0 : nil }
     }
 
-    func constant(_ expression: Expression) -> Evaluator? {
+    private func constant(_ expression: Expression) -> Evaluator? {
         if case .parameter(let name) = expression.kind {
             let index = context.references.parameter(name)
             return { frame, _ in frame.parameters[index] }

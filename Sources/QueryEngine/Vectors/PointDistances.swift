@@ -5,12 +5,12 @@ internal import Storage
 // `point.distance(point({latitude: n.lat, longitude: n.lon}), $here)` as a vector. No map and no point is made for a row.
 
 extension ExpressionCompiler {
-    /// The form for the distance of two points; nil unless each is a constant or is made of two coordinates.
+    /// The form for the distance of two points; nil unless each is a constant, a variable, or is made of two coordinates.
     func distance(_ points: [Expression]) -> VectorExpression? {
         for system in [PointValue.System.wgs84, .cartesian] {
             let written = points.map { coordinates(madeInto: $0, system) }
             guard written.contains(where: { $0 != nil }) else { continue }
-            let all = zip(points, written).flatMap { $1 ?? coordinates(ofConstant: $0, system) ?? [] }
+            let all = zip(points, written).flatMap { $1 ?? coordinates(ofGiven: $0, system) ?? [] }
             return all.count == 4 ? .distance(isOnEarth: system.isGeographic, all) : nil
         }
         return nil
@@ -27,21 +27,28 @@ extension ExpressionCompiler {
         return forms.count == 2 ? forms : nil
     }
 
-    private func coordinates(ofConstant point: Expression, _ system: PointValue.System) -> [VectorExpression]? {
-        guard let evaluate = constant(point) else { return nil }
-        return [true, false].map { isX in
-            .constant { frame, row throws(GraphError) in
-                // A text is no coordinate, so the rows decide about every other value.
-                guard case .point(let point) = try evaluate(frame, row), point.system == system else {
-                    return .string("")
-                }
-                return .float(isX ? point.x : point.y)
-            }
-        }
+    private func coordinates(ofGiven point: Expression, _ system: PointValue.System) -> [VectorExpression]? {
+        guard let given = form(point), given.isGiven else { return nil }
+        return [true, false].map { .coordinate(isX: $0, system, of: given) }
     }
 }
 
 extension Vector {
+    /// Computes ``VectorExpression/coordinate(isX:_:of:)``. Returns false for other values than points of the system.
+    func takeCoordinate(isX: Bool, _ system: PointValue.System, of given: VectorExpression, _ frame: Frame) -> Bool {
+        func coordinate(_ value: Value?) -> Value? {
+            guard case .point(let point)? = value, point.system == system else { return nil }
+            return .float(isX ? point.x : point.y)
+        }
+        if case .constant(let evaluate) = given {
+            return coordinate(try? evaluate(frame, 0)).map { fill(with: $0, count: frame.batch.rowCount) } ?? false
+        }
+        guard case .column(let slot) = given, !slot.isID else { return false }
+        let points = frame.batch.columns[slot.index].values
+        begin(.float, count: points.count)
+        return points.indices.allSatisfy { row in coordinate(points[row]).map { set(row, $0) } ?? false }
+    }
+
     /// Computes ``VectorExpression/distance(isOnEarth:_:)``. Returns false for coordinates that are no numbers, or that
     /// `point` would change or refuse.
     func measure(_ coordinates: [Vector], isOnEarth: Bool) -> Bool {

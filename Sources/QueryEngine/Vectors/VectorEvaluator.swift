@@ -163,6 +163,8 @@ struct VectorEvaluator {
             guard let texts = compute(a, frame) else { return false }
             return two(start, length) { result.cut(texts, from: $0, length: $1) }
         case .right(let a, let length): return two(a, length) { result.cut($0, last: $1) }
+        case .coordinate(let isX, let system, let given):
+            return result.takeCoordinate(isX: isX, system, of: given, frame)
         case .distance(let isOnEarth, let coordinates):
             let vectors = coordinates.compactMap { compute($0, frame) }
             return vectors.count == coordinates.count && result.measure(vectors, isOnEarth: isOnEarth)

@@ -54,6 +54,8 @@ indirect enum VectorExpression: Sendable {
     case right(VectorExpression, length: VectorExpression)
     /// The distance between two points, by x and y of the one and of the other.
     case distance(isOnEarth: Bool, [VectorExpression])
+    /// x or y of the points in a constant or a column.
+    case coordinate(isX: Bool, PointValue.System, of: VectorExpression)
     /// Any other function of plain values. It is called for each row.
     case call(FunctionBody, [VectorExpression])
     /// The number of rows that a subquery finds. It runs once for all rows, which it tells apart by their number in a slot.
@@ -99,7 +101,9 @@ indirect enum VectorExpression: Sendable {
         case .reduced(let start, _, let rounds): test(start) && test(.counted(nil, rounds))
         case .call(_, let arguments), .distance(_, let arguments): arguments.allSatisfy(test)
         case .named(let slot, let name): test(.column(slot)) && test(name)
-        case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _): test(a)
+        case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _),
+            .coordinate(_, _, let a):
+            test(a)
         case .compare(_, let a, let b), .arithmetic(_, let a, let b), .and(let a, let b), .or(let a, let b),
             .xor(let a, let b), .coalesce(let a, let b), .contained(let a, let b), .match(_, let a, let b),
             .right(let a, let b):
@@ -147,8 +151,8 @@ indirect enum VectorExpression: Sendable {
             case .column(let slot): return replacement(slot) ?? expression
             case .compare(let comparison, let a, let b): return .compare(comparison, new(a), new(b))
             case .arithmetic(let operation, let a, let b): return .arithmetic(operation, new(a), new(b))
-            case .named(_, let name):
-                if case .column(let own) = name, replacement(own) != nil { needsColumn = true }
+            case .named(_, let given), .coordinate(_, _, let given):
+                if case .column(let own) = given, replacement(own) != nil { needsColumn = true }
                 return expression
             case .not(let a): return .not(new(a))
             case .and(let a, let b): return .and(new(a), new(b))
