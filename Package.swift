@@ -333,6 +333,8 @@ if sanitizesThreads {
         guard let wanted = files[target.name] else { continue }
         let all = try FileManager.default.contentsOfDirectory(
             atPath: "\(Context.packageDirectory)/Tests/\(target.name)")
+        target.sources = wanted
+        // This only silences a warning. SwiftPM keeps what a manifest has returned, so the list may lack new files.
         target.exclude = all.filter { !wanted.contains($0) }
     }
     var needed = Set(files.keys)
