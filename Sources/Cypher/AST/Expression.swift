@@ -68,6 +68,11 @@ public struct Expression: Sendable {
     public struct Branch: Sendable {
         public let condition: Expression
         public let result: Expression
+
+        package init(condition: Expression, result: Expression) {
+            self.condition = condition
+            self.result = result
+        }
     }
 
     public let kind: Kind

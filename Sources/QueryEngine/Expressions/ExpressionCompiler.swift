@@ -40,7 +40,9 @@ struct ExpressionCompiler {
         if case .length? = try? shape(expression) { countsByList = true }
         defer { countsByList = false }
         let composite = asWhole ? nil : try composite(expression)
-        let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
+        // For a single row a CASE tests its conditions once, and not for each part.
+        let isCase = if case .conditional = expression.kind { true } else { false }
+        let evaluate = if let composite, !isCase { composite.evaluator } else { try evaluator(expression) }
         let isRandom = context.randomCallCount > randomCallCount
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
