@@ -39,6 +39,37 @@ import Testing
             "UNWIND range(1, 3) AS i UNWIND \(values) AS v MATCH (b:N) WHERE \(condition) RETURN v, id(b)", graph)
     }
 
+    /// The sizes of batches let all rows come at once, and in several batches.
+    @Test(
+        arguments: [
+            "(b:P) WHERE b.k / 2 = v", "(b:P) WHERE b.c = v", "(b:P) WHERE b.rare = v AND b.k % 2 = n % 2",
+            "(b:P) WHERE [b.k / 2, b.rare] = v", "(b:P) WHERE (b.k - 8) / 0.0 = v",
+            "()-[b:R]->() WHERE b.w = v", "(:P)-[b]-(x) WHERE b.c = v AND x.i > 9",
+            "()-[b:R]->() WHERE b.w = v AND b.c = 'x'",
+        ], [1024, 16, 5])
+    func rowsFromAListAreJoined(match: String, batchRowCount: Int) throws {
+        let values = "[1, 1.0, null, 0.25, 'x', 'ab', '', 'u', 0.0 / 0.0, 1 / 0.0, [1, 'u'], [1, null], 1, 'none', 299]"
+        for rows in ["WITH 1 AS n", "UNWIND [1, 2, 3] AS n"] {
+            try SharedWorkTests.expectPlainAnswer(
+                "\(rows) UNWIND \(values) AS v MATCH \(match) RETURN n, v, id(b) ORDER BY n, id(b), v",
+                try WholeGraphTests.makeGraph(), batchRowCount: batchRowCount)
+        }
+    }
+
+    @Test func laterRowsFindOtherKeysThanTheFirstOnes() throws {
+        let subquery = "UNWIND range(a.k, a.k + 9) AS v MATCH ()-[r:R]->() WHERE r.w = v / 4.0 RETURN count(*) AS n"
+        try SharedWorkTests.expectPlainAnswer(
+            "MATCH (a:P) WHERE a.k < 8 CALL (a) { \(subquery) } RETURN a.k, n", try WholeGraphTests.makeGraph())
+    }
+
+    @Test func aFewRowsNeedNoMemoryForOtherKeys() throws {
+        let query = "PROFILE UNWIND range(1, 40) AS v MATCH ()-[r:R]->() WHERE r.w = v * 1.5 RETURN count(*)"
+        let answer = try WholeGraphTests.makeGraph().run(query, control: ExecutionControl(byteCountMaximum: 30_000))
+        // Without a table each row reads all 1,795 relationships.
+        let hitCounts = try #require(answer.statistics.plan?.operators).compactMap(\.hitCount)
+        #expect(answer.lines == ["85"] && hitCounts.reduce(0, +) < 10_000, "\(hitCounts)")
+    }
+
     @Test(arguments: ["b.k / 2 IN a.k", "1 / (b.k - 7) > a.k", "b.k + 0 > 1 / (a.k - 500)"])
     func anErrorInAJoinIsReported(condition: String) throws {
         let query = "MATCH (a:P) WITH a SKIP 0 MATCH (b:P) WHERE \(condition) RETURN count(*)"

@@ -9,6 +9,8 @@ internal import Storage
 /// instead: for the first few rows, when the table would not fit in memory, and when a key fails with an error. The
 /// filters do nothing as long as all rows came from a table of plain values.
 ///
+/// A few rows from a list get a table with only their own keys. If more rows follow, those get the whole table.
+///
 /// A change of the graph ends the table. Where that happens again and again, as in MERGE, a ``NodeLookup`` takes over.
 struct JoinedScanPlan: OperatorPlan {
     let scan: ScanPlan
@@ -33,6 +35,8 @@ struct JoinedScanPlan: OperatorPlan {
         fileprivate var rowCount = 0
         /// What such scans have found. A subquery that ends at its first match may never need a table.
         fileprivate var scannedCount = 0
+
+        fileprivate var isNew: Bool { rowCount == 0 && scannedCount == 0 && table == nil && !hasFailed }
     }
 
     func make(_ frame: Frame, next: Operator) -> Operator { JoinedScanOperator(frame, next: next, self) }
@@ -175,17 +179,41 @@ private final class JoinedScanOperator: BatchingOperator {
 
     /// The table, with the numbers of the rows' keys; nil when there is none.
     private func table(for batch: Batch, _ state: JoinedScanPlan.State) -> Table? {
+        if plan.join.followsList, state.isNew, batch.rowCount > Self.plainRowCountMaximum,
+            batch.rowCount < frame.batchRowCount
+        {
+            state.rowCount = batch.rowCount
+            return table(withKeysOf: batch)
+        }
         if state.table == nil {
             let scanCount = state.rowCount + batch.rowCount + state.scannedCount / max(1, wholeCount)
             guard scanCount > Self.plainRowCountMaximum, !state.hasFailed else { return nil }
-            state.table = frame.find(makeTable)
+            state.table = frame.find { () throws(GraphError) in try makeTable(RowNumbering(keyCount: nodeKeys.count)) }
         }
-        frame.batch = batch
-        vectors.begin()
         // The filters meet the same error if it concerns a row that they get.
-        do throws(GraphError) { try state.table?.keys.number(rowKeys, frame, &vectors) } catch { state.table = nil }
+        if var table = state.table.take(), (try? number(batch, by: rowKeys, in: &table.keys)) != nil {
+            state.table = table
+        }
         state.hasFailed = state.table == nil
         return state.table
+    }
+
+    /// The same for one batch alone.
+    private func table(withKeysOf batch: Batch) -> Table? {
+        frame.find { () throws(GraphError) in
+            var wanted = RowNumbering(keyCount: rowKeys.count)
+            try number(batch, by: rowKeys, in: &wanted)
+            wanted.close()
+            var table = try makeTable(wanted)
+            try number(batch, by: rowKeys, in: &table.keys)
+            return table
+        }
+    }
+
+    private func number(_ batch: Batch, by keys: [Compiled], in numbering: inout RowNumbering) throws(GraphError) {
+        frame.batch = batch
+        vectors.begin()
+        try numbering.number(keys, frame, &vectors)
     }
 
     /// Calls `take` with batches of all that the scan or the part finds.
@@ -210,32 +238,39 @@ private final class JoinedScanOperator: BatchingOperator {
         }
     }
 
-    private func makeTable() throws(GraphError) -> Table {
+    /// - Parameter numbering: if it is closed, the table has only the keys that it knows.
+    private func makeTable(_ numbering: consuming RowNumbering) throws(GraphError) -> Table {
         let keys = nodeKeys
-        var table = Table(keys: RowNumbering(keyCount: keys.count))
+        var table = Table(keys: numbering)
         let rows = Batch(slotCount: frame.slotCount)
-        // The rows without a null among their keys.
-        var entries: ContiguousArray<(row: Int, number: Int)> = []
+        // The number of each of these rows.
+        var numbers: ContiguousArray<Int> = []
+        var kept: ContiguousArray<Int> = []
         try findAll { found throws(GraphError) in
-            try frame.hold(found.rowCount * (16 + 16 * produced.count))
-            frame.batch = found
-            vectors.begin()
-            try table.keys.number(keys, frame, &vectors)
-            for row in 0..<found.rowCount
-            where !keys.indices.contains(where: { table.keys.isNull(key: $0, row, frame) }) {
-                entries.append((rows.rowCount + row, table.keys.numbers[row]))
+            try number(found, by: keys, in: &table.keys)
+            let (own, nullKeys) = (table.keys.numbers, keys.indices.filter(table.keys.hasNull))
+            kept.removeAll(keepingCapacity: true)
+            for row in own.indices where own[row] >= 0 {
+                if nullKeys.contains(where: { table.keys.isNull(key: $0, row, frame) }) { continue }
+                kept.append(row)
+                numbers.append(own[row])
             }
-            rows.append(all: found, produced)
+            try frame.hold(kept.count * (16 + 16 * produced.count))
+            if kept.count == found.rowCount { return rows.append(all: found, produced) }
+            for slot in produced {
+                let ids = found.columns[slot.index].ids
+                for row in kept { rows.columns[slot.index].ids.append(ids[row]) }
+            }
         }
         table.keys.close()
         table.isExact = frame.transaction.isReadOnly && table.keys.areValuesPlain
         table.starts = ContiguousArray(repeating: 0, count: table.keys.count + 1)
-        for entry in entries { table.starts[entry.number] += 1 }
+        for number in numbers { table.starts[number] += 1 }
         for number in table.starts.indices.dropFirst() { table.starts[number] += table.starts[number - 1] }
-        var order = ContiguousArray(repeating: 0, count: entries.count)
-        for entry in entries.reversed() {
-            table.starts[entry.number] -= 1
-            order[table.starts[entry.number]] = entry.row
+        var order = ContiguousArray(repeating: 0, count: numbers.count)
+        for row in numbers.indices.reversed() {
+            table.starts[numbers[row]] -= 1
+            order[table.starts[numbers[row]]] = row
         }
         table.columns = produced.map { slot in
             let ids = rows.columns[slot.index].ids

@@ -107,6 +107,7 @@ extension MatchPlanner {
             }
             conditions[equality.condition].joinedSlot = join.slot
         }
+        join.followsList = !join.rowKeys.isEmpty && planner.steps.onlyUnwind
         return join
     }
 

@@ -14,6 +14,8 @@ extension Step {
         /// Steps in place of the scan, which find the node, or a relationship, with a whole part of the pattern. They
         /// read nothing of the row.
         var part: [Step] = []
+        /// Whether the rows are the elements of a list. They are then likely to be far fewer than what the scan finds.
+        var followsList = false
 
         var reads: Set<Slot> { Set((rowKeys + probes.flatMap(\.values)).flatMap(\.slots)) }
     }
@@ -50,6 +52,19 @@ extension Step {
 }
 
 extension [Step] {
+    /// Whether the steps give a row for each element of a list. Only the last of their batches is short then.
+    var onlyUnwind: Bool {
+        var unwinds = false
+        for step in self {
+            switch step {
+            case .unwind, .unwindRange: unwinds = true
+            case .project: continue
+            default: return false
+            }
+        }
+        return unwinds
+    }
+
     /// The keys of the join with which the steps of a subquery begin, if they read nothing else of their row. Otherwise
     /// none.
     ///
