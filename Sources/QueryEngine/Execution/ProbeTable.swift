@@ -9,6 +9,8 @@ struct ProbeTable {
 
     private var sorted: [ContiguousArray<Entry>] = []
     private let nodes: ContiguousArray<UInt64>
+    /// Whether each key is null or a ``Value/plainNumber``. A formula joins other values in other ways, or fails for them.
+    private var hasPlainNumbers = true
 
     /// To make it costs about as much as to test all nodes for so many rows.
     static let plainRowCountMaximum = 32
@@ -30,7 +32,9 @@ struct ProbeTable {
                 let keys = vectors.evaluate(probe.nodeKey.vector, frame)
                 for row in 0..<batch.rowCount {
                     let key = if let keys { keys.value(row) } else { try probe.nodeKey.evaluate(frame, row) }
-                    if let rank = Self.rank(key) { entries.append((rank, start + row)) }
+                    guard let rank = Self.rank(key) else { continue }
+                    entries.append((rank, start + row))
+                    if key.plainNumber == nil { hasPlainNumbers = false }
                 }
             }
             entries.sort { $0.rank < $1.rank }
@@ -54,7 +58,7 @@ struct ProbeTable {
         var places: ContiguousArray<Int> = []
         for (probe, entries) in zip(probes, sorted) {
             // The filter meets the same error if it concerns a node.
-            guard let ranges = try? Self.ranks(probe.wanted, row, frame) else { return nil }
+            guard let ranges = try? ranks(probe.wanted, row, frame) else { return nil }
             for (lowest, highest) in ranges {
                 let start = entries.count(before: { $0.rank >= lowest })
                 let end = max(start, entries.count(before: { $0.rank > highest }))
@@ -69,28 +73,62 @@ struct ProbeTable {
     }
 
     /// The ranges of ranks that a row wants; nil when ranks cannot tell.
-    private static func ranks(
+    private func ranks(
         _ wanted: Step.Probe.Wanted, _ row: Int, _ frame: Frame
     ) throws(GraphError) -> [(Int64, Int64)]? {
         switch wanted {
-        case .equal(let value): return rank(try value.evaluate(frame, row)).map { [($0, $0)] } ?? []
+        case .equal(let value): return Self.rank(try value.evaluate(frame, row)).map { [($0, $0)] } ?? []
         case .among(let list):
             switch try list.evaluate(frame, row) {
             case .null: return []
-            case .list(let list): return list.elements.compactMap(rank).map { ($0, $0) }
+            case .list(let list): return list.elements.compactMap(Self.rank).map { ($0, $0) }
             default: return nil
             }
         case .range(let lower, let upper):
             var bounds = [Int64.min, .max]
             for case (let side, let bound?) in [lower, upper].enumerated() {
                 let value = try bound.evaluate(frame, row)
-                guard let rank = rank(value) else { return [] }
+                guard let rank = Self.rank(value) else { return [] }
                 switch value {
                 case .integer, .float: bounds[side] = rank
                 default: return nil
                 }
             }
             return [(bounds[0], bounds[1])]
+        case .solving(let formula, let operand, let result):
+            guard hasPlainNumbers else { return nil }
+            let values = (operand: try operand.evaluate(frame, row), result: try result.evaluate(frame, row))
+            if values.operand.isNull { return [] }
+            guard let operand = values.operand.plainNumber, let result = values.result.plainNumber else { return nil }
+            let (lowest, highest) = formula.keys(operand: operand, result: result)
+            // -0 and 0 have the rank of 0.
+            return [((lowest == 0 ? 0 : lowest).orderedBits, (highest == 0 ? 0 : highest).orderedBits)]
+        }
+    }
+}
+
+extension Step.Probe.Formula {
+    /// Bounds of the keys that solve it. They leave room for rounding, both here and in the query's own calculation.
+    fileprivate func keys(operand: Double, result: Double) -> (lowest: Double, highest: Double) {
+        let (middle, radius): (Double, Double) =
+            switch self {
+            case .distance: (operand, result)
+            case .sum: (result - operand, 0)
+            case .keyLessOperand: (operand + result, 0)
+            case .operandLessKey: (operand - result, 0)
+            }
+        let reach = radius + (operand.magnitude + result.magnitude) * 0x1p-49
+        return (middle - reach, middle + reach)
+    }
+}
+
+extension Value {
+    /// The number, if it is so small that a float holds it exactly, and that the sum of two does not overflow.
+    fileprivate var plainNumber: Double? {
+        switch self {
+        case .integer(let number) where number.magnitude <= 1 << 53: Double(number)
+        case .float(let number) where number.magnitude <= 0x1p53: number
+        default: nil
         }
     }
 }

@@ -1,7 +1,7 @@
 internal import Cypher
 internal import GraphModel
 
-// Joins by OR, by IN and by a range.
+// Joins by OR, by IN, by a range, and by a sum or a difference of both sides.
 extension MatchPlanner {
     /// Comparisons between a vertex alone and what the rows have by now, of which each wanted node meets at least one.
     func probes(of vertex: Int) throws(GraphError) -> [Step.Probe] {
@@ -18,7 +18,25 @@ extension MatchPlanner {
             }
             if probes.count == condition.disjuncts.count, probes.count <= 8 { return probes }
         }
-        return try range(among: joining, vertex).map { [$0] } ?? []
+        let range = try range(among: joining, vertex)
+        if let range, range.values.count == 2 { return [range] }
+        return try (formula(among: joining, vertex) ?? range).map { [$0] } ?? []
+    }
+
+    /// The first condition such as `abs(a.x - b.x) < 1` or `a.x - b.x = 7`.
+    private func formula(among conditions: [Expression], _ vertex: Int) throws(GraphError) -> Step.Probe? {
+        for condition in conditions {
+            guard case .compare(let written, let left, let right) = condition.kind else { continue }
+            for (comparison, term, result) in [(written, left, right), (written.turned, right, left)] {
+                for (formula, key, operand) in term.formulas(comparison) {
+                    guard let (own, operand) = try sides(key, operand, vertex),
+                        let (_, result) = try sides(key, result, vertex)
+                    else { continue }
+                    return Step.Probe(nodeKey: own, wanted: .solving(formula, operand: operand, result: result))
+                }
+            }
+        }
+        return nil
     }
 
     /// One that reads the row goes first, because a constant mostly leaves far more nodes.
@@ -69,5 +87,20 @@ extension MatchPlanner {
         guard own.variables == [name], !own.isVariable, !other.variables.contains(name) else { return nil }
         let (key, value) = (try planner.compile(own), try planner.compile(other))
         return key.slots == [graph.vertices[vertex].slot] && !key.isRandom && !value.isRandom ? (key, value) : nil
+    }
+}
+
+extension Expression {
+    /// The ways to read it as a formula, when it stands on the left of a comparison.
+    fileprivate func formulas(_ comparison: Comparison) -> [(Step.Probe.Formula, key: Expression, operand: Expression)]
+    {
+        switch (kind, comparison) {
+        case (.arithmetic(.add, let a, let b), .equal): return [(.sum, a, b), (.sum, b, a)]
+        case (.arithmetic(.subtract, let a, let b), .equal): return [(.keyLessOperand, a, b), (.operandLessKey, b, a)]
+        case (.function("abs", false, let arguments), _) where [.less, .lessOrEqual, .equal].contains(comparison):
+            guard case .arithmetic(.subtract, let a, let b)? = arguments.first?.kind else { return [] }
+            return [(.distance, a, b), (.distance, b, a)]
+        default: return []
+        }
     }
 }

@@ -27,6 +27,19 @@ extension Step {
             case among(Compiled)
             /// The bounds themselves are included.
             case range(lower: Compiled?, upper: Compiled?)
+            /// A calculation with the node's value and `operand` has a certain result.
+            case solving(Formula, operand: Compiled, result: Compiled)
+        }
+
+        enum Formula: Sendable {
+            /// `abs(key - operand) <= result`
+            case distance
+            /// `key + operand = result`
+            case sum
+            /// `key - operand = result`
+            case keyLessOperand
+            /// `operand - key = result`
+            case operandLessKey
         }
 
         let nodeKey: Compiled
@@ -37,6 +50,7 @@ extension Step {
             switch wanted {
             case .equal(let value), .among(let value): [value]
             case .range(let lower, let upper): [lower, upper].compactMap { $0 }
+            case .solving(_, let operand, let result): [operand, result]
             }
         }
 
@@ -46,6 +60,13 @@ extension Step {
             case .among(let list): "\(nodeKey.text) IN \(list.text)"
             case .range(let lower, let upper):
                 [lower, nodeKey, upper].compactMap { $0?.text }.joined(separator: " <= ")
+            case .solving(let formula, let operand, let result):
+                switch formula {
+                case .distance: "abs(\(nodeKey.text) - \(operand.text)) <= \(result.text)"
+                case .sum: "\(nodeKey.text) + \(operand.text) = \(result.text)"
+                case .keyLessOperand: "\(nodeKey.text) - \(operand.text) = \(result.text)"
+                case .operandLessKey: "\(operand.text) - \(nodeKey.text) = \(result.text)"
+                }
             }
         }
     }
