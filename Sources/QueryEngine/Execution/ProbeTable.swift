@@ -47,10 +47,13 @@ struct ProbeTable {
         switch value {
         case .null: nil
         case .integer(let number): Double(number).orderedBits
-        case .float(let number): (number == 0 ? 0 : number).orderedBits
+        case .float(let number): rank(of: number)
         default: Int64(value.hashValue)
         }
     }
+
+    /// -0 has the rank of 0.
+    private static func rank(of number: Double) -> Int64 { (number == 0 ? 0 : number).orderedBits }
 
     /// The nodes for a row of the frame's batch, in the order of the join. nil when all nodes have to be tested, or when
     /// that is as fast.
@@ -101,8 +104,7 @@ struct ProbeTable {
             if values.operand.isNull { return [] }
             guard let operand = values.operand.plainNumber, let result = values.result.plainNumber else { return nil }
             let (lowest, highest) = formula.keys(operand: operand, result: result)
-            // -0 and 0 have the rank of 0.
-            return [((lowest == 0 ? 0 : lowest).orderedBits, (highest == 0 ? 0 : highest).orderedBits)]
+            return [(Self.rank(of: lowest), Self.rank(of: highest))]
         }
     }
 }
