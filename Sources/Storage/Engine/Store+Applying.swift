@@ -98,9 +98,10 @@ struct Application {
         let transaction = record.position.transactionID.rawValue
         do {
             let (header, commands) = try record.decoded()
+            let needs = commands.count > 8 ? commands.map(Need.init) : []
             for (index, command) in commands.enumerated() {
-                for stage in 0..<3 where index + 24 - 8 * stage < commands.count {
-                    prefetch(commands[index + 24 - 8 * stage], stage: stage)
+                for stage in 0..<3 where index + 24 - 8 * stage < needs.count {
+                    prefetch(needs[index + 24 - 8 * stage], stage: stage)
                 }
                 try applyWithIndexes(command, transaction)
             }
@@ -118,8 +119,10 @@ struct Application {
 
     /// Applies a command, and updates the indexes of the entity that it changes.
     private mutating func applyWithIndexes(_ command: Command, _ transaction: UInt64) throws(GraphError) {
+        guard let change = IndexedChange(command), change.concerns(indexedKeys: view.schema.indexedKeys) else {
+            return try apply(command, transaction)
+        }
         let indexes = view.schema.indexes
-        guard !indexes.isEmpty, let change = IndexedChange(command) else { return try apply(command, transaction) }
         oldKeys.removeAll(keepingCapacity: true)
         keyBytes.removeAll(keepingCapacity: true)
         for (place, index) in indexes.enumerated() where change.concerns(index.entity, index.token, index.keys) {
@@ -153,26 +156,49 @@ struct Application {
         view = StoreView(base: view.base, layers: view.layers, schema: view.schema.changed(to: schema))
     }
 
+    /// The entities whose memory a command reads. A command itself is costly to copy.
+    private enum Need {
+        case nothing
+        case newNode(UInt64)
+        case node(UInt64)
+        case version(ofNode: UInt64)
+        case newRelationship(UInt64, start: UInt64, end: UInt64)
+        case relationship(UInt64)
+
+        init(_ command: Command) {
+            self =
+                switch command {
+                case .createRelationship(let id, _, let start, let end, _): .newRelationship(id, start: start, end: end)
+                case .addToManualIndex(_, let node, _, _): .node(node)
+                case .createNode(let node, _, _): .newNode(node)
+                case .deleteRelationship(let id), .setRelationshipProperty(let id, _, _): .relationship(id)
+                case .setNodeProperty(let node, _, _), .addLabel(let node, _), .removeLabel(let node, _),
+                    .deleteNode(let node):
+                    .version(ofNode: node)
+                default: .nothing
+                }
+        }
+    }
+
     /// Starts loading the memory that a later command will need. The nodes at the ends of relationships are spread over
     /// the whole memory, and waiting for each would take most of the time.
-    private func prefetch(_ command: Command, stage: Int) {
+    private func prefetch(_ need: Need, stage: Int) {
         func ask(_ node: UInt64) {
             if stage == 0 { view.base.prefetchNode(node) }
             overlay.prefetch(node, stage: stage)
         }
-        switch command {
-        case .createRelationship(let id, _, let start, let end, _):
+        switch need {
+        case .newRelationship(let id, let start, let end):
             if stage == 0 { overlay.relationships.prefetch(id) }
             ask(start)
             ask(end)
-        case .addToManualIndex(_, let node, _, _): ask(node)
-        case .createNode(let node, _, _): if stage == 0 { overlay.nodes.prefetch(node) }
-        case .deleteRelationship(let id), .setRelationshipProperty(let id, _, _):
-            if stage == 0 { overlay.relationships.prefetch(id) }
-        case .setNodeProperty(let node, _, _), .addLabel(let node, _), .removeLabel(let node, _), .deleteNode(let node):
+        case .node(let node): ask(node)
+        case .newNode(let node): if stage == 0 { overlay.nodes.prefetch(node) }
+        case .relationship(let id): if stage == 0 { overlay.relationships.prefetch(id) }
+        case .version(let node):
             if stage == 0 { view.base.prefetchNode(node) }
             overlay.prefetchVersion(node, stage: stage)
-        default: break
+        case .nothing: break
         }
     }
 

@@ -10,6 +10,8 @@ final class StoreView: Sendable {
     let base: Base
     /// The overlays, the newest first. Only that one still changes; the others wait for a checkpoint to merge them.
     let layers: [Overlay]
+    // Safety: `layers` keeps them.
+    private let uncountedLayers: ContiguousArray<Unmanaged<Overlay>>
     /// Indexes and constraints, and the changes to indexes since the base.
     let schema: SchemaView
 
@@ -17,6 +19,17 @@ final class StoreView: Sendable {
         self.base = base
         self.layers = layers
         self.schema = schema
+        uncountedLayers = ContiguousArray(layers.map(Unmanaged.passUnretained))
+    }
+
+    /// Asks the overlays, the newest first, until one has an answer. It counts no references to them: all threads would
+    /// change the same counter for each entity that they read.
+    @inline(__always)
+    private func firstAnswer<Answer>(_ ask: (Overlay) -> Answer?) -> Answer? {
+        for index in uncountedLayers.indices {
+            if let answer = uncountedLayers[index]._withUnsafeGuaranteedRef(ask) { return answer }
+        }
+        return nil
     }
 
     /// Whether any overlay has changed a relationship.
@@ -34,11 +47,10 @@ final class StoreView: Sendable {
         return false
     }
 
-    private func version(ofNode id: UInt64, at transaction: UInt64) -> EntityVersion? {
-        for index in 0..<layers.count where layers[index].nodes.mayHave(id) {
-            if let version = layers[index].nodeVersion(id, at: transaction) { return version }
-        }
-        return nil
+    /// Reads a part of a node's newest version; nil when the base has the node as it is.
+    @inline(__always)
+    private func read<Part>(node id: UInt64, at transaction: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
+        firstAnswer { $0.nodes.mayHave(id) ? $0.read(node: id, at: transaction, part) : nil }
     }
 
     func nodeExists(_ id: UInt64, at transaction: UInt64) -> Bool {
@@ -46,40 +58,36 @@ final class StoreView: Sendable {
         var hasDeletions = false
         for index in 0..<layers.count where layers[index].hasDeletedNodes { hasDeletions = true }
         if !hasDeletions && base.hasNode(id) { return true }
-        for index in 0..<layers.count {
-            if let exists = layers[index].nodeExists(id, at: transaction) { return exists }
-        }
-        return base.hasNode(id)
+        return firstAnswer { $0.nodeExists(id, at: transaction) } ?? base.hasNode(id)
     }
 
     func hasLabel(_ label: TokenID, _ id: UInt64, at transaction: UInt64) -> Bool {
-        if let version = version(ofNode: id, at: transaction) { return version.labels.contains(label) }
+        if let hasLabel = read(node: id, at: transaction, { $0.labels.contains(label) }) { return hasLabel }
         guard let (segment, slot) = base.node(id) else { return false }
         return segment.hasLabel(label, slot)
     }
 
     func labels(ofNode id: UInt64, at transaction: UInt64) -> [TokenID] {
-        if let version = version(ofNode: id, at: transaction) { return version.labels }
+        if let labels = read(node: id, at: transaction, { $0.labels }) { return labels }
         guard let (segment, slot) = base.node(id) else { return [] }
         return segment.labels(slot)
     }
 
     func property(_ key: TokenID, ofNode id: UInt64, at transaction: UInt64) -> Value? {
-        for index in 0..<layers.count where layers[index].nodes.mayHave(id) {
+        let changed = firstAnswer { layer -> Value? in
             // The marks are in the cache far more often than the versions.
-            guard layers[index].nodeMarks.changedOrReplaced(.property(key), around: id) &>> id & 1 != 0,
-                let version = layers[index].nodeVersion(id, at: transaction)
-            else { continue }
-            if let value = version.properties.value(key) { return value.stored }
-            if !version.isPartial { return nil }
+            guard layer.nodes.mayHave(id), layer.nodeMarks.changedOrReplaced(.property(key), around: id) &>> id & 1 != 0
+            else { return nil }
+            return layer.read(node: id, at: transaction) { $0.value(key) } ?? nil
         }
+        if let changed { return changed.stored }
         return base.property(key, ofNode: id)
     }
 
     /// - Parameter first: the newest overlay that counts.
     func properties(ofNode id: UInt64, at transaction: UInt64, fromLayer first: Int = 0) -> [Property] {
         for index in first..<layers.count where layers[index].nodes.mayHave(id) {
-            guard let version = layers[index].nodeVersion(id, at: transaction) else { continue }
+            guard let version = layers[index].read(node: id, at: transaction, { $0 }) else { continue }
             guard version.isPartial else { return version.properties }
             return properties(ofNode: id, at: transaction, fromLayer: index + 1).changed(by: version.properties)
         }
@@ -92,8 +100,8 @@ final class StoreView: Sendable {
         for index in 0..<layers.count {
             let isChanged =
                 isNode
-                ? layers[index].nodes.mayHave(id) && layers[index].nodeVersion(id, at: transaction) != nil
-                : layers[index].relationshipVersion(id, at: transaction) != nil
+                ? layers[index].nodes.mayHave(id) && layers[index].read(node: id, at: transaction) { _ in } != nil
+                : layers[index].read(relationship: id, at: transaction) { _ in } != nil
             if isChanged { return nil }
         }
         return isNode
@@ -142,18 +150,15 @@ final class StoreView: Sendable {
     }
 
     func property(_ key: TokenID, ofRelationship id: UInt64, at transaction: UInt64) -> Value? {
-        for index in 0..<layers.count {
-            guard let version = layers[index].relationshipVersion(id, at: transaction) else { continue }
-            if let value = version.properties.value(key) { return value.stored }
-            if !version.isPartial { return nil }
-        }
+        let changed = firstAnswer { layer in layer.read(relationship: id, at: transaction) { $0.value(key) } ?? nil }
+        if let changed { return changed.stored }
         return base.property(key, ofRelationship: id)
     }
 
     /// - Parameter first: the newest overlay that counts.
     func properties(ofRelationship id: UInt64, at transaction: UInt64, fromLayer first: Int = 0) -> [Property] {
         for index in first..<layers.count {
-            guard let version = layers[index].relationshipVersion(id, at: transaction) else { continue }
+            guard let version = layers[index].read(relationship: id, at: transaction, { $0 }) else { continue }
             guard version.isPartial else { return version.properties }
             return properties(ofRelationship: id, at: transaction, fromLayer: index + 1).changed(by: version.properties)
         }

@@ -27,6 +27,10 @@ final class EntityVersion: Sendable {
         self.properties = properties
         self.older = older
     }
+
+    /// The value of a property, null if it is not set; nil when what is below the overlay has to be asked.
+    @inline(__always)
+    func value(_ key: TokenID) -> Value? { properties.value(key) ?? (isPartial ? nil : .null) }
 }
 
 /// All changes since the last checkpoint, in memory. It keeps every version, so a snapshot can read it as of any
@@ -73,16 +77,32 @@ final class Overlay: @unchecked Sendable {
         relationships.find(id).flatMap { UnsafeMutablePointer(bitPattern: $0) }
     }
 
-    /// The newest version that a snapshot as of `transactionID` may see; nil when there is none.
-    static func visible(_ newest: UInt, at transactionID: UInt64) -> EntityVersion? {
+    /// Reads a part of the newest version that a snapshot as of `transactionID` may see; nil when there is none. It counts
+    /// no references to versions.
+    @inline(__always)
+    private static func read<Part>(_ newest: UInt, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
         var address = newest
-        while address != 0, let pointer = UnsafeRawPointer(bitPattern: address) {
+        while let pointer = UnsafeRawPointer(bitPattern: address) {
             // Safety: the overlay keeps every version until it goes, and the caller keeps the overlay.
-            let version = Unmanaged<EntityVersion>.fromOpaque(pointer).takeUnretainedValue()
-            if version.transactionID <= transactionID { return version }
-            address = version.older
+            let version = Unmanaged<EntityVersion>.fromOpaque(pointer)
+            if version._withUnsafeGuaranteedRef({ $0.transactionID }) <= transactionID {
+                return version._withUnsafeGuaranteedRef(part)
+            }
+            address = version._withUnsafeGuaranteedRef { $0.older }
         }
         return nil
+    }
+
+    /// The same for a node.
+    @inline(__always)
+    func read<Part>(node id: UInt64, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
+        Self.read(node(id)?.pointee.newestVersion.load(ordering: .acquiring) ?? 0, at: transactionID, part)
+    }
+
+    /// The same for a relationship.
+    @inline(__always)
+    func read<Part>(relationship id: UInt64, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
+        Self.read(relationship(id)?.pointee.newestVersion.load(ordering: .acquiring) ?? 0, at: transactionID, part)
     }
 
     /// Calls `body` with the position of each entity of which the overlay may have changed a label or a property.
@@ -106,31 +126,10 @@ final class Overlay: @unchecked Sendable {
         if areNodes { visit(nodes, nodeMarks) } else { visit(relationships, relationshipMarks) }
     }
 
-    func nodeVersion(_ id: UInt64, at transactionID: UInt64) -> EntityVersion? {
-        guard let entry = node(id) else { return nil }
-        return Self.visible(entry.pointee.newestVersion.load(ordering: .acquiring), at: transactionID)
-    }
-
-    func relationshipVersion(_ id: UInt64, at transactionID: UInt64) -> EntityVersion? {
-        guard let entry = relationship(id) else { return nil }
-        return Self.visible(entry.pointee.newestVersion.load(ordering: .acquiring), at: transactionID)
-    }
-
-    /// Whether a node exists; nil when this overlay does not know. It counts no references, because it is asked for
-    /// both nodes of every new relationship.
+    /// Whether a node exists; nil when this overlay does not know.
     func nodeExists(_ id: UInt64, at transactionID: UInt64) -> Bool? {
-        guard nodeMarks.changed(.existence, around: id) &>> id & 1 != 0, let entry = node(id) else { return nil }
-        var address = entry.pointee.newestVersion.load(ordering: .acquiring)
-        while address != 0, let pointer = UnsafeRawPointer(bitPattern: address) {
-            // Safety: the overlay keeps every version until it goes, and the caller keeps the overlay.
-            let exists: Bool? = Unmanaged<EntityVersion>.fromOpaque(pointer)._withUnsafeGuaranteedRef { version in
-                if version.transactionID <= transactionID { return version.exists }
-                address = version.older
-                return nil
-            }
-            if let exists { return exists }
-        }
-        return nil
+        guard nodeMarks.changed(.existence, around: id) &>> id & 1 != 0 else { return nil }
+        return read(node: id, at: transactionID) { $0.exists }
     }
 
     /// Starts loading the memory that a change of a node's relationships will read: the slot in the table in stage 0,
@@ -159,7 +158,7 @@ final class Overlay: @unchecked Sendable {
         if nodes.count == 0 { return }
         for stage in 0..<3 { for id in ids { prefetchVersion(id, stage: stage) } }
         for id in ids {
-            nodeVersion(id, at: transactionID)?.properties.withUnsafeBytes { martlet_prefetch($0.baseAddress) }
+            read(node: id, at: transactionID) { $0.properties.withUnsafeBytes { martlet_prefetch($0.baseAddress) } }
         }
     }
 
@@ -234,7 +233,7 @@ final class Overlay: @unchecked Sendable {
 
     /// The newest version, if this transaction has made it.
     private func ownVersion(_ newest: borrowing Atomic<UInt>, _ transactionID: UInt64) -> EntityVersion? {
-        Self.visible(newest.load(ordering: .relaxed), at: .max).flatMap { $0.transactionID == transactionID ? $0 : nil }
+        Self.read(newest.load(ordering: .relaxed), at: .max) { $0.transactionID == transactionID ? $0 : nil } ?? nil
     }
 
     /// Adds a version with the same properties as before.
@@ -242,7 +241,7 @@ final class Overlay: @unchecked Sendable {
         after newest: borrowing Atomic<UInt>, labels: [TokenID], _ transactionID: UInt64
     ) -> EntityVersion {
         let older = newest.load(ordering: .relaxed)
-        let before = Self.visible(older, at: .max)
+        let before = Self.read(older, at: .max) { (properties: $0.properties, isPartial: $0.isPartial) }
         let version = EntityVersion(
             transactionID: transactionID, labels: labels, properties: before?.properties ?? [],
             isPartial: before?.isPartial ?? true, older: older)

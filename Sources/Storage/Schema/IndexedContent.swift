@@ -45,6 +45,14 @@ struct IndexedChange {
         }
     }
 
+    /// Whether it may change any index.
+    ///
+    /// - Parameter indexedKeys: see ``SchemaView/indexedKeys``.
+    @inline(__always)
+    func concerns(indexedKeys: UInt64) -> Bool {
+        if case .property(let key) = part { indexedKeys &>> key & 1 != 0 } else { true }
+    }
+
     /// Whether it may change an index of some properties.
     ///
     /// - Parameter token: the label or type of the index; nil for an index of all entities of its kind.

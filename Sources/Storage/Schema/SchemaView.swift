@@ -67,12 +67,15 @@ final class SchemaView: Sendable {
     let hasAutoIndexing: Bool
     /// Changes whenever an index becomes readable or is dropped.
     let readableIndexesVersion: UInt64
+    /// A bit for each property key of an index. Keys that are 64 apart share theirs.
+    let indexedKeys: UInt64
 
     init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView]) {
         self.schema = schema
         self.indexes = indexes
         manualIndexes = manual
         hasAutoIndexing = schema.hasAutoIndexing
+        indexedKeys = indexes.lazy.flatMap(\.keys).reduce(0) { $0 | 1 &<< UInt64($1) }
         readableIndexesVersion = indexes.reduce(indexes.count == 0 ? 0 : 1) { version, index in
             index.isComplete ? (version &+ UInt64(index.id.rawValue)) &* 0x9E37_79B9_7F4A_7C15 : version
         }
