@@ -24,14 +24,16 @@ struct ProbeTable {
         for probe in probes {
             try frame.hold(nodes.count * MemoryLayout<Entry>.stride)
             var entries: ContiguousArray<Entry> = []
+            entries.reserveCapacity(nodes.count)
             for start in stride(from: 0, to: nodes.count, by: 1024) {
                 try frame.checkControl()
                 batch.columns[slot.index].ids = ContiguousArray(nodes[start...].prefix(1024))
                 (batch.rowCount, frame.batch) = (batch.columns[slot.index].ids.count, batch)
                 vectors.begin()
-                let keys = vectors.evaluate(probe.nodeKey.vector, frame)
+                let keys = vectors.evaluate(probe.nodeKey.vector, frame).map { (cells: $0.cells, kind: $0.kind) }
                 for row in 0..<batch.rowCount {
-                    let key = if let keys { keys.value(row) } else { try probe.nodeKey.evaluate(frame, row) }
+                    let key =
+                        if let keys { keys.cells.value(row, keys.kind) } else { try probe.nodeKey.evaluate(frame, row) }
                     guard let rank = Self.rank(key) else { continue }
                     entries.append((rank, start + row))
                     if key.plainNumber == nil { hasPlainNumbers = false }

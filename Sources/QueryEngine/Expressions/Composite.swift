@@ -26,10 +26,22 @@ struct Composite: Sendable {
         }
     }
 
-    /// Makes the list or map of one row's parts. Throws when it is too large or nested too deeply.
-    func value(of values: ArraySlice<Value>, _ frame: Frame) throws(GraphError) -> Value {
-        guard let keys else { return try frame.list(Array(values)) }
-        return try frame.map(of: keys.indices.map { (keys[$0], values[values.startIndex + $0]) })
+    /// Appends the list or map of each row. It does not check their size or depth.
+    ///
+    /// - Parameter values: the parts, row after row.
+    func appendWholes(of values: ArraySlice<Value>, to wholes: inout [Value]) {
+        let (count, isList) = (parts.count, keys == nil)
+        values.withUnsafeBufferPointer { values in
+            (keys ?? []).withUnsafeBufferPointer { keys in
+                for start in stride(from: 0, to: values.count, by: count) {
+                    if isList {
+                        wholes.append(.list(Array(values[start..<start + count])))
+                        continue
+                    }
+                    wholes.append(.map(MapValue((0..<count).map { (key: keys[$0], value: values[start + $0]) })))
+                }
+            }
+        }
     }
 
     /// Calls `take` with each part of each row of the frame's batch, row after row. Leaves out rows that are null.
@@ -37,13 +49,16 @@ struct Composite: Sendable {
     func forEachPart(
         _ frame: Frame, _ vectors: inout VectorEvaluator, _ take: (_ row: Int, Value) -> Void
     ) throws(GraphError) {
-        let columns = parts.map { $0.vector?.isGiven ?? true ? nil : vectors.evaluate($0.vector, frame) }
+        // The evaluator keeps the vectors.
+        let columns = parts.map { part in
+            part.vector?.isGiven ?? true ? nil : vectors.evaluate(part.vector, frame).map { ($0.cells, $0.kind) }
+        }
         let subjects = subject.map { frame.batch.columns[$0.index].ids }
         var byteCount = 0
         for row in 0..<frame.batch.rowCount where subjects?[row] != noID {
             for index in columns.indices {
-                if let vector = columns[index] {
-                    take(row, vector.value(row))
+                if let (cells, kind) = columns[index] {
+                    take(row, cells.value(row, kind))
                     continue
                 }
                 let value = try parts[index].evaluate(frame, row)

@@ -158,15 +158,21 @@ package import GraphModel
         return bytes
     }
 
-    package func value(_ row: Int) -> Value {
-        if cells.isNull[row] { return .null }
+    package func value(_ row: Int) -> Value { cells.value(row, kind) }
+}
+
+extension Vector.Cells {
+    /// - Parameter kind: that of the vector.
+    @inline(__always)
+    package func value(_ row: Int, _ kind: Vector.Kind) -> Value {
+        if isNull[row] { return .null }
         switch kind {
         case .null: return .null
-        case .boolean: return .boolean(cells.words[row] != 0)
-        case .integer: return .integer(cells.words[row])
-        case .float: return .float(cells.float(row))
-        case .mixed: return cells.lengths[row] == 1 ? .integer(Int64(cells.float(row))) : .float(cells.float(row))
-        case .text: return .string(String(decoding: cells.text(row), as: UTF8.self))
+        case .boolean: return .boolean(words[row] != 0)
+        case .integer: return .integer(words[row])
+        case .float: return .float(float(row))
+        case .mixed: return lengths[row] == 1 ? .integer(Int64(float(row))) : .float(float(row))
+        case .text: return .string(String(decoding: text(row), as: UTF8.self))
         }
     }
 }

@@ -15,18 +15,22 @@ final class CompositeCollector: Aggregator {
 
     init(_ composite: Composite, _ frame: Frame) {
         (self.composite, self.frame) = (composite, frame)
-        let nulls = repeatElement(Value.null, count: composite.parts.count)
-        byteCountPerRow = (try? composite.value(of: ArraySlice(nulls), frame))?.byteCount ?? 0
+        var sample: [Value] = []
+        composite.appendWholes(of: ArraySlice(repeating: .null, count: composite.parts.count), to: &sample)
+        byteCountPerRow = sample[0].byteCount
     }
 
     override func grow(to count: Int) { parts += repeatElement([], count: count - parts.count) }
 
     override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
         var byteCount = frame.batch.rowCount * byteCountPerRow
+        let groups = groups ?? ContiguousArray(repeating: 0, count: frame.batch.rowCount)
         try parts.withUnsafeMutableBufferPointer { parts throws(GraphError) in
-            try composite.forEachPart(frame, &vectors) { row, value in
-                byteCount = addSaturating(byteCount, value.byteCount - MemoryLayout<Value>.stride)
-                parts[groups?[row] ?? 0].append(value)
+            try groups.withUnsafeBufferPointer { groups throws(GraphError) in
+                try composite.forEachPart(frame, &vectors) { row, value in
+                    byteCount = addSaturating(byteCount, value.byteCount - MemoryLayout<Value>.stride)
+                    parts[groups[row]].append(value)
+                }
             }
         }
         try hold(byteCount)
@@ -46,12 +50,13 @@ final class CompositeCollector: Aggregator {
     override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
         let count = composite.parts.count
         for group in groups {
-            var (own, elements) = (ContiguousArray<Value>(), [Value]())
-            swap(&own, &parts[group])
+            let own = exchange(&parts[group], with: [])
+            var elements: [Value] = []
             elements.reserveCapacity(own.count / count)
-            for start in stride(from: 0, to: own.count, by: count) {
-                try frame.step()
-                elements.append(try composite.value(of: own[start..<start + count], frame))
+            for start in stride(from: 0, to: own.count, by: 1024 * count) {
+                let some = own[start...].prefix(1024 * count)
+                try frame.step(some.count)
+                composite.appendWholes(of: some, to: &elements)
             }
             values.append(try Frame.limitedInDepth(.list(elements)))
         }
