@@ -16,8 +16,12 @@ struct CodeMemory {
         let unknown: Batch
         var vectors = VectorEvaluator()
         var computed: ContiguousArray<Int> = []
-        /// The rows that wait for an answer. Meanwhile each has the number of its row in `unknown` as its answer.
+        /// The code of each of these rows.
+        var unknownCodes: ContiguousArray<Int> = []
+        /// The first `waitingCount` are the rows that wait for an answer. Meanwhile each has -2 less the number of its
+        /// row in `unknown` as its answer.
         var waiting: ContiguousArray<Int> = []
+        var waitingCount = 0
 
         init(_ frame: Frame) { unknown = Batch(slotCount: frame.slotCount) }
     }
@@ -63,18 +67,20 @@ struct CodeMemory {
         let (batch, codes, hitCount) = (frame.batch, parts.codes.cells, frame.hitCount)
         defer { (frame.batch, frame.hitCount) = (batch, hitCount &+ (key == nil ? 0 : codes.count)) }
         numbers.overwrite(count: codes.count) { lookUp(codes, batch.columns[slot.index].ids, slot, parts, into: $0) }
-        if parts.waiting.isEmpty { return true }
+        if parts.waitingCount == 0 { return true }
         frame.batch = parts.unknown
         parts.vectors.begin()
         do throws(GraphError) { try compute(&parts.vectors, &parts.computed) } catch {
             meaning = nil
             throw error
         }
+        let (computed, waiting) = (parts.computed, parts.waiting[..<parts.waitingCount])
+        numbers.withUnsafeMutableBufferPointer { numbers in
+            for row in waiting { numbers[row] = computed[-2 &- numbers[row]] }
+        }
         var missingCount = 0
-        for row in parts.waiting {
-            numbers[row] = parts.computed[numbers[row]]
-            let code = Int(codes.words[row])
-            if code >= 0 { answers[code] = Int32(truncatingIfNeeded: numbers[row]) } else { missingCount += 1 }
+        for (code, answer) in zip(parts.unknownCodes, computed) {
+            if code >= 0 { answers[code] = Int32(truncatingIfNeeded: answer) } else { missingCount += 1 }
         }
         if missingCount * 4 > codes.count { pauseEnd = rowCount + 8 * codes.count }
         return true
@@ -84,27 +90,31 @@ struct CodeMemory {
         _ codes: Vector.Cells, _ ids: ContiguousArray<UInt64>, _ slot: Slot, _ parts: Parts,
         into numbers: UnsafeMutableBufferPointer<Int>
     ) {
+        parts.waitingCount = 0
         let only = UnsafeBufferPointer(start: codes.words, count: codes.count).onlyValue
-        if let only, only >= 0, answers[Int(only)] >= 0 {
-            parts.waiting = []
-            return numbers.update(repeating: Int(answers[Int(only)]))
-        }
-        var (unknown, waiting) = (ContiguousArray<UInt64>(), ContiguousArray<Int>())
-        var row = answers.lookUp(codes.words, from: 0, into: numbers)
-        while row < codes.count {
-            let code = Int(codes.words[row])
-            if code >= 0, answers[code] < -1 {
-                numbers[row] = -2 - Int(answers[code])
-            } else {
-                if code >= 0 { answers[code] = Int32(-2 - unknown.count) }
-                numbers[row] = unknown.count
-                unknown.append(ids[row])
+        if let only, only >= 0, answers[Int(only)] >= 0 { return numbers.update(repeating: Int(answers[Int(only)])) }
+        let first = answers.lookUp(codes.words, from: 0, into: numbers)
+        if first == codes.count { return }
+        var (unknown, unknownCodes, waitingCount) = (ContiguousArray<UInt64>(), ContiguousArray<Int>(), 0)
+        parts.waiting.overwrite(count: codes.count) { waiting in
+            answers.withUnsafeMutableBufferPointer { answers in
+                for row in first..<codes.count {
+                    let code = Int(truncatingIfNeeded: codes.words[row])
+                    var answer = answers.indices.contains(code) ? answers[code] : -1
+                    if answer == -1 {
+                        answer = Int32(-2 - unknown.count)
+                        if answers.indices.contains(code) { answers[code] = answer }
+                        unknown.append(ids[row])
+                        unknownCodes.append(code)
+                    }
+                    // Without a branch: in a new segment, rows that wait and rows that do not follow in no order.
+                    (numbers[row], waiting[waitingCount]) = (Int(answer), row)
+                    waitingCount &+= answer < 0 ? 1 : 0
+                }
             }
-            waiting.append(row)
-            row = answers.lookUp(codes.words, from: row + 1, into: numbers)
         }
         (parts.unknown.columns[slot.index].ids, parts.unknown.rowCount) = (unknown, unknown.count)
-        parts.waiting = waiting
+        (parts.unknownCodes, parts.waitingCount) = (unknownCodes, waitingCount)
     }
 
     private mutating func readCodes(_ slot: Slot, _ name: Int?, _ expression: VectorExpression, _ frame: Frame)

@@ -134,10 +134,10 @@ struct PairGrid {
     /// Replaces first numbers by those of their pairs, from a row on. Returns the first row whose pair it does not know.
     @inline(never)
     func lookUp(_ numbers: UnsafeMutableBufferPointer<Int>, _ others: ContiguousArray<Int>, from first: Int) -> Int {
-        places.withUnsafeBufferPointer { places in
-            for row in Range(uncheckedBounds: (first, min(numbers.count, others.count))) {
+        places.withUnsafeBufferPointer { [width = 1 << shift] places in
+            for row in first..<min(numbers.count, others.count) {
                 // -1 on either side makes it negative.
-                let place = numbers[row] &<< shift | others[row]
+                let place = numbers[row] &* width | others[row]
                 guard UInt(bitPattern: place) < UInt(bitPattern: places.count), places[place] >= 0 else { return row }
                 numbers[row] = Int(places[place])
             }

@@ -71,9 +71,19 @@ extension Accumulation {
             return
         }
         let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
+        let prefetchEnd = states.count > 8192 ? cells.count - 16 : 0
         try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
+            if prefetchEnd == 0, !numbers.hasNulls {
+                return try groups.withUnsafeBufferPointer { groups throws(GraphError) in
+                    if areFloats {
+                        for row in cells.rows { states[groups[row]].add(float: cells.float(row)) }
+                    } else {
+                        for row in cells.rows { try states[groups[row]].add(integer: cells.words[row]) }
+                    }
+                }
+            }
             // Where the states do not fit the cache, that of a later row is loaded meanwhile.
-            let (first, prefetchEnd) = (states.baseAddress, states.count > 8192 ? cells.count - 16 : 0)
+            let first = states.baseAddress
             for row in cells.rows where !cells.isNull[row] {
                 if row < prefetchEnd { martlet_prefetch(first?.advanced(by: groups[row &+ 16])) }
                 if areFloats {
