@@ -134,7 +134,7 @@ struct ExpressionCompiler {
 
     func substitution(_ expression: Expression) -> Slot? {
         guard let found = substitutions.first(where: { $0.expression.isSame(as: expression) }) else {
-            return knownSize(expression)
+            return knownSize(expression) ?? knownPart(expression)
         }
         // An expression around this one may bind another variable of the same name.
         if !locals.isEmpty {

@@ -36,7 +36,10 @@ extension Planner {
         }
         let aggregates = items.contains { $0.expression.containsAggregate }
         let outer = scope
-        let columns = aggregates ? try aggregate(items, projection.order.map(\.expression)) : try compute(items)
+        let keepsParts = context.rewords && !context.isWrite && !isReturn && !projection.isDistinct
+        let columns =
+            aggregates
+            ? try aggregate(items, projection.order.map(\.expression)) : try compute(items, keepsParts: keepsParts)
         var inner = Scope()
         for column in columns.variables { inner.add(column) }
         if projection.isDistinct { steps.append(.distinct(columns.variables.map(\.slot))) }
@@ -73,7 +76,8 @@ extension Planner {
 
     private typealias Projected = (variables: [Variable], substitutions: [(expression: Expression, slot: Slot)])
 
-    private func compute(_ items: [Item]) throws(GraphError) -> Projected {
+    /// - Parameter keepsParts: whether lists and maps get ``Variable/parts``.
+    private func compute(_ items: [Item], keepsParts: Bool) throws(GraphError) -> Projected {
         var variables: [Variable] = []
         var computed: [(expression: Compiled, slot: Slot)] = []
         for item in items {
@@ -82,15 +86,17 @@ extension Planner {
                 variables.append(
                     Variable(
                         name: item.name, slot: known.slot, type: known.type, types: known.types, size: known.size,
-                        entities: known.entities, columns: known.columns))
+                        entities: known.entities, columns: known.columns, parts: keepsParts ? known.parts : nil))
                 continue
             }
             let slot = context.slot(.value)
-            computed.append((try compile(item.expression), slot))
+            let compiled = try compile(item.expression)
+            computed.append((compiled, slot))
+            let parts = keepsParts ? compiled.composite.map { PartSlots($0, context, adding: &computed) } : nil
             variables.append(
                 Variable(
                     name: item.name, slot: slot, type: .any, types: compiler().types(of: item.expression),
-                    entities: scope.entities(in: item.expression)))
+                    entities: scope.entities(in: item.expression), parts: parts))
         }
         if !computed.isEmpty { steps.append(.project(computed)) }
         return (variables, [])

@@ -52,14 +52,17 @@ struct Variable: Sendable {
     var ends: (start: Slot, end: Slot)?
     /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
     let size: Slot?
+    /// For a list or map that WITH writes out, the slots of its parts.
+    var parts: PartSlots?
     /// For a list of nothing but nodes, or of nothing but relationships, which of them it has.
     let entities: VariableType?
 
     init(
         name: String, slot: Slot, type: VariableType, types: TypeSet? = nil, isHidden: Bool = false, size: Slot? = nil,
-        entities: VariableType? = nil, columns: PathColumns? = nil
+        entities: VariableType? = nil, columns: PathColumns? = nil, parts: PartSlots? = nil
     ) {
         self.columns = columns
+        self.parts = parts
         self.size = size
         self.entities = entities
         self.name = name
