@@ -108,6 +108,12 @@ class BatchingOperator: Operator {
         return try pass(output)
     }
 
+    /// The operators behind it want all rows, because they end in an aggregation.
+    override func weigh(_ weight: Int) throws(GraphError) {
+        _ = try flush()
+        try super.weigh(weight)
+    }
+
     override func finish() throws(GraphError) {
         _ = try flush()
         try super.finish()

@@ -101,6 +101,12 @@ struct PhysicalPlanner {
         }
     }
 
+    /// Counts the entities of a query's first scan by their labels or types; nil where the query reads more of them.
+    func takingCensus(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan]? {
+        guard context.rewords, let scan = operators.first as? ScanPlan else { return nil }
+        return CensusScanPlan(scan, steps).map { [$0] + operators.dropFirst() }
+    }
+
     /// Lets threads share the beginning of a query, from its scan to an aggregation or a sort with a limit.
     func sharingScan(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan] {
         guard let scan = operators.first as? ScanPlan,

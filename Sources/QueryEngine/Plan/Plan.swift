@@ -85,7 +85,8 @@ struct Plan: Sendable {
         let recorder = mode == .run ? nil : PlanRecorder(profiles: mode == .profile)
         let planner = PhysicalPlanner(context: logical.context, recorder: recorder)
         let plain = planner.operators(logical.steps, needed: Set(logical.columns.map(\.slot)))
-        operators = isWrite ? plain : planner.sharingScan(plain, logical.steps)
+        operators =
+            isWrite ? plain : planner.takingCensus(plain, logical.steps) ?? planner.sharingScan(plain, logical.steps)
         recorded = recorder?.operators ?? []
         profiledCount = mode == .profile ? recorder?.operatorCount ?? 0 : 0
         references = logical.context.references

@@ -59,11 +59,14 @@ extension Planner {
         guard expansion.direction != .both, expansion.types.count <= 1, live.isSubset(of: [expansion.relationship]),
             mayAssume(start.assumptions),
             // Rows that leave as they are found keep the order of their nodes.
-            case .aggregate(let keys, let aggregates)? = rest.first(where: { !$0.isRowByRow })
+            rest.first(where: { !$0.isRowByRow })?.ignoresEqualRows != nil
         else { return false }
-        let isOnlyCounted =
-            keys.isEmpty && !rest[0].isRowByRow
-            && aggregates.allSatisfy { $0.function == .count && ($0.argument == nil || $0.argumentSlot != nil) }
+        var isOnlyCounted = false
+        if case .aggregate(let keys, let aggregates) = rest[0], keys.isEmpty {
+            isOnlyCounted = aggregates.allSatisfy {
+                $0.function == .count && ($0.argument == nil || $0.argumentSlot != nil)
+            }
+        }
         // The scan passes the relationships of all other types too.
         guard isOnlyCounted || relationshipCount(expansion.types) * 8 >= transaction.relationshipCount() else {
             return false

@@ -71,11 +71,32 @@ final class NodeSegment: @unchecked Sendable {
         number > 0 && labelSets[Int(number) - 1].contains(label)
     }
 
+    /// Counts the nodes that have a label, or all of them.
+    ///
+    /// - Parameter ids: the first one is that of a slot.
+    func count(_ ids: Range<UInt64>, label: TokenID?, _ counter: inout KindCounter) {
+        guard let isWanted = Selection(self, label)?.isWanted else { return }
+        var slot = Int(ids.lowerBound - file.firstID)
+        let end = min(slotCount, Int(ids.upperBound - file.firstID))
+        while slot < end {
+            let numbers = UnsafeBufferPointer(start: labelSetOfNode + slot, count: min(256, end - slot))
+            let (id, only) = (file.firstID + UInt64(slot), numbers[0])
+            if numbers.reduce(0, { $0 | ($1 ^ only) }) == 0 {
+                if isWanted[Int(only)] { counter.add(UInt32(only), from: id, count: numbers.count) }
+            } else {
+                for (place, number) in numbers.enumerated() where isWanted[Int(number)] {
+                    counter.add(UInt32(number), from: id &+ UInt64(place), count: 1)
+                }
+            }
+            slot += numbers.count
+        }
+    }
+
     /// The nodes of a segment that have a label, or all of them.
     struct Selection {
         private let segment: NodeSegment
         /// For each label set number whether its nodes are wanted.
-        private let isWanted: [Bool]
+        fileprivate let isWanted: [Bool]
 
         /// nil when the segment has no such node.
         init?(_ segment: NodeSegment, _ label: TokenID?) {

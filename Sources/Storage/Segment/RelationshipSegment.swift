@@ -48,6 +48,21 @@ final class RelationshipSegment: @unchecked Sendable {
             ? 1 : min(slotCount, (slot | (BlockIntegers.blockLength - 1)) + 1) - slot
     }
 
+    /// Counts the relationships of a type, or of any type.
+    ///
+    /// - Parameter ids: the first one is that of a slot.
+    func count(_ ids: Range<UInt64>, type wanted: TokenID?, _ counter: inout KindCounter) {
+        var slot = Int(ids.lowerBound - file.firstID)
+        let end = min(slotCount, Int(ids.upperBound - file.firstID))
+        while slot < end {
+            let count = min(countOfSameType(from: slot), end - slot)
+            if let type = type(slot), wanted ?? type == type {
+                counter.add(type, from: file.firstID + UInt64(slot), count: count)
+            }
+            slot += count
+        }
+    }
+
     /// A bit for each relationship of a type, or of any type, at its id modulo 64.
     ///
     /// - Parameter ids: of slots, and within 64 ids that share their higher bits.
