@@ -58,7 +58,7 @@ extension Planner {
         let live = rest.liveSlots(after: Set(columns.map(\.slot)))[0]
         guard expansion.direction != .both, expansion.types.count <= 1, live.isSubset(of: [expansion.relationship]),
             mayAssume(start.assumptions),
-            // Rows that leave as they are found keep the order of their nodes.
+            // Only before an aggregation or DISTINCT: rows that leave as they are found keep the order of their nodes.
             rest.first(where: { !$0.isRowByRow })?.ignoresEqualRows != nil
         else { return false }
         var isOnlyCounted = false

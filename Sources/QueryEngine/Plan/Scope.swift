@@ -53,7 +53,7 @@ struct Variable: Sendable {
     /// For a list that `collect` has made, the slot with its size. The list itself may not be needed then.
     let size: Slot?
     /// For a list or map that WITH writes out, the slots of its parts.
-    var parts: PartSlots?
+    let parts: PartSlots?
     /// For a list of nothing but nodes, or of nothing but relationships, which of them it has.
     let entities: VariableType?
 

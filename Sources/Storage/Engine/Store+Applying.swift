@@ -98,6 +98,7 @@ struct Application {
         let transaction = record.position.transactionID.rawValue
         do {
             let (header, commands) = try record.decoded()
+            // The last stage looks 8 commands ahead.
             let needs = commands.count > 8 ? commands.map(Need.init) : []
             for (index, command) in commands.enumerated() {
                 for stage in 0..<3 where index + 24 - 8 * stage < needs.count {
@@ -119,7 +120,9 @@ struct Application {
 
     /// Applies a command, and updates the indexes of the entity that it changes.
     private mutating func applyWithIndexes(_ command: Command, _ transaction: UInt64) throws(GraphError) {
-        guard let change = IndexedChange(command), change.concerns(indexedKeys: view.schema.indexedKeys) else {
+        guard !view.schema.indexes.isEmpty, let change = IndexedChange(command),
+            change.concerns(indexedKeys: view.schema.indexedKeys)
+        else {
             return try apply(command, transaction)
         }
         let indexes = view.schema.indexes

@@ -16,6 +16,10 @@ extension [Property] {
         return nil
     }
 
+    /// The value of a key, null if it is not set; nil when these are only changes, and none of them concerns the key.
+    @inline(__always)
+    func value(_ key: TokenID, isPartial: Bool) -> Value? { value(key) ?? (isPartial ? nil : .null) }
+
     /// The index of the first property whose key is not less.
     private func place(of key: TokenID) -> Int {
         // New keys have the highest numbers and are often set last.

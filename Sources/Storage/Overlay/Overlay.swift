@@ -30,7 +30,7 @@ final class EntityVersion: Sendable {
 
     /// The value of a property, null if it is not set; nil when what is below the overlay has to be asked.
     @inline(__always)
-    func value(_ key: TokenID) -> Value? { properties.value(key) ?? (isPartial ? nil : .null) }
+    func value(_ key: TokenID) -> Value? { properties.value(key, isPartial: isPartial) }
 }
 
 /// All changes since the last checkpoint, in memory. It keeps every version, so a snapshot can read it as of any

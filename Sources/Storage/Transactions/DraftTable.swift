@@ -10,7 +10,7 @@ protocol EntityDraft {
 extension EntityDraft {
     /// The value of a property, null if it is not set; nil when the snapshot has to be asked.
     @inline(__always)
-    func value(_ key: TokenID) -> Value? { properties.value(key) ?? (isPartial ? nil : .null) }
+    func value(_ key: TokenID) -> Value? { properties.value(key, isPartial: isPartial) }
 }
 
 /// The changes that a transaction has made to entities, by their ids.

@@ -8,7 +8,7 @@ package struct Census {
     /// kinds.
     package fileprivate(set) var others: ContiguousArray<UInt64> = []
 
-    /// With more kinds in a segment, a row for each entity is as fast.
+    /// A segment with more kinds is listed whole, because ``KindCounter`` searches its kinds one by one.
     fileprivate static let kindCountMaximum = 64
     /// The most ids in one census.
     fileprivate static let idCountMaximum: UInt64 = 1 << 17
@@ -61,10 +61,11 @@ extension Transaction {
             if !changed.isEmpty { list(changed) }
             cursor = changed.upperBound
         }
-        census.kinds = counter.isOverfull ? [] : ContiguousArray(counter.kinds.lazy.map { ($0.id, $0.count) })
         if counter.isOverfull {
-            census.others.removeAll(keepingCapacity: true)
+            census = Census()
             list(start..<end)
+        } else {
+            census.kinds = ContiguousArray(counter.kinds.lazy.map { ($0.id, $0.count) })
         }
         return cursor < last
     }
