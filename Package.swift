@@ -44,6 +44,7 @@ var targets: [Target] = [
     .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
     .target(name: "CCRC32C"),
     .target(name: "CPrefetch"),
+    .target(name: "CWords"),
     .target(name: "CMalloc"),
     .target(name: "CBriefLock"),
     .target(name: "CByteSearch"),
@@ -57,14 +58,17 @@ var targets: [Target] = [
     module("Cryptography", ["COpenSSL"]),
     module("Authentication", ["GraphModel", "Security", "FileSystem", "JSON", "COpenSSL", "Cryptography"]),
     module(
-        "Storage", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Gzip", "JSON", "CPrefetch"],
+        "Storage", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Gzip", "JSON", "CPrefetch", "CWords"],
         exclude: ["DESIGN.md"]),
     module("Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
     module("Cypher", ["GraphModel"]),
     module("Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
     module(
         "QueryEngine",
-        ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "CPrefetch"],
+        [
+            "GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "CPrefetch",
+            "CWords",
+        ],
         exclude: ["DESIGN.md"]),
     module("Gremlin", ["GraphModel", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
     module("Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
@@ -105,7 +109,10 @@ var targets: [Target] = [
         swiftSettings: swiftSettings),
     tests(
         "StorageTests",
-        ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "CZlib", "crash-writer", "TestSupport"]),
+        [
+            "GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "CWords", "CZlib", "crash-writer",
+            "TestSupport",
+        ]),
     tests(
         "DatabaseTests",
         [

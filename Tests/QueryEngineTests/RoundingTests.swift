@@ -11,6 +11,17 @@ import Testing
         #expect(try Graph().lines("RETURN round(\(arguments))") == [result])
     }
 
+    @Test(
+        arguments: [
+            (0.5, 1), (1.5, 2), (2.5, 3), (-0.5, 0), (-1.5, -1), (-2.5, -2), (-0.3, 0), (0.5.nextDown, 0),
+            ((-0.5).nextDown, -1),
+            (0x1p52 - 0.5, 0x1p52), (0x1p52 - 1.5, 0x1p52 - 1), (0.5 - 0x1p52, 1 - 0x1p52), (0x1p52 + 1, 0x1p52 + 1),
+        ] as [(Double, Double)])
+    func halvesGoUpWithoutPlaces(number: Double, rounded: Double) throws {
+        let query = "UNWIND range(1, 100) AS i WITH \(number) + (i - i) AS x RETURN DISTINCT round(x), round([x][0])"
+        #expect(try Graph().lines(query) == Graph().lines("RETURN \(rounded), \(rounded) AS again"))
+    }
+
     /// The modes UP and DOWN go by the digits, and the nearest number is one of their two results.
     @Test func roundingWithoutDigitsAgreesWithTheDigits() throws {
         let lines = try Graph().lines(

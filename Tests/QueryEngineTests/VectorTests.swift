@@ -65,6 +65,8 @@ import Testing
                 "(¶ IN ['ab', null])", "(¶ =~ '(?i)^a.$|n.*[1-3]{2}')", "(¶ =~ '[^b]*b$.?')",
                 "(¶ =~ '.*ber 1+(0|2)?.')",
                 "(¶ =~ '.?(ä|A)?b(😀a)*')", "(¶ =~ '.*(?:ab|me n)+.*')", "(¶ =~ '(?s).*ä.*')", "(n.m = №)",
+                "(n.s = 'ab' OR r.s < 'ab' OR n.s = 'new' OR ¿)", "(a.s STARTS WITH 'ä' XOR n.s <> '')",
+                "any(x IN ['', 'Ab'] WHERE n.s = x AND ¿)", "all(x IN [0.5] WHERE x <= №)",
                 "EXISTS { (n)<-[s]-(x) WHERE s.i > a.i OR x.s = 'ab' }",
             ],
         ]
@@ -95,7 +97,7 @@ import Testing
         "RETURN a.k % 3, collect(¶), sum(n.i), sum(n.f), avg(n.k), min(n.f)",
         "WHERE 'Q' IN labels(n) OR ¿ RETURN labels(a), type(r), labels(n)[-1], size(labels(n)) + 1, count(*)",
         "WHERE 'Q' IN labels(a) AND type(r) <> 'S' RETURN sum(coalesce(n.f, 1)), avg(coalesce(n.i, 0.5) * 2)",
-        "RETURN min(¶), max(¶), min(№), max(№), sum(n.i), avg(r.f)",
+        "RETURN min(¶), max(¶), min(№), max(№), sum(n.i), avg(r.f), avg(n.k), sum(coalesce(n.i, n.f)), max(n.big) AS big",
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
 
@@ -164,6 +166,23 @@ import Testing
             return (try? Graph.run(prepared, transaction).lines) ?? ["error"]
         }
         #expect(answers[0] == answers[1] && (answers[0] == ["error"]) == ending.contains("n.s IN"))
+    }
+
+    /// `[x][0]` makes a value of the node for each row.
+    @Test(arguments: ["l", "l + [null]", "[]", "[1, 'a', l]", "l + [x IN l | id(x) + 1]", "null"])
+    func aNodeIsInAListAsItsValueIs(list: String) throws {
+        let graph = try Self.makeGraph(isChanged: true)
+        let query = """
+            MATCH (q:Q) WITH collect(q) AS l WITH \(list) AS l MATCH (a:P) OPTIONAL MATCH (a)-[:S]->(n) RETURN § IN l, count(*)
+            """
+        #expect(try graph.sorted(query.replacing("§", with: "n")) == graph.sorted(query.replacing("§", with: "[n][0]")))
+    }
+
+    @Test(arguments: [0, 4_294_967_196, 4_294_967_290, -50], [2, 7, 4_294_967_295, 4_294_967_296, -3])
+    func quotientsAreExactAroundTheLimitOfSmallIntegers(first: Int, divisor: Int) throws {
+        let lines = try Graph().lines(
+            "UNWIND range(\(first), \(first + 99)) AS i RETURN i / \(divisor), i % \(divisor)")
+        #expect(lines == (first..<first + 100).map { "\($0 / divisor) | \($0 % divisor)" })
     }
 
     /// `[x][0]` makes the point for each row.

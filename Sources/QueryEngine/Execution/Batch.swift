@@ -1,4 +1,6 @@
+internal import CWords
 internal import GraphModel
+internal import Storage
 
 /// The column of a variable or an intermediate result. It is decided when the query is planned.
 struct Slot: Hashable, Sendable {
@@ -106,11 +108,12 @@ final class Batch {
                 continue
             }
             let source = other.columns[slot.index].ids
-            var place = columns[slot.index].ids.count
-            columns[slot.index].ids.overwrite(count: place + total) { target in
-                for (index, count) in counts.enumerated() {
-                    target[place..<place + count].update(repeating: source[first + index])
-                    place += count
+            source[first..<first + counts.count].withUnsafeBytes { ids in
+                counts.withUnsafeBufferPointer { counts in
+                    guard let ids = ids.baseAddress?.assumingMemoryBound(to: Int64.self), let times = counts.baseAddress
+                    else { return }
+                    columns[slot.index].ids.append(
+                        count: total, asWords: { martlet_repeat(ids, times, counts.count, total, $0) })
                 }
             }
         }

@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Storage
 
 /// Gives each row a number of its own, in ascending order.
 struct NumberRowsPlan: OperatorPlan {

@@ -1,3 +1,4 @@
+internal import CWords
 internal import GraphModel
 internal import Storage
 
@@ -18,11 +19,17 @@ final class Runs {
 
     /// Adds rows of a batch, from `first` on, each as often as `counts` says.
     func append(from first: Int, of batch: Batch, counts: ContiguousArray<Int>) {
+        defer { rows.rowCount = lengths.count }
+        guard counts.contains(0) else {
+            for slot in slots {
+                rows.columns[slot.index].values += batch.columns[slot.index].values[first..<first + counts.count]
+            }
+            return lengths += counts
+        }
         for (index, count) in counts.enumerated() where count > 0 {
             rows.append(first + index, of: batch, slots)
             lengths.append(count)
         }
-        rows.rowCount = lengths.count
     }
 
     func removeAll() {
@@ -49,9 +56,12 @@ final class Runs {
         guard let values = vectors.evaluate(expression.vector, frame), values.isNumeric else { return nil }
         repeated.begin(values.kind, count: whole.rowCount)
         let (source, target) = (values.cells, repeated.cells)
+        lengths.withUnsafeBufferPointer {
+            if let times = $0.baseAddress { martlet_repeat(source.words, times, $0.count, target.count, target.words) }
+        }
+        guard values.hasNulls else { return repeated }
         var start = 0
         for (run, length) in lengths.enumerated() {
-            (target.words + start).update(repeating: source.words[run], count: length)
             if source.isNull[run] { for row in start..<start + length { repeated.setNull(row) } }
             start += length
         }

@@ -14,7 +14,7 @@ struct CodeMemory {
         let codes = Vector()
         /// The rows whose answers must be computed.
         let unknown: Batch
-        var vectors = VectorEvaluator()
+        var vectors = VectorEvaluator(usesCodes: false)
         var computed: ContiguousArray<Int> = []
         /// The code of each of these rows.
         var unknownCodes: ContiguousArray<Int> = []
@@ -93,7 +93,7 @@ struct CodeMemory {
         parts.waitingCount = 0
         let only = UnsafeBufferPointer(start: codes.words, count: codes.count).onlyValue
         if let only, only >= 0, answers[Int(only)] >= 0 { return numbers.update(repeating: Int(answers[Int(only)])) }
-        let first = answers.lookUp(codes.words, from: 0, into: numbers)
+        let first = answers.lookUp(codes.words, codes.rows, into: numbers.baseAddress)
         if first == codes.count { return }
         var (unknown, unknownCodes, waitingCount) = (ContiguousArray<UInt64>(), ContiguousArray<Int>(), 0)
         parts.waiting.overwrite(count: codes.count) { waiting in

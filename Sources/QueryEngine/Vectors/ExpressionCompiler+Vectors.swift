@@ -87,6 +87,9 @@ extension ExpressionCompiler {
                 let tests = elements.map { Expression(.compare(.equal, a, $0), at: $0.offset) }
                 return form(tests.dropFirst().reduce(tests[0]) { Expression(.or($0, $1), at: $1.offset) })
             }
+            if let slot = entity(a), slot.holding == .node {
+                return form(b).flatMap { $0.isGiven ? .member(slot, list: $0) : nil }
+            }
             guard let (element, list) = both(a, b) else { return nil }
             if case (.constant, .ofKind) = (element, list) { return list }
             return list.isGiven ? .contained(element, list: list) : nil

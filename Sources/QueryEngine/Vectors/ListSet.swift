@@ -52,6 +52,15 @@ final class ListSet {
         if !list.elements.isEmpty { result.takeNulls(of: values) }
         return true
     }
+
+    /// The same for many nodes, with `noID` for null.
+    func test(nodes ids: ContiguousArray<UInt64>, into result: Vector) {
+        let nodes = nodes
+        result.produce(truths: ids.count) { nodes.find(Int64(bitPattern: ids[$0])) >= 0 }
+        if list.elements.isEmpty { return }
+        let (words, hasNull) = (result.cells.words, hasNull)
+        for row in ids.indices where ids[row] == noID || hasNull && words[row] == 0 { result.setNull(row) }
+    }
 }
 
 /// Answers one IN of a query, value by value. It makes a set of a list that it has searched several times in a row.

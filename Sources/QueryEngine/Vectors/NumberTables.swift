@@ -1,4 +1,6 @@
 internal import CPrefetch
+internal import CWords
+internal import Storage
 
 /// Maps integers to numbers. Small integers, such as ages and the ids of most of a graph, index an array. Others are
 /// hashed.
@@ -24,15 +26,18 @@ struct IntegerTable {
     /// Looks up keys from a row on, as long as they index the array and have a number. Returns the row at which it stopped.
     @inline(__always)
     func find(_ keys: UnsafePointer<Int64>, from first: Int, into numbers: UnsafeMutableBufferPointer<Int>) -> Int {
-        direct.lookUp(keys, from: first, into: numbers)
+        direct.lookUp(keys, first..<numbers.count, into: numbers.baseAddress)
     }
 
     /// Call it before so many look-ups.
     mutating func expect(_ moreCount: Int) {
         let before = lookUpCount
         lookUpCount = min(before + moreCount, Self.wideCountMaximum)
-        // Whenever the number has doubled.
-        if hashedCount > 0, lookUpCount.leadingZeroBitCount < before.leadingZeroBitCount { grow(including: -1) }
+        // Whenever the number has doubled, unless the table grows by its new integers anyway.
+        if hashedCount > 0, hashedCount * 8 <= lookUpCount, lookUpCount.leadingZeroBitCount < before.leadingZeroBitCount
+        {
+            grow(including: -1)
+        }
     }
 
     /// Starts loading the entries of many keys, if there are too many entries for the cache.
@@ -77,7 +82,8 @@ struct IntegerTable {
             direct.append(contentsOf: repeatElement(-1, count: max(256, Int(highest + highest / 2)) - direct.count))
         }
         let left = hashed.count { $0.key < 0 || $0.key >= direct.count }
-        shift = UInt64(max(32, 4 * left).leadingZeroBitCount)
+        // The emptier the table, the more searches end at their first entry, as the processor guesses.
+        shift = UInt64(max(32, 4 * left, min(32 * left, lookUpCount / 16, 1 << 12 - 1)).leadingZeroBitCount)
         entries = ContiguousArray(repeating: (0, -1), count: 1 << (64 - Int(shift)))
         hashedCount = 0
         for (key, number) in hashed { put(key, number) }
@@ -91,22 +97,6 @@ struct IntegerTable {
         direct.withUnsafeMutableBufferPointer { $0.update(repeating: -1) }
         if hashedCount > 0 { entries.withUnsafeMutableBufferPointer { $0.update(repeating: (0, -1)) } }
         (count, hashedCount) = (0, 0)
-    }
-}
-
-extension ContiguousArray<Int32> {
-    /// Writes the elements that keys index to `numbers`, from a row on. Stops at a key outside of the array, and at a
-    /// negative element. Returns the row at which it stopped.
-    @inline(__always)
-    func lookUp(_ keys: UnsafePointer<Int64>, from first: Int, into numbers: UnsafeMutableBufferPointer<Int>) -> Int {
-        withUnsafeBufferPointer { elements in
-            for row in Range(uncheckedBounds: (first, numbers.count)) {
-                let key = Int(truncatingIfNeeded: keys[row])
-                guard UInt(bitPattern: key) < UInt(bitPattern: elements.count), elements[key] >= 0 else { return row }
-                numbers[row] = Int(elements[key])
-            }
-            return numbers.count
-        }
     }
 }
 
@@ -132,16 +122,17 @@ struct PairGrid {
     }
 
     /// Replaces first numbers by those of their pairs, from a row on. Returns the first row whose pair it does not know.
-    @inline(never)
     func lookUp(_ numbers: UnsafeMutableBufferPointer<Int>, _ others: ContiguousArray<Int>, from first: Int) -> Int {
-        places.withUnsafeBufferPointer { [width = 1 << shift] places in
-            for row in first..<min(numbers.count, others.count) {
-                // -1 on either side makes it negative.
-                let place = numbers[row] &* width | others[row]
-                guard UInt(bitPattern: place) < UInt(bitPattern: places.count), places[place] >= 0 else { return row }
-                numbers[row] = Int(places[place])
+        places.withUnsafeBufferPointer { places in
+            others.withUnsafeBufferPointer { others in
+                guard let table = places.baseAddress, let own = numbers.baseAddress, let second = others.baseAddress
+                else {
+                    return first
+                }
+                // -1 on either side makes the key negative.
+                let count = min(numbers.count, others.count) - first
+                return first + martlet_look_up_pairs(table, places.count, shift, second + first, count, own + first)
             }
-            return numbers.count
         }
     }
 
@@ -166,6 +157,18 @@ struct TextTable {
 
     var byteCount: Int { bytes.count }
     var isEmpty: Bool { texts.isEmpty }
+
+    /// Starts loading the entries of some texts, if there are too many entries for the cache.
+    @inline(__always)
+    func prefetch(_ cells: Vector.Cells, _ rows: Range<Int>) {
+        guard entries.count > 1 << 14 else { return }
+        entries.withUnsafeBufferPointer { entries in
+            for row in rows {
+                let hash = UInt32(truncatingIfNeeded: cells.text(row).hash(seed: seed))
+                martlet_prefetch(entries.baseAddress?.advanced(by: Int(hash) & (entries.count &- 1)))
+            }
+        }
+    }
 
     /// The number of a text. One that has none gets `next`, unless that is -1.
     @inline(__always)

@@ -84,6 +84,7 @@ struct ValueNumbering {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.words[row])
                 }
             case .float, .mixed:
+                floats.expect(cells.count)
                 floats.prefetch(count: cells.count) { Self.bits(cells.float($0)) }
                 for row in cells.rows {
                     numbers[row] = cells.isNull[row] ? number(constant: 2) : number(cells.float(row))
@@ -111,6 +112,7 @@ struct ValueNumbering {
         withUnsafeTemporaryAllocation(of: Int32.self, capacity: cells.count < 256 ? 256 : 4096) { earlierRows in
             earlierRows.initialize(repeating: 0)
             for row in cells.rows {
+                if row & 31 == 0 { texts.prefetch(cells, row..<min(row + 32, cells.count)) }
                 let place = Int(cells.words[row]) & (earlierRows.count &- 1)
                 let earlier = Int(earlierRows[place])
                 if cells.words[earlier] == cells.words[row], cells.lengths[earlier] == cells.lengths[row], row > 0,
@@ -133,9 +135,11 @@ struct ValueNumbering {
         return takeNumber()
     }
 
+    @inline(__always)
     private mutating func number(_ float: Double) -> Int {
         hasFloats = true
-        if let integer = Int64(exactly: float) { return number(integer) }
+        // `Int64(exactly:)` would call the C library.
+        if float >= -0x1p63, float < 0x1p63, Double(Int64(float)) == float { return number(Int64(float)) }
         let bits = Self.bits(float)
         let known = floats.find(bits)
         if known >= 0 || isClosed { return known }

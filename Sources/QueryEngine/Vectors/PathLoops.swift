@@ -125,8 +125,9 @@ extension VectorEvaluator {
             defer { totals.removeLast() }
             guard var next = compute(round.body, frame) else { return nil }
             if ids.contains(noID) {
-                let chosen = nextVector()
-                guard chosen.choose(next, total, takesFirst: { ids[$0] != noID }) else { return nil }
+                let (chosen, isOnPath) = (nextVector(), nextVector())
+                isOnPath.produce(truths: ids.count) { ids[$0] != noID }
+                guard choose(next, where: isOnPath, else: total, into: chosen) else { return nil }
                 next = chosen
             }
             total = next

@@ -1,3 +1,4 @@
+internal import CWords
 internal import GraphModel
 internal import Storage
 
@@ -47,7 +48,7 @@ struct RowNumbering {
     mutating func number(
         _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
     ) throws(GraphError) {
-        var next = count
+        let countBefore = count
         sources.removeAll(keepingCapacity: true)
         if let groups { numbers = groups }
         for (place, key) in keys.enumerated() {
@@ -65,12 +66,17 @@ struct RowNumbering {
             }
         }
         newRows.removeAll(keepingCapacity: true)
-        guard count > next else { return }
-        let end = count
-        for (row, number) in numbers.enumerated() where number == next {
-            newRows.append(row)
-            next += 1
-            if next == end { break }
+        guard count > countBefore else { return }
+        newRows.overwrite(count: count - countBefore) { [numbers] newRows in
+            numbers.withUnsafeBufferPointer { numbers in
+                guard let first = numbers.baseAddress else { return }
+                var row = 0
+                for index in newRows.indices {
+                    let number = countBefore &+ index
+                    if numbers[row] != number { row &+= martlet_find(number, first + row, numbers.count &- row) }
+                    (newRows[index], row) = (row, row &+ 1)
+                }
+            }
         }
         let byteCount = tables.indices.reduce(0) { addSaturating($0, tables[$1].byteCount) }
         defer { heldByteCount = byteCount }

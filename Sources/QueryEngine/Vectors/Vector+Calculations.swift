@@ -1,3 +1,4 @@
+internal import CWords
 internal import Cypher
 internal import GraphModel
 internal import Storage
@@ -21,25 +22,44 @@ extension Vector {
             }
         }
         switch a.kind == .integer && b.kind == .integer ? operation : nil {
-        case .add: integers { $0.addingReportingOverflow($1) }
-        case .subtract: integers { $0.subtractingReportingOverflow($1) }
+        case .add, .subtract:
+            begin(.integer, count: x.count)
+            fails = !martlet_add(operation == .subtract, x.words, y.words, x.count, cells.words)
         case .multiply: integers { $0.multipliedReportingOverflow(by: $1) }
         case .divide: integers { $0.dividedReportingOverflow(by: $1) }
         case .modulo: integers { $0.remainderReportingOverflow(dividingBy: $1) }
         case .power, nil:
-            let (p, q) = (a.numbers, b.numbers)
-            // A loop for each of the cheap ones, so that it uses vector instructions.
-            switch operation {
-            case .add: produce(floats: x.count) { p[$0] + q[$0] }
-            case .subtract: produce(floats: x.count) { p[$0] - q[$0] }
-            case .multiply: produce(floats: x.count) { p[$0] * q[$0] }
-            case .divide: produce(floats: x.count) { p[$0] / q[$0] }
-            case .modulo, .power: produce(floats: x.count) { Calculating.floats(operation, p[$0], q[$0]) }
+            if a.kind != .integer, b.kind != .integer, let operation = operation.inLoops {
+                begin(.float, count: x.count)
+                martlet_calculate_floats(operation, x.words, y.words, x.count, cells.words)
+            } else {
+                let (p, q) = (a.numbers, b.numbers)
+                produce(floats: x.count) { Calculating.floats(operation, p[$0], q[$0]) }
             }
         }
         takeNulls(of: a)
         takeNulls(of: b)
         return !fails
+    }
+
+    /// Divides small integers by one number with a multiplication, which takes a tenth of the time (Lemire, Kaser, Kurz
+    /// 2019). Returns false for other operations, and unless all numbers are between 0 and 2^32.
+    func divide(_ operation: Expression.Arithmetic, _ a: Vector, by value: Value) -> Bool {
+        let x = a.cells
+        guard operation == .divide || operation == .modulo, a.kind == .integer, case .integer(let divisor) = value,
+            divisor > 1, x.rows.reduce(divisor, { $0 | x.words[$1] }) >> 32 == 0
+        else { return false }
+        let inverse = UInt64.max / UInt64(divisor) + 1
+        @inline(__always) func quotient(_ row: Int) -> Int64 {
+            Int64(bitPattern: UInt64(bitPattern: x.words[row]).multipliedFullWidth(by: inverse).high)
+        }
+        if operation == .divide {
+            produce(.integer, x.count, quotient)
+        } else {
+            produce(.integer, x.count) { x.words[$0] &- quotient($0) &* divisor }
+        }
+        takeNulls(of: a)
+        return true
     }
 
     /// Returns false where two integers are divided, or give a result that a float may not hold exactly.
@@ -61,7 +81,7 @@ extension Vector {
     }
 
     /// Gives 1 for each row with an integer, and 0 for each with a float.
-    struct Wholes {
+    private struct Wholes {
         let cells: Cells
         /// The answer for all rows; nil when they differ.
         let ofAll: Int?
@@ -69,7 +89,7 @@ extension Vector {
         @inline(__always) subscript(row: Int) -> Int { ofAll ?? cells.lengths[row] }
     }
 
-    var wholes: Wholes { Wholes(cells: cells, ofAll: kind == .mixed ? nil : kind == .integer ? 1 : 0) }
+    private var wholes: Wholes { Wholes(cells: cells, ofAll: kind == .mixed ? nil : kind == .integer ? 1 : 0) }
 
     func apply(_ function: VectorExpression.Function, _ a: Vector, _ frame: Frame) -> Bool {
         let (x, numbers) = (a.cells, a.numbers)
@@ -93,7 +113,7 @@ extension Vector {
         case .tostring where a.kind == .integer: write(integers: x)
         case .sign where a.hasOnlyNumbers:
             produce(.integer, x.count) { (numbers[$0] > 0 ? 1 : 0) - (numbers[$0] < 0 ? 1 : 0) }
-        case .round(0) where a.hasOnlyNumbers: produce(floats: x.count) { Function.rounded(numbers[$0], places: 0) }
+        case .round(0) where a.kind == .float: produce(floats: x.count) { Function.rounded(x.float($0), places: 0) }
         case .round(let places) where a.hasOnlyNumbers:
             produce(floats: x.count) { Function.rounded(numbers[$0], places: places) }
         case .float(let body) where a.hasOnlyNumbers: produce(floats: x.count) { body(numbers[$0]) }
@@ -126,6 +146,18 @@ extension Vector {
             guard let result, set(row, result) else { return false }
         }
         return true
+    }
+}
+
+extension Expression.Arithmetic {
+    fileprivate var inLoops: MartletArithmetic? {
+        switch self {
+        case .add: .add
+        case .subtract: .subtract
+        case .multiply: .multiply
+        case .divide: .divide
+        case .modulo, .power: nil
+        }
     }
 }
 

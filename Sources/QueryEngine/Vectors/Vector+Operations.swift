@@ -1,3 +1,4 @@
+internal import CWords
 internal import Cypher
 internal import GraphModel
 internal import Storage
@@ -8,7 +9,7 @@ extension Vector {
     func fill(with value: Value, count: Int) -> Bool {
         begin(.null, count: count)
         guard set(0, value) else { return false }
-        cells.words.update(repeating: cells.words[0], count: count)
+        martlet_count_up(cells.words[0], 0, count, cells.words)
         if kind == .text || hasNulls { cells.lengths.update(repeating: cells.lengths[0], count: count) }
         if hasNulls { cells.isNull.update(repeating: true, count: count) }
         return true
@@ -16,7 +17,8 @@ extension Vector {
 
     func assign(ids: ContiguousArray<UInt64>) {
         produce(.integer, ids.count) { Int64(bitPattern: ids[$0]) }
-        for row in ids.indices where ids[row] == noID { setNull(row) }
+        // Only `noID` has all bits. Without an early end the loop uses vector instructions.
+        if ids.reduce(0, |) == noID { for row in ids.indices where ids[row] == noID { setNull(row) } }
     }
 
     @inline(__always)
@@ -62,10 +64,20 @@ extension Vector {
     var numbers: Numbers { Numbers(cells: cells, areFloats: kind != .integer, hasNulls: hasNulls) }
 
     /// Whether floats can stand for the values without rounding.
-    var isExactAsFloats: Bool {
-        let cells = cells
-        return kind == .float || kind == .mixed
-            || kind == .integer && cells.rows.allSatisfy { cells.words[$0].magnitude <= 1 << 53 }
+    var isExactAsFloats: Bool { kind == .float || kind == .mixed || kind == .integer && cells.magnitude <= 1 << 53 }
+
+    /// Takes the numbers of another vector as floats, or as mixed numbers. Returns false when one might be rounded.
+    func convert(_ a: Vector, to kind: Kind) -> Bool {
+        let x = a.cells
+        begin(kind, count: x.count)
+        if a.kind != .integer {
+            cells.words.update(from: x.words, count: x.count)
+        } else if !martlet_make_floats(x.words, x.count, cells.words) {
+            return false
+        }
+        if kind == .mixed { martlet_count_up(a.kind == .integer ? 1 : 0, 0, x.count, cells.lengthsAsWords) }
+        takeNulls(of: a)
+        return true
     }
 
     // MARK: Comparisons
@@ -75,8 +87,9 @@ extension Vector {
         let (x, y) = (a.cells, b.cells)
         switch (a.kind, b.kind) {
         case (.null, _), (_, .null): begin(.boolean, count: x.count)
-        case (.integer, .integer), (.boolean, .boolean): compare(comparison, x.count, { x.words[$0] }, { y.words[$0] })
-        case (.float, .float): compare(comparison, x.count, { x.float($0) }, { y.float($0) })
+        case (.integer, .integer), (.boolean, .boolean), (.float, .float):
+            begin(.boolean, count: x.count)
+            martlet_compare(comparison.inLoops, a.kind == .float, x.words, y.words, false, x.count, cells.words)
         case (.text, .text) where comparison == .equal || comparison == .notEqual:
             let wanted = comparison == .equal
             produce(truths: x.count) { x.text($0).hasSameBytes(as: y.text($0)) == wanted }
@@ -95,14 +108,15 @@ extension Vector {
     /// The same with one number for all rows. Returns false when it has no loop for their kinds.
     @inline(never)
     func compare(_ comparison: Expression.Comparison, _ a: Vector, with value: Value) -> Bool {
-        let x = a.cells
+        var word: Int64
         switch (a.kind, value) {
-        case (.integer, .integer(let b)): compare(comparison, x.count, { x.words[$0] }, { _ in b })
-        case (.float, .float(let b)): compare(comparison, x.count, { x.float($0) }, { _ in b })
-        case (.float, .integer(let b)) where b.magnitude <= 1 << 53:
-            compare(comparison, x.count, { x.float($0) }, { _ in Double(b) })
+        case (.integer, .integer(let b)): word = b
+        case (.float, .float(let b)): word = Int64(bitPattern: b.bitPattern)
+        case (.float, .integer(let b)) where b.magnitude <= 1 << 53: word = Int64(bitPattern: Double(b).bitPattern)
         default: return false
         }
+        begin(.boolean, count: a.cells.count)
+        martlet_compare(comparison.inLoops, a.kind == .float, a.cells.words, &word, true, cells.count, cells.words)
         takeNulls(of: a)
         return true
     }
@@ -134,7 +148,8 @@ extension Vector {
     func connect(_ a: Vector, _ b: Vector, decidedBy decisive: Int64) -> Bool {
         guard a.kind == .boolean, b.kind == .boolean else { return false }
         let (x, y) = (a.cells, b.cells)
-        produce(.boolean, x.count) { (x.words[$0] &+ y.words[$0] &+ decisive) >> 1 }
+        begin(.boolean, count: x.count)
+        martlet_connect(decisive == 1, x.words, y.words, x.count, cells.words)
         guard a.hasNulls || b.hasNulls else { return true }
         for row in x.rows where x.isNull[row] || y.isNull[row] {
             let other = x.isNull[row] ? y : x
@@ -158,27 +173,18 @@ extension Vector {
         return true
     }
 
-    @inline(__always)
-    func choose(_ a: Vector, _ b: Vector, takesFirst: (Int) -> Bool) -> Bool {
-        let (x, y) = (a.cells, b.cells)
-        if a.kind != b.kind, a.hasOnlyNumbers, b.hasOnlyNumbers {
-            guard a.isExactAsFloats, b.isExactAsFloats else { return false }
-            let (p, q, wholes) = (a.numbers, b.numbers, (a.wholes, b.wholes))
-            produce(.mixed, x.count) { Int64(bitPattern: (takesFirst($0) ? p : q)[$0].bitPattern) }
-            for row in x.rows { cells.lengths[row] = (takesFirst(row) ? wholes.0 : wholes.1)[row] }
-            if a.hasNulls || b.hasNulls {
-                for row in x.rows where (takesFirst(row) ? x : y).isNull[row] { cells.lengths[row] = 0 }
-            }
-        } else {
-            produce(a.kind, x.count) { takesFirst($0) ? x.words[$0] : y.words[$0] }
-            guard accepts(b.kind) else { return false }
-            if kind == .text || kind == .mixed || kind == .null {
-                for row in x.rows { cells.lengths[row] = (takesFirst(row) ? x : y).lengths[row] }
-            }
+    /// Takes the value of `a` where a condition is true, and else that of `b`.
+    func choose(_ a: Vector, where condition: Vector, else b: Vector) -> Bool {
+        let (x, y, truths) = (a.cells, b.cells, condition.cells.words)
+        begin(a.kind, count: x.count)
+        guard condition.kind == .boolean, accepts(b.kind) else { return false }
+        martlet_choose(truths, x.words, y.words, x.count, cells.words)
+        if kind == .text || kind == .mixed || kind == .null {
+            martlet_choose(truths, x.lengthsAsWords, y.lengthsAsWords, x.count, cells.lengthsAsWords)
         }
         guard a.hasNulls || b.hasNulls else { return true }
         let isNull = cells.isNull
-        for row in x.rows { isNull[row] = (takesFirst(row) ? x.isNull : y.isNull)[row] }
+        for row in x.rows { isNull[row] = (truths[row] != 0 ? x.isNull : y.isNull)[row] }
         hasNulls = x.rows.contains { isNull[$0] }
         return true
     }
@@ -194,34 +200,40 @@ extension Vector {
         }
     }
 
-    var trueCount: Int {
-        let cells = cells
-        return cells.rows.reduce(0) { $0 &+ Int(cells.words[$1]) }
-    }
+    var trueCount: Int { Int(martlet_sum(cells.words, cells.count)) }
 
     /// Replaces `rows` by those that are true, or with false by all others.
     func select(_ wanted: Bool = true, into rows: inout ContiguousArray<Int>) {
-        let (cells, turned) = (cells, wanted ? 0 : 1)
         var count = 0
         rows.overwrite(count: cells.count) { rows in
-            for row in cells.rows {
-                rows[count] = row
-                count &+= Int(cells.words[row] & 1) ^ turned
-            }
+            if let rows = rows.baseAddress { count = martlet_select_rows(cells.words, wanted, cells.count, rows) }
         }
         rows.removeLast(cells.count - count)
     }
 }
 
-extension ContiguousArray where Element: FixedWidthInteger {
-    /// Makes the array so long, and lets `body` write all of it.
-    @inline(__always)
-    mutating func overwrite(count wanted: Int, _ body: (UnsafeMutableBufferPointer<Element>) -> Void) {
-        if count > wanted {
-            removeLast(count - wanted)
-        } else {
-            append(contentsOf: repeatElement(0, count: wanted - count))
+extension Vector.Cells {
+    /// The greatest magnitude of its integers.
+    var magnitude: UInt64 {
+        let bounds = martlet_bounds(words, count)
+        return max(bounds.least.magnitude, bounds.greatest.magnitude)
+    }
+
+    /// Only for the loops in C.
+    fileprivate var lengthsAsWords: UnsafeMutablePointer<Int64> {
+        UnsafeMutableRawPointer(lengths).assumingMemoryBound(to: Int64.self)
+    }
+}
+
+extension Expression.Comparison {
+    fileprivate var inLoops: MartletComparison {
+        switch self {
+        case .equal: .equal
+        case .notEqual: .notEqual
+        case .less: .less
+        case .lessOrEqual: .lessOrEqual
+        case .greater: .greater
+        case .greaterOrEqual: .greaterOrEqual
         }
-        withUnsafeMutableBufferPointer { body($0) }
     }
 }

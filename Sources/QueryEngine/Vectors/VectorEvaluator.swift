@@ -16,7 +16,11 @@ struct VectorEvaluator {
     private var sets: [ListSet] = []
     /// The totals of the loops around the expression that is being computed.
     var totals: [(slot: Slot, vector: Vector)] = []
+    /// nil where it computes for a ``CodeMemory``.
+    private var textTests: TextTests?
     private static let keptCapacity = 1 << 12
+
+    init(usesCodes: Bool = true) { textTests = usesCodes ? TextTests() : nil }
 
     /// Begins with other rows. Earlier results are no longer valid.
     mutating func begin() {
@@ -30,6 +34,7 @@ struct VectorEvaluator {
         if vectors.isEmpty { return }
         begin()
         sets = []
+        textTests?.reset()
         if vectors.reduce(0, { $0 + $1.capacity }) > Self.keptCapacity { vectors = [] }
     }
 
@@ -37,7 +42,7 @@ struct VectorEvaluator {
     mutating func evaluate(_ expression: VectorExpression?, _ frame: Frame) -> Vector? {
         guard frame.batch.rowCount >= frame.vectorRowCountMinimum, let expression else { return nil }
         let hitCount = frame.hitCount
-        let vector = compute(expression, frame)
+        let vector = compute(expression, frame, isWhole: true)
         if vector == nil { frame.hitCount = hitCount }
         return vector
     }
@@ -51,7 +56,8 @@ struct VectorEvaluator {
         properties.removeLast(properties.count - mark.propertyCount)
     }
 
-    mutating func compute(_ expression: VectorExpression, _ frame: Frame) -> Vector? {
+    /// - Parameter isWhole: whether it is no part of another expression. Operators try the codes of those themselves.
+    mutating func compute(_ expression: VectorExpression, _ frame: Frame, isWhole: Bool = false) -> Vector? {
         switch expression {
         case .property(let slot, let key):
             for known in properties where known.slot == slot && known.key == key { return known.vector }
@@ -60,7 +66,8 @@ struct VectorEvaluator {
         default: break
         }
         let result = nextVector()
-        guard fill(result, expression, frame) else { return nil }
+        let hasCodes = !isWhole && textTests?.answer(expression, frame, into: result) == true
+        guard hasCodes || fill(result, expression, frame) else { return nil }
         // Cypher 1.8 has rules of its own for null.
         if result.hasNulls, frame.missingPropertyIsError { return nil }
         if case .property(let slot, let key) = expression { properties.append((slot, key, result)) }
@@ -71,6 +78,27 @@ struct VectorEvaluator {
         if usedCount == vectors.count { vectors.append(Vector()) }
         usedCount += 1
         return vectors[usedCount - 1]
+    }
+
+    /// Where integers meet floats, makes floats of them, so that the loop for two floats serves.
+    private mutating func alike(_ a: Vector, _ b: Vector) -> (Vector, Vector) {
+        guard a.kind != b.kind, a.isNumeric, b.isNumeric else { return (a, b) }
+        return (converted(a, to: .float), converted(b, to: .float))
+    }
+
+    /// The same numbers as another kind; unchanged where that might round one.
+    private mutating func converted(_ numbers: Vector, to kind: Vector.Kind) -> Vector {
+        if numbers.kind == kind { return numbers }
+        let result = nextVector()
+        return result.convert(numbers, to: kind) ? result : numbers
+    }
+
+    /// Takes the value of `a` where a condition is true, and else that of `b`.
+    mutating func choose(_ a: Vector, where condition: Vector, else b: Vector, into result: Vector) -> Bool {
+        guard a.kind != b.kind, a.hasOnlyNumbers, b.hasOnlyNumbers else {
+            return result.choose(a, where: condition, else: b)
+        }
+        return result.choose(converted(a, to: .mixed), where: condition, else: converted(b, to: .mixed))
     }
 
     private mutating func fill(_ result: Vector, _ expression: VectorExpression, _ frame: Frame) -> Bool {
@@ -119,6 +147,8 @@ struct VectorEvaluator {
             let columns = (from: frame.batch.columns[from.index].ids, to: frame.batch.columns[to.index].ids)
             frame.connections[number].test(frame, from: columns.from, to: columns.to, into: result)
             return true
+        case .compare(let comparison, .constant(let evaluate), let b) where !b.isGiven:
+            return fill(result, .compare(comparison.turned, b, .constant(evaluate)), frame)
         case .compare(let comparison, let a, let b):
             guard let x = compute(a, frame) else { return false }
             if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0),
@@ -126,8 +156,19 @@ struct VectorEvaluator {
             {
                 return true
             }
-            return one(b) { result.compare(comparison, x, $0, frame.textUnit) }
-        case .arithmetic(let operation, let a, let b): return two(a, b) { result.calculate(operation, $0, $1) }
+            guard let y = compute(b, frame) else { return false }
+            let (p, q) = alike(x, y)
+            return result.compare(comparison, p, q, frame.textUnit)
+        case .arithmetic(let operation, let a, let b):
+            guard let x = compute(a, frame) else { return false }
+            if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0),
+                result.divide(operation, x, by: value)
+            {
+                return true
+            }
+            guard let y = compute(b, frame) else { return false }
+            let (p, q) = alike(x, y)
+            return result.calculate(operation, p, q)
         case .not(let a): return one(a, result.negate)
         case .and(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 0) }
         case .or(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 1) }
@@ -135,19 +176,33 @@ struct VectorEvaluator {
         case .quantified(let isAny, let condition, let local, let list):
             // Each element takes vectors of its own.
             guard case .list(let list)? = try? list(frame, 0), list.elements.count <= 16 else { return false }
-            var truths = compute(.literal(.boolean(!isAny)), frame)
-            for element in list.elements {
-                frame.locals[local] = element
-                guard let before = truths, let own = compute(condition, frame) else { return false }
-                truths = nextVector()
-                guard truths?.connect(before, own, decidedBy: isAny ? 1 : 0) ?? false else { return false }
+            guard !list.elements.isEmpty else {
+                return result.fill(with: .boolean(!isAny), count: frame.batch.rowCount)
             }
-            return truths.map { result.connect($0, $0, decidedBy: 0) } ?? false
+            var truths: Vector?
+            for (index, element) in list.elements.enumerated() {
+                frame.locals[local] = element
+                guard let own = compute(condition, frame) else { return false }
+                let isLast = index == list.elements.count - 1
+                guard truths != nil || isLast else {
+                    truths = own
+                    continue
+                }
+                let both = isLast ? result : nextVector()
+                guard both.connect(truths ?? own, own, decidedBy: isAny ? 1 : 0) else { return false }
+                truths = both
+            }
+            return true
         case .isNull(let a): return one(a, result.findNulls)
         case .choice(let condition, let a, let b):
-            guard let test = compute(condition, frame), test.kind == .boolean else { return false }
-            return two(a, b) { x, y in result.choose(x, y) { test.cells.words[$0] != 0 } }
-        case .coalesce(let a, let b): return two(a, b) { x, y in result.choose(x, y) { !x.cells.isNull[$0] } }
+            guard let test = compute(condition, frame), let x = compute(a, frame), let y = compute(b, frame) else {
+                return false
+            }
+            return choose(x, where: test, else: y, into: result)
+        case .coalesce(let a, let b):
+            guard let x = compute(a, frame), let y = compute(b, frame) else { return false }
+            let nulls = nextVector()
+            return nulls.findNulls(x) && choose(y, where: nulls, else: x, into: result)
         case .match(.regularExpression, let a, let pattern):
             guard case .constant(let evaluate) = pattern, case .string(let pattern)? = try? evaluate(frame, 0) else {
                 return false
@@ -157,6 +212,10 @@ struct VectorEvaluator {
         case .contained(let a, let list):
             guard let set = set(of: list, frame) else { return false }
             return one(a) { set.test($0, into: result) }
+        case .member(let slot, let list):
+            guard let set = set(of: list, frame) else { return false }
+            set.test(nodes: frame.batch.columns[slot.index].ids, into: result)
+            return true
         case .function(let function, let body, let a):
             return one(a) { x in result.apply(function, x, frame) || body.map { result.call($0, [x], frame) } ?? false }
         case .substring(let a, let start, let length):

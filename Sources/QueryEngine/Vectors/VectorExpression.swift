@@ -48,6 +48,8 @@ indirect enum VectorExpression: Sendable {
     case match(Expression.StringMatch, VectorExpression, pattern: VectorExpression)
     /// IN, with a constant or a column as the list.
     case contained(VectorExpression, list: VectorExpression)
+    /// The same for the nodes in a slot.
+    case member(Slot, list: VectorExpression)
     /// The body is called for each row where the function has no loop for the kind of the values.
     case function(Function, FunctionBody?, VectorExpression)
     case substring(VectorExpression, start: VectorExpression, length: VectorExpression)
@@ -100,7 +102,7 @@ indirect enum VectorExpression: Sendable {
         case .counted(_, let rounds): rounds.allSatisfy { test(.column($0.column)) && test($0.body) }
         case .reduced(let start, _, let rounds): test(start) && test(.counted(nil, rounds))
         case .call(_, let arguments), .distance(_, let arguments): arguments.allSatisfy(test)
-        case .named(let slot, let name): test(.column(slot)) && test(name)
+        case .named(let slot, let a), .member(let slot, let a): test(.column(slot)) && test(a)
         case .not(let a), .isNull(let a), .function(_, _, let a), .quantified(_, let a, _, _),
             .coordinate(_, _, let a):
             test(a)
@@ -165,6 +167,7 @@ indirect enum VectorExpression: Sendable {
             case .coalesce(let a, let b): return .coalesce(new(a), new(b))
             case .match(let match, let a, let pattern): return .match(match, new(a), pattern: new(pattern))
             case .contained(let a, let list): return .contained(new(a), list: new(list))
+            case .member(let slot, let list): return .member(slot, list: new(list))
             case .function(let function, let body, let a): return .function(function, body, new(a))
             case .substring(let a, let start, let length):
                 return .substring(new(a), start: new(start), length: new(length))

@@ -91,17 +91,14 @@ extension Base {
             }
             let (first, slotCount) = (nodes[row] - UInt64(slot), UInt64(pointer.pointee.slotCount))
             // The next nodes are often in the same segment.
-            @inline(__always) func count(_ run: (Int) -> Range<Int>) {
-                while row < nodes.count, nodes[row] &- first < slotCount {
-                    let run = run(Int(truncatingIfNeeded: nodes[row] &- first))
-                    (target[row], row) = (Int64(run.upperBound &- run.lowerBound), row &+ 1)
-                }
-            }
             if let type, type != pointer.pointee.onlyType {
-                count { pointer.pointee.run($0, type: type) }
+                while row < nodes.count, nodes[row] &- first < slotCount {
+                    (target[row], row) = (
+                        Int64(pointer.pointee.run(Int(nodes[row] &- first), type: type).count), row &+ 1
+                    )
+                }
             } else {
-                let adjacency = pointer.pointee
-                count { adjacency.run($0) }
+                row = pointer.pointee.countEntries(of: nodes, from: row, firstID: first, into: target)
             }
         }
     }

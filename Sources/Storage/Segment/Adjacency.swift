@@ -96,6 +96,21 @@ struct Adjacency {
         Range(uncheckedBounds: (Int(entryStarts[slot]), Int(entryStarts[slot + 1])))
     }
 
+    /// Writes how many entries each node has, from a row on, until a node is in another segment. Returns the row of that.
+    @inline(never)
+    func countEntries(
+        of nodes: UnsafeBufferPointer<UInt64>, from first: Int, firstID: UInt64,
+        into counts: UnsafeMutablePointer<Int64>
+    ) -> Int {
+        let (starts, end) = (entryStarts, UInt64(slotCount))
+        var row = first
+        while row < nodes.count, case let slot = nodes[row] &- firstID, slot < end {
+            let start = starts + Int(truncatingIfNeeded: slot)
+            (counts[row], row) = (Int64(start[1] &- start[0]), row &+ 1)
+        }
+        return row
+    }
+
     /// Starts loading the memory that says where a node's entries are.
     @inline(__always)
     func prefetch(_ slot: Int) { martlet_prefetch(entryStarts + slot) }
@@ -201,7 +216,7 @@ struct NeighbourRun {
     func append(to target: inout ContiguousArray<UInt64>) {
         if count == 0 { return }
         let start = target.count
-        target.append(contentsOf: repeatElement(0, count: count))
+        target.grow(by: count)
         target.withUnsafeMutableBufferPointer { buffer in
             let output = UnsafeMutableBufferPointer(rebasing: buffer[start...])
             if isWide {

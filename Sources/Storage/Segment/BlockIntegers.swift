@@ -1,3 +1,5 @@
+internal import CWords
+
 /// A list of unsigned integers that is stored in few bits, and of which each can be read on its own.
 ///
 /// The integers are in blocks of 256. A block stores the distance of each value from the smallest one, in as many bits
@@ -129,56 +131,21 @@ struct BlockIntegers {
             let bits = bits + offset(block)
             let place = index & (Self.blockLength - 1)
             let length = end - index
-            @inline(__always) func decode(_ distance: (Int) -> UInt64) {
-                var start = base &+ slope &* UInt64(truncatingIfNeeded: place)
-                for step in 0..<length {
-                    output[step] = Int64(bitPattern: start &+ distance(place &+ step))
-                    start &+= slope
-                }
-            }
-            // A loop for each, so that the simple ones use vector instructions.
+            let first = Int64(bitPattern: base &+ slope &* UInt64(truncatingIfNeeded: place))
+            let step = Int64(truncatingIfNeeded: slope)
             switch width {
-            case 0: decode { _ in 0 }
-            case 8: decode { UInt64(bits.load(fromByteOffset: $0, as: UInt8.self)) }
-            case 64: decode { UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: $0 &* 8, as: UInt64.self)) }
-            case ...14 where slope == 0: Self.decodeNarrow(bits, place..<place + length, width, base, output)
-            default: decode { Self.load(bits, $0, width & 63) }
+            case 0: martlet_count_up(first, step, length, output)
+            case 64: martlet_unpack_whole(bits + place &* 8, first, step, length, output)
+            default: martlet_unpack(bits, place, width, first, step, length, output)
             }
             output += length
             index = end
         }
     }
 
-    /// Takes four values from each word that it loads.
-    @inline(__always)
-    private static func decodeNarrow(
-        _ bits: UnsafeRawPointer, _ places: Range<Int>, _ width: Int, _ base: UInt64,
-        _ output: UnsafeMutablePointer<Int64>
-    ) {
-        let ones = (1 as UInt64) &<< width &- 1
-        var (place, output) = (places.lowerBound, output)
-        while place &+ 4 <= places.upperBound {
-            let bit = place &* width
-            var word = UInt64(littleEndian: bits.loadUnaligned(fromByteOffset: bit >> 3, as: UInt64.self)) &>> (bit & 7)
-            for step in 0..<4 { (output[step], word) = (Int64(bitPattern: base &+ word & ones), word &>> width) }
-            (place, output) = (place &+ 4, output + 4)
-        }
-        for rest in place..<places.upperBound {
-            output[rest &- place] = Int64(bitPattern: base &+ load(bits, rest, width))
-        }
-    }
-
     /// Appends a range of values.
     func append(_ range: Range<Int>, to target: inout ContiguousArray<UInt64>) {
-        precondition(range.lowerBound >= 0 && range.upperBound <= count)
-        guard !range.isEmpty else { return }
-        let before = target.count
-        target.append(contentsOf: repeatElement(0, count: range.count))
-        target.withUnsafeMutableBufferPointer { buffer in
-            buffer.baseAddress?.advanced(by: before).withMemoryRebound(to: Int64.self, capacity: range.count) {
-                read(range, adding: 0, into: $0)
-            }
-        }
+        target.append(count: range.count, asWords: { read(range, adding: 0, into: $0) })
     }
 
     /// The index of the first value in a range that is not below `value`; the range's end when there is none. The range

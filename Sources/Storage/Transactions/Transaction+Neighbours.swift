@@ -38,19 +38,21 @@ extension Transaction {
         }
         nodes.withUnsafeBufferPointer { nodes in
             // Runs that follow one another in a segment are copied as one.
-            var pending = NeighbourRun.empty
-            view.forEachRun(
-                nodes, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency
-            ) { node, run in
-                if let run, let both = pending.joined(with: run) {
-                    pending = both
-                    return counts.append(run.count)
+            var (pending, place) = (NeighbourRun.empty, counts.count)
+            counts.overwrite(count: place + nodes.count) { counts in
+                view.forEachRun(
+                    nodes, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency
+                ) { node, run in
+                    defer { place &+= 1 }
+                    if let run, let both = pending.joined(with: run) {
+                        return (pending, counts[place]) = (both, run.count)
+                    }
+                    pending.append(to: &neighbours)
+                    pending = run ?? .empty
+                    let before = neighbours.count
+                    if run == nil { view.expand(node, direction, types: types, at: at, neighbours: &neighbours) }
+                    counts[place] = run?.count ?? neighbours.count - before
                 }
-                pending.append(to: &neighbours)
-                pending = run ?? .empty
-                let before = neighbours.count
-                if run == nil { view.expand(node, direction, types: types, at: at, neighbours: &neighbours) }
-                counts.append(run?.count ?? neighbours.count - before)
             }
             pending.append(to: &neighbours)
         }

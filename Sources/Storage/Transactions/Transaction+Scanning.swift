@@ -1,3 +1,4 @@
+internal import CWords
 public import GraphModel
 
 // A scan goes through the segments of the base. A segment lists the labels of its nodes, so a segment without the
@@ -142,11 +143,8 @@ private struct FoundIDs {
 
     mutating func appendRun(to ids: inout ContiguousArray<UInt64>) {
         if run.isEmpty { return }
-        let (start, first) = (ids.count, run.lowerBound)
-        ids.append(contentsOf: repeatElement(0, count: run.count))
-        ids.withUnsafeMutableBufferPointer { ids in
-            for index in start..<ids.count { ids[index] = first &+ UInt64(truncatingIfNeeded: index &- start) }
-        }
+        let (first, count) = (Int64(bitPattern: run.lowerBound), run.count)
+        ids.append(count: count, asWords: { martlet_count_up(first, 1, count, $0) })
         run = 0..<0
     }
 }

@@ -1,4 +1,5 @@
 internal import CPrefetch
+internal import CWords
 internal import GraphModel
 
 /// Reads one property of many entities from the segments of a base.
@@ -238,10 +239,10 @@ extension UnsafeBufferPointer<UInt64> {
 
     /// The ids as a range; nil unless they follow one another and may be stored.
     var asRange: Range<UInt64>? {
-        guard let first, first < Manifest.idLimit, self[count - 1] &- first == UInt64(count - 1) else { return nil }
-        var differences: UInt64 = 0
-        for row in indices { differences |= self[row] ^ (first &+ UInt64(truncatingIfNeeded: row)) }
-        return differences == 0 ? first..<first + UInt64(count) : nil
+        guard let first, let baseAddress, first < Manifest.idLimit, self[count - 1] &- first == UInt64(count - 1),
+            martlet_is_counting_up(baseAddress, count)
+        else { return nil }
+        return first..<first + UInt64(count)
     }
 }
 
@@ -258,17 +259,24 @@ extension ColumnKind {
 }
 
 extension ColumnSet.Column {
-    /// Replaces the stored numbers of slots that follow one another by their texts.
+    /// Replaces the stored numbers of one or more slots that follow one another by their texts.
     fileprivate func findTexts(_ slots: Range<Int>, _ cells: Vector.Cells) {
-        guard kind == .string else {
+        let address = Int64(Int(bitPattern: blob.baseAddress))
+        if kind == .string {
+            let last = cells.count - 1
+            for row in 0..<last { cells.lengths[row] = Int(cells.words[row &+ 1] &- cells.words[row]) }
+            cells.lengths[last] = Int(values[slots.upperBound]) - Int(cells.words[last])
+            for row in cells.rows { cells.words[row] &+= address }
+        } else if repeated.count > cells.count {
             for row in cells.rows { cells.set(row, slice(repeated, Int(cells.words[row]))) }
-            return
-        }
-        var end = Int(values[slots.upperBound])
-        for row in cells.rows.reversed() {
-            let start = Int(cells.words[row])
-            cells.set(row, UnsafeRawBufferPointer(rebasing: blob[start..<end]))
-            end = start
+        } else {
+            let starts = UnsafeMutablePointer<Int64>.allocate(capacity: repeated.count)
+            defer { starts.deallocate() }
+            repeated.read(0..<repeated.count, adding: UInt64(bitPattern: address), into: starts)
+            for row in cells.rows {
+                let start = starts + Int(cells.words[row])
+                (cells.words[row], cells.lengths[row]) = (start[0], Int(start[1] &- start[0]))
+            }
         }
     }
 

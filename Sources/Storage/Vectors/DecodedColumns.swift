@@ -120,17 +120,15 @@ final class DecodedColumn {
     /// Reads from a row on, as long as it has the values. Returns the row at which it stopped.
     func read(_ ids: UnsafeBufferPointer<UInt64>, from first: Int, into cells: Vector.Cells) -> Int {
         let words = cells.words
-        @inline(__always) func read<Word: FixedWidthInteger>(_ all: UnsafeBufferPointer<Word>) -> Int {
+        if wide.isEmpty { return narrow.lookUp(ids.baseAddress, first..<ids.count, least: .min + 1, into: words) }
+        let end = wide.withUnsafeBufferPointer { all in
             for row in Range(uncheckedBounds: (first, ids.count)) {
-                let id = ids[row]
-                guard id < UInt64(truncatingIfNeeded: all.count), all[Int(truncatingIfNeeded: id)] != .min else {
-                    return row
-                }
-                words[row] = Int64(truncatingIfNeeded: all[Int(truncatingIfNeeded: id)])
+                let id = Int(truncatingIfNeeded: ids[row])
+                guard ids[row] < UInt64(truncatingIfNeeded: all.count), all[id] != .min else { return row }
+                words[row] = all[id]
             }
             return ids.count
         }
-        let end = wide.isEmpty ? narrow.withUnsafeBufferPointer(read) : wide.withUnsafeBufferPointer(read)
         guard kind == .text else { return end }
         for row in Range(uncheckedBounds: (first, end)) {
             cells.lengths[row] = Int(words[row] >> Self.addressBitCount)

@@ -136,11 +136,19 @@ package import GraphModel
     /// Takes all these values. Returns false when they do not fit one vector.
     package func assign(_ values: ContiguousArray<Value>) -> Bool {
         begin(.null, count: values.count)
-        for row in values.indices {
-            if case .integer(let integer) = values[row], kind == .integer {
-                cells.words[row] = integer
-            } else if !set(row, values[row]) {
-                return false
+        let words = cells.words
+        var row = 0
+        while row < values.count {
+            guard set(row, values[row]) else { return false }
+            row += 1
+            if kind == .integer {
+                while row < values.count, case .integer(let integer) = values[row] {
+                    (words[row], row) = (integer, row + 1)
+                }
+            } else if kind == .float {
+                while row < values.count, case .float(let float) = values[row] {
+                    (words[row], row) = (Int64(bitPattern: float.bitPattern), row + 1)
+                }
             }
         }
         return true

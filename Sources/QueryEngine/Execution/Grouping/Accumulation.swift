@@ -16,6 +16,8 @@ protocol Accumulation {
     mutating func add(float: Double, times: Int)
     /// Adds all integers or floats of some rows.
     mutating func add(_ numbers: Vector.Numbers) throws(GraphError)
+    /// Adds all mixed numbers of some rows.
+    mutating func add(mixed cells: Vector.Cells) throws(GraphError)
     /// Adds a string by its UTF-8 bytes.
     mutating func add(text: UnsafeRawBufferPointer) throws(GraphError)
     /// Prepares for so many more values.
@@ -71,26 +73,24 @@ extension Accumulation {
             return
         }
         let (cells, areFloats) = (numbers.cells, numbers.kind == .float)
-        let prefetchEnd = states.count > 8192 ? cells.count - 16 : 0
+        let (prefetchEnd, hasNulls) = (states.count > 8192 ? cells.count - 16 : 0, numbers.hasNulls)
         try states.withUnsafeMutableBufferPointer { states throws(GraphError) in
-            if prefetchEnd == 0, !numbers.hasNulls {
-                return try groups.withUnsafeBufferPointer { groups throws(GraphError) in
-                    if areFloats {
-                        for row in cells.rows { states[groups[row]].add(float: cells.float(row)) }
-                    } else {
-                        for row in cells.rows { try states[groups[row]].add(integer: cells.words[row]) }
+            try groups.withUnsafeBufferPointer { groups throws(GraphError) in
+                let states = states
+                @inline(__always) func addEach(_ add: (inout Self, Int) throws(GraphError) -> Void) throws(GraphError) {
+                    var row = 0
+                    // Where the states do not fit the cache, that of a later row is loaded meanwhile.
+                    while row < prefetchEnd {
+                        martlet_prefetch(states.baseAddress.unsafelyUnwrapped + groups[row &+ 16])
+                        if !hasNulls || !cells.isNull[row] { try add(&states[groups[row]], row) }
+                        row &+= 1
+                    }
+                    for row in row..<cells.count where !hasNulls || !cells.isNull[row] {
+                        try add(&states[groups[row]], row)
                     }
                 }
-            }
-            // Where the states do not fit the cache, that of a later row is loaded meanwhile.
-            let first = states.baseAddress
-            for row in cells.rows where !cells.isNull[row] {
-                if row < prefetchEnd { martlet_prefetch(first?.advanced(by: groups[row &+ 16])) }
-                if areFloats {
-                    states[groups[row]].add(float: cells.float(row))
-                } else {
-                    try states[groups[row]].add(integer: cells.words[row])
-                }
+                if areFloats { return try addEach { $0.add(float: cells.float($1)) } }
+                try addEach { state, row throws(GraphError) in try state.add(integer: cells.words[row]) }
             }
         }
     }
@@ -141,13 +141,17 @@ extension Accumulation {
     }
 
     private static func add(mixed cells: Vector.Cells, _ groups: Groups, to states: inout States) throws(GraphError) {
-        for row in cells.rows where !cells.isNull[row] {
-            if cells.lengths[row] == 1 {
-                try states[groups?[row] ?? 0].add(integer: Int64(cells.float(row)))
-            } else {
-                states[groups?[row] ?? 0].add(float: cells.float(row))
-            }
-        }
+        guard let groups else { return try states[0].add(mixed: cells) }
+        for row in cells.rows where !cells.isNull[row] { try states[groups[row]].add(row, ofMixed: cells) }
+    }
+
+    mutating func add(mixed cells: Vector.Cells) throws(GraphError) {
+        for row in cells.rows where !cells.isNull[row] { try add(row, ofMixed: cells) }
+    }
+
+    @inline(__always)
+    private mutating func add(_ row: Int, ofMixed cells: Vector.Cells) throws(GraphError) {
+        if cells.lengths[row] == 1 { try add(integer: Int64(cells.float(row))) } else { add(float: cells.float(row)) }
     }
 
     mutating func add(text: UnsafeRawBufferPointer) throws(GraphError) {

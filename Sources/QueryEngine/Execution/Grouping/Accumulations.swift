@@ -1,3 +1,4 @@
+internal import CWords
 internal import GraphModel
 internal import Storage
 
@@ -67,10 +68,29 @@ enum Sum: Accumulation {
             if case .float(let known) = self { return self = .float(total(known)) }
             let wide = widened()
             wide.float = wide.float.map(total)
+        } else if let sum = cells.exactSum {
+            add(integer: sum)
         } else {
             let sum = cells.rows.reduce(0) { $0 &+ Int128(cells.words[$1]) }
             if let integer = Int64(exactly: sum) { add(integer: integer) } else { widened().add(whole: sum) }
         }
+    }
+
+    /// Adds the integers and the floats apart, so that no branch depends on the kind of a row.
+    mutating func add(mixed cells: Vector.Cells) {
+        var (whole, float, wholeCount, nullCount) = (0 as Int128, 0.0, 0, 0)
+        if case .float(let known) = self { float = known }
+        if case .wide(let wide) = self { float = wide.float ?? 0 }
+        for row in cells.rows {
+            // All bits for an integer. Null is the float 0.
+            let mask = 0 &- UInt64(truncatingIfNeeded: cells.lengths[row])
+            let bits = UInt64(bitPattern: cells.words[row])
+            whole &+= Int128(Int64(Double(bitPattern: bits & mask)))
+            float += Double(bitPattern: bits & ~mask)
+            (wholeCount, nullCount) = (wholeCount &+ cells.lengths[row], nullCount &+ (cells.isNull[row] ? 1 : 0))
+        }
+        if wholeCount + nullCount < cells.count { widened().float = float }
+        if wholeCount > 0 { widened().add(whole: whole) }
     }
 
     mutating func absorb(_ other: Sum) {
@@ -117,7 +137,12 @@ struct Average: Accumulation {
     mutating func add(_ numbers: Vector.Numbers) {
         // Null is 0 in a vector.
         let cells = numbers.cells
-        sum = cells.rows.reduce(sum) { $0 + numbers[$1] }
+        // While no step rounds, the order of the steps makes no difference.
+        if !numbers.areFloats, sum.magnitude < 0x1p52, sum == Double(Int64(sum)), let more = cells.exactSum {
+            sum += Double(more)
+        } else {
+            sum = cells.rows.reduce(sum) { $0 + numbers[$1] }
+        }
         count += numbers.hasNulls ? cells.rows.count { !cells.isNull[$0] } : cells.count
     }
 
@@ -129,6 +154,13 @@ struct Average: Accumulation {
     func result(_ parameter: Value?) throws(GraphError) -> Value {
         if let durations { return try durations.result("avg", hasNumbers: count > 0, isAverage: true) }
         return count == 0 ? .null : .float(sum / Double(count))
+    }
+}
+
+extension Vector.Cells {
+    /// The sum of its integers; nil when the sum of some of them might reach 2^52, and for so few that a plain loop is faster.
+    fileprivate var exactSum: Int64? {
+        count >= 32 && magnitude < UInt64(1 << 52 / count) ? martlet_sum(words, count) : nil
     }
 }
 
@@ -191,6 +223,9 @@ struct Extreme: Accumulation {
         let cells = numbers.cells
         if numbers.areFloats {
             forEachBetter(cells, cells.float) { $0.add(float: $1) }
+        } else if !numbers.hasNulls, cells.count >= 16 {
+            let bounds = martlet_bounds(cells.words, cells.count)
+            add(integer: wantsLarger ? bounds.greatest : bounds.least)
         } else {
             forEachBetter(cells, { cells.words[$0] }) { $0.add(integer: $1) }
         }
@@ -223,13 +258,20 @@ struct Extreme: Accumulation {
         _ cells: Vector.Cells, _ number: (Int) -> Number, _ add: (inout Extreme, Number) -> Void
     ) {
         guard let first = cells.rows.first(where: { !cells.isNull[$0] }) else { return }
-        let wantsLarger = wantsLarger
-        var last = number(first)
+        var (last, row) = (number(first), first &+ 1)
         add(&self, last)
-        for row in first..<cells.count where !(wantsLarger ? number(row) <= last : number(row) >= last) {
-            if cells.isNull[row] { continue }
-            last = number(row)
-            add(&self, last)
+        while true {
+            if wantsLarger {
+                while row < cells.count, number(row) <= last { row &+= 1 }
+            } else {
+                while row < cells.count, number(row) >= last { row &+= 1 }
+            }
+            if row == cells.count { return }
+            if !cells.isNull[row] {
+                last = number(row)
+                add(&self, last)
+            }
+            row &+= 1
         }
     }
 

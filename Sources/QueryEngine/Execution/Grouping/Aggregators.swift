@@ -200,7 +200,9 @@ private final class Counter: Aggregator {
         let weight = aggregate.isDistinct ? 1 : weight
         guard let groups else { return counts[0] += weight * rows.reduce(0) { $0 &+ (counted($1) ? 1 : 0) } }
         counts.withUnsafeMutableBufferPointer { counts in
-            for row in rows where counted(row) { counts[groups[row]] &+= weight }
+            groups.withUnsafeBufferPointer { [counts] groups in
+                for row in rows where counted(row) { counts[groups[row]] &+= weight }
+            }
         }
     }
 

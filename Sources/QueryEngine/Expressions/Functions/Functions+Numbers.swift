@@ -127,11 +127,12 @@ extension Function {
     /// Rounds halves up, as Java does. It does not add 0.5 first, because that sum might itself be rounded.
     @inline(__always)
     private static func halfUp(_ number: Double) -> Double {
-        guard number.magnitude < 0x1p52, number != 0 else { return number }
-        // With integers, because `rounded` calls the C library and a branch would be guessed wrong half of the time.
-        var floor = Int64(number)
-        floor &-= Double(floor) > number ? 1 : 0
-        return Double(floor &+ (number - Double(floor) >= 0.5 ? 1 : 0))
+        // Floats of that size have no fraction, so the sum is rounded, with halves to the even neighbour. This way needs no
+        // branch and no call of the C library, and a loop over it uses vector instructions.
+        let large = Double(signOf: number, magnitudeOf: 0x1p52)
+        let nearest = number + large - large
+        let rounded = nearest + (number - nearest == 0.5 ? 1 : 0)
+        return number.magnitude < 0x1p52 && number != 0 ? rounded : number
     }
 }
 

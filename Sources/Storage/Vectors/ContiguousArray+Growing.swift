@@ -1,0 +1,30 @@
+extension ContiguousArray where Element: FixedWidthInteger {
+    /// Appends so many elements. The caller must write each before it reads it.
+    @inlinable @inline(__always)
+    package mutating func grow(by count: Int) {
+        #if compiler(>=6.3)
+        append(addingCapacity: count) { $0.withUnsafeMutableBufferPointer { _, madeCount in madeCount = count } }
+        #else
+        append(contentsOf: repeatElement(0, count: count))
+        #endif
+    }
+
+    /// Makes the array so long, and lets `body` write all of it. Until then, the elements that it had keep their values.
+    @inlinable @inline(__always)
+    package mutating func overwrite(count wanted: Int, _ body: (UnsafeMutableBufferPointer<Element>) -> Void) {
+        if count > wanted { removeLast(count - wanted) } else { grow(by: wanted - count) }
+        withUnsafeMutableBufferPointer { body($0) }
+    }
+}
+
+extension ContiguousArray<UInt64> {
+    /// Appends so many ids, which `body` must write as the words of a vector.
+    @inlinable @inline(__always)
+    package mutating func append(count moreCount: Int, asWords body: (UnsafeMutablePointer<Int64>) -> Void) {
+        if moreCount == 0 { return }
+        let start = count
+        overwrite(count: start + moreCount) {
+            $0.baseAddress?.advanced(by: start).withMemoryRebound(to: Int64.self, capacity: moreCount, body)
+        }
+    }
+}
