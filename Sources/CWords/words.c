@@ -5,7 +5,7 @@
 #define INLINE static inline __attribute__((always_inline))
 #define EACH(row) for (ptrdiff_t row = 0; row < count; row++)
 
-// Defines `martlet_NAME` from the body that follows.
+// Defines `martlet_NAME` from the body that follows. With MARTLET_WITHOUT_AVX2 any machine can test the plain loops.
 #if defined(__x86_64__) && !defined(MARTLET_WITHOUT_AVX2)
 #define LOOP(result, name, parameters, ...)                                                                     \
     INLINE result name parameters;                                                                              \
@@ -208,7 +208,7 @@ LOOP(void, calculate_floats,
     }
 }
 
-// Four at a time, with one test of their elements. The gather instruction is slower than that on many processors.
+// Four at a time, with one test of their elements.
 #define LOOK_UP(KEY, least, out)                                                         \
     ptrdiff_t row = 0;                                                                   \
     for (uint64_t end = table_count; row + 4 <= count; row += 4) {                       \

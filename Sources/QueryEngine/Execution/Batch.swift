@@ -225,6 +225,9 @@ extension ContiguousArray {
 }
 
 extension ContiguousArray<UInt64> {
+    /// False only when no id is `noID`, which has all bits. Without an early end the loop uses vector instructions.
+    var mayHaveNoID: Bool { reduce(0, |) == noID }
+
     /// Appends an id for each number below `count`, without a test of the array for each.
     @inline(__always)
     fileprivate mutating func appendIDs(count: Int, _ id: (Int) -> UInt64) {

@@ -56,8 +56,7 @@ struct RowFilter {
         _ batch: Batch, _ slots: [Slot], where predicate: CompiledPredicate, isLenient: Bool = false, _ frame: Frame
     ) throws(GraphError) {
         if case .label(let node, let label)? = predicate.vector, frame.isLabelOfAll(label),
-            // Only `noID` has all bits. Without an early end the loop uses vector instructions.
-            batch.columns[node.index].ids.reduce(0, |) != noID
+            !batch.columns[node.index].ids.mayHaveNoID
         {
             return
         }

@@ -57,7 +57,7 @@ final class ListSet {
     func test(nodes ids: ContiguousArray<UInt64>, into result: Vector) {
         let nodes = nodes
         result.produce(truths: ids.count) { nodes.find(Int64(bitPattern: ids[$0])) >= 0 }
-        if list.elements.isEmpty { return }
+        guard !list.elements.isEmpty, hasNull || ids.mayHaveNoID else { return }
         let (words, hasNull) = (result.cells.words, hasNull)
         for row in ids.indices where ids[row] == noID || hasNull && words[row] == 0 { result.setNull(row) }
     }

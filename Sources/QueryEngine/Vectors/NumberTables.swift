@@ -24,9 +24,15 @@ struct IntegerTable {
     }
 
     /// Looks up keys from a row on, as long as they index the array and have a number. Returns the row at which it stopped.
+    ///
+    /// - Parameter stopsAtNew: with false, a key of the array that has no number gets -1.
     @inline(__always)
-    func find(_ keys: UnsafePointer<Int64>, from first: Int, into numbers: UnsafeMutableBufferPointer<Int>) -> Int {
-        direct.lookUp(keys, first..<numbers.count, into: numbers.baseAddress)
+    func find(
+        _ keys: UnsafePointer<Int64>, from first: Int, stopsAtNew: Bool, into numbers: UnsafeMutableBufferPointer<Int>
+    ) -> Int {
+        // Hashed keys do not pay for the call.
+        guard UInt64(bitPattern: keys[first]) < UInt64(truncatingIfNeeded: direct.count) else { return first }
+        return direct.lookUp(keys, first..<numbers.count, least: stopsAtNew ? 0 : -1, into: numbers.baseAddress)
     }
 
     /// Call it before so many look-ups.

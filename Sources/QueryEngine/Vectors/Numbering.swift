@@ -102,7 +102,7 @@ struct ValueNumbering {
         integers.prefetch(count: numbers.count) { keys[$0] }
         var row = 0
         while row < numbers.count {
-            row = integers.find(keys, from: row, into: numbers)
+            row = integers.find(keys, from: row, stopsAtNew: !isClosed, into: numbers)
             if row < numbers.count { (numbers[row], row) = (number(keys[row]), row + 1) }
         }
     }
@@ -139,7 +139,7 @@ struct ValueNumbering {
     private mutating func number(_ float: Double) -> Int {
         hasFloats = true
         // `Int64(exactly:)` would call the C library.
-        if float >= -0x1p63, float < 0x1p63, Double(Int64(float)) == float { return number(Int64(float)) }
+        if let whole = Converting.exact(float), Double(whole) == float { return number(whole) }
         let bits = Self.bits(float)
         let known = floats.find(bits)
         if known >= 0 || isClosed { return known }

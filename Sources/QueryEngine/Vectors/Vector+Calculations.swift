@@ -42,8 +42,8 @@ extension Vector {
         return !fails
     }
 
-    /// Divides small integers by one number with a multiplication, which takes a tenth of the time (Lemire, Kaser, Kurz
-    /// 2019). Returns false for other operations, and unless all numbers are between 0 and 2^32.
+    /// Divides small integers by one number with a multiplication (Lemire, Kaser, Kurz 2019). Returns false for other
+    /// operations, and unless all numbers are between 0 and 2^32.
     func divide(_ operation: Expression.Arithmetic, _ a: Vector, by value: Value) -> Bool {
         let x = a.cells
         guard operation == .divide || operation == .modulo, a.kind == .integer, case .integer(let divisor) = value,

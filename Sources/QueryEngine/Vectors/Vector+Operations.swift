@@ -17,8 +17,7 @@ extension Vector {
 
     func assign(ids: ContiguousArray<UInt64>) {
         produce(.integer, ids.count) { Int64(bitPattern: ids[$0]) }
-        // Only `noID` has all bits. Without an early end the loop uses vector instructions.
-        if ids.reduce(0, |) == noID { for row in ids.indices where ids[row] == noID { setNull(row) } }
+        if ids.mayHaveNoID { for row in ids.indices where ids[row] == noID { setNull(row) } }
     }
 
     @inline(__always)

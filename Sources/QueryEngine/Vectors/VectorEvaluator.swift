@@ -80,10 +80,18 @@ struct VectorEvaluator {
         return vectors[usedCount - 1]
     }
 
-    /// Where integers meet floats, makes floats of them, so that the loop for two floats serves.
-    private mutating func alike(_ a: Vector, _ b: Vector) -> (Vector, Vector) {
-        guard a.kind != b.kind, a.isNumeric, b.isNumeric else { return (a, b) }
-        return (converted(a, to: .float), converted(b, to: .float))
+    /// Computes an operation with two operands. Where integers meet floats, it makes floats of them first.
+    ///
+    /// - Parameter withValue: is tried first where the second operand is a constant.
+    private mutating func combine(
+        _ a: VectorExpression, _ b: VectorExpression, _ frame: Frame, withValue: (Vector, Value) -> Bool,
+        withVector: (Vector, Vector) -> Bool
+    ) -> Bool {
+        guard let x = compute(a, frame) else { return false }
+        if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0), withValue(x, value) { return true }
+        guard let y = compute(b, frame) else { return false }
+        guard x.kind != y.kind, x.isNumeric, y.isNumeric else { return withVector(x, y) }
+        return withVector(converted(x, to: .float), converted(y, to: .float))
     }
 
     /// The same numbers as another kind; unchanged where that might round one.
@@ -147,28 +155,15 @@ struct VectorEvaluator {
             let columns = (from: frame.batch.columns[from.index].ids, to: frame.batch.columns[to.index].ids)
             frame.connections[number].test(frame, from: columns.from, to: columns.to, into: result)
             return true
-        case .compare(let comparison, .constant(let evaluate), let b) where !b.isGiven:
-            return fill(result, .compare(comparison.turned, b, .constant(evaluate)), frame)
-        case .compare(let comparison, let a, let b):
-            guard let x = compute(a, frame) else { return false }
-            if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0),
-                result.compare(comparison, x, with: value)
-            {
-                return true
-            }
-            guard let y = compute(b, frame) else { return false }
-            let (p, q) = alike(x, y)
-            return result.compare(comparison, p, q, frame.textUnit)
+        case .compare(var comparison, var a, var b):
+            if case .constant = a, !b.isGiven { (comparison, a, b) = (comparison.turned, b, a) }
+            return combine(
+                a, b, frame, withValue: { result.compare(comparison, $0, with: $1) },
+                withVector: { result.compare(comparison, $0, $1, frame.textUnit) })
         case .arithmetic(let operation, let a, let b):
-            guard let x = compute(a, frame) else { return false }
-            if case .constant(let evaluate) = b, let value = try? evaluate(frame, 0),
-                result.divide(operation, x, by: value)
-            {
-                return true
-            }
-            guard let y = compute(b, frame) else { return false }
-            let (p, q) = alike(x, y)
-            return result.calculate(operation, p, q)
+            return combine(
+                a, b, frame, withValue: { result.divide(operation, $0, by: $1) },
+                withVector: { result.calculate(operation, $0, $1) })
         case .not(let a): return one(a, result.negate)
         case .and(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 0) }
         case .or(let a, let b): return two(a, b) { result.connect($0, $1, decidedBy: 1) }
@@ -176,23 +171,16 @@ struct VectorEvaluator {
         case .quantified(let isAny, let condition, let local, let list):
             // Each element takes vectors of its own.
             guard case .list(let list)? = try? list(frame, 0), list.elements.count <= 16 else { return false }
-            guard !list.elements.isEmpty else {
-                return result.fill(with: .boolean(!isAny), count: frame.batch.rowCount)
-            }
             var truths: Vector?
-            for (index, element) in list.elements.enumerated() {
+            for element in list.elements {
                 frame.locals[local] = element
                 guard let own = compute(condition, frame) else { return false }
-                let isLast = index == list.elements.count - 1
-                guard truths != nil || isLast else {
-                    truths = own
-                    continue
-                }
-                let both = isLast ? result : nextVector()
-                guard both.connect(truths ?? own, own, decidedBy: isAny ? 1 : 0) else { return false }
-                truths = both
+                let before = truths
+                truths = before == nil ? own : nextVector()
+                if let before, truths?.connect(before, own, decidedBy: isAny ? 1 : 0) == false { return false }
             }
-            return true
+            guard let truths else { return result.fill(with: .boolean(!isAny), count: frame.batch.rowCount) }
+            return result.connect(truths, truths, decidedBy: 0)
         case .isNull(let a): return one(a, result.findNulls)
         case .choice(let condition, let a, let b):
             guard let test = compute(condition, frame), let x = compute(a, frame), let y = compute(b, frame) else {

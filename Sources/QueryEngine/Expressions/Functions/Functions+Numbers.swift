@@ -128,7 +128,7 @@ extension Function {
     @inline(__always)
     private static func halfUp(_ number: Double) -> Double {
         // Floats of that size have no fraction, so the sum is rounded, with halves to the even neighbour. This way needs no
-        // branch and no call of the C library, and a loop over it uses vector instructions.
+        // branch and no call of the C library.
         let large = Double(signOf: number, magnitudeOf: 0x1p52)
         let nearest = number + large - large
         let rounded = nearest + (number - nearest == 0.5 ? 1 : 0)
