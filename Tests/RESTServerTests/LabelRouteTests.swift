@@ -55,7 +55,7 @@ import Testing
         try await withServer { client async throws in
             for (label, name) in [("A`x", "one"), ("A`x", "two"), ("B", "one")] {
                 let node = try await client.send("POST", data + "/node", body: "{\"na`me\": \"\(name)\"}")
-                let path = try #require(node["location"]?.split(separator: "7474").last)
+                let path = try #require(node["location"]?.trimmingPrefix("http://localhost:7474"))
                 #expect(try await client.send("POST", path + "/labels", body: "\"\(label)\"").status == 204)
             }
             let all = try await client.get(data + "/label/A%60x/nodes")

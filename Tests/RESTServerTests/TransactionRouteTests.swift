@@ -24,7 +24,7 @@ import Testing
     /// Where an open transaction is, without the host.
     private func path(_ reply: Reply) throws -> String {
         let location = try #require(reply["location"])
-        return String(try #require(location.split(separator: "7474").last))
+        return String(location.trimmingPrefix("http://localhost:7474"))
     }
 
     private func map(_ reply: Reply) throws -> MapValue {
