@@ -71,7 +71,16 @@ final class Graph {
         try run(query, parameters, dialect: dialect).sorted
     }
 
-    /// The same in a transaction that is open.
+    /// The rows as text, in the order in which the plainest plan gives them.
+    func plainLines(_ query: String, _ parameters: [String: Value] = [:]) throws -> [String] {
+        var options = QueryEngine.Options()
+        options.mergesRows = false
+        let transaction = store.beginRead()
+        let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
+        return try Self.run(prepared, transaction, parameters).lines
+    }
+
+    /// The rows as text, in a transaction that is open.
     func lines(in transaction: Transaction, _ query: String) throws -> [String] {
         try Self.run(engine.prepare(query, dialect: .cypher9, over: transaction), transaction).lines
     }

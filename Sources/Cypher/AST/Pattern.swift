@@ -64,6 +64,8 @@ public struct PathSelector: Sendable {
     public let count: Expression
     /// Whether all paths of one length count as one.
     public let countsGroups: Bool
+
+    package init(count: Expression, countsGroups: Bool) { (self.count, self.countsGroups) = (count, countsGroups) }
 }
 
 /// A node in a pattern, such as `(n:Person {name: "Ann"})`.

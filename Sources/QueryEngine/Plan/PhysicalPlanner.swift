@@ -251,8 +251,10 @@ struct PhysicalPlanner {
                 from: step.from, stretch: stretch(step.stretch), unique: step.unique, carried: carried,
                 produced: Self.sorted(after.intersection(step.stretch.writes)))
         case .pathSelection(let step):
+            let hop = context.rewords && step.stretches.last?.isInto == true ? step.stretches.commonHop : nil
             return PathSelectionPlan(
                 step: step, stretches: step.stretches.map(stretch),
+                commonHop: hop.map { ($0.direction, Set(types($0.types)).sorted()) },
                 wholeTests: step.wholeTests.isEmpty ? nil : subplan(step.wholeTests, []), carried: carried,
                 produced: Self.sorted(after.intersection(step.writes)))
         case .schema(let command): return SchemaChangePlan(command: command)

@@ -1,4 +1,5 @@
 internal import Cypher
+internal import GraphModel
 
 // The steps for quantified path patterns and path selectors.
 extension Step {
@@ -75,6 +76,31 @@ extension Step {
             for test in endTests.joined() { slots.formUnion(test.slots) }
             return slots.subtracting(writes)
         }
+    }
+}
+
+extension [Step.Stretch] {
+    /// The most relationships that a path along them can have; `Int.max` for any number.
+    var lengthMaximum: Int { reduce(0) { addSaturating($0, $1.maximum == .max ? .max : $1.maximum * $1.hopCount) } }
+
+    /// A direction and types that allow every hop of such a path; nil when that is not known. No types stand for all.
+    var commonHop: (direction: Direction, types: [String])? {
+        var hops: [(direction: Direction, types: [String])] = []
+        for stretch in self {
+            for place in stride(from: 1, to: stretch.elements.count, by: 2) {
+                let near = stretch.elements[stretch.isReversed ? place + 1 : place - 1]
+                let count = hops.count
+                for case .expand(let hop) in stretch.steps where hop.relationship == stretch.elements[place] {
+                    hops.append((hop.from == near ? hop.direction : hop.direction.reversed, hop.types))
+                }
+                if hops.count == count { return nil }
+            }
+        }
+        guard let first = hops.first?.direction else { return nil }
+        return (
+            hops.allSatisfy { $0.direction == first } ? first : .both,
+            hops.contains(where: \.types.isEmpty) ? [] : hops.flatMap(\.types)
+        )
     }
 }
 

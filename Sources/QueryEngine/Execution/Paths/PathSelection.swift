@@ -1,10 +1,13 @@
 internal import GraphModel
+internal import Storage
 
 /// `SHORTEST k`: for each node at which the pattern can end, tries one length after the other until it has enough
 /// paths.
 struct PathSelectionPlan: OperatorPlan {
     let step: Step.PathSelection
     let stretches: [StretchPlan]
+    /// Allows every hop of the pattern. It is set only where the row has the last node.
+    let commonHop: (direction: Direction, types: [Int])?
     let wholeTests: Subplan?
     let carried: [Slot]
     let produced: [Slot]
@@ -19,6 +22,11 @@ private final class PathSelectionOperator: BatchingOperator {
     private let candidate: Batch
     private let inputs: [Slot]
     private let pathSlots: [Slot]
+    private let lengthMaximum: Int
+    private var distances: DistancesToEnd
+    private var types: TypeNumbers
+    /// Each length up to this one may get a search of its own.
+    private static let ownSearchLengthMaximum = 12
 
     init(_ frame: Frame, next: Operator, _ plan: PathSelectionPlan) {
         self.plan = plan
@@ -26,6 +34,9 @@ private final class PathSelectionOperator: BatchingOperator {
         candidate = Batch(slotCount: frame.slotCount)
         inputs = Array(plan.step.reads.union(plan.carried))
         pathSlots = Array(plan.step.writes)
+        lengthMaximum = plan.step.stretches.lengthMaximum
+        distances = DistancesToEnd(plan.commonHop?.direction ?? .both)
+        types = TypeNumbers(plan.commonHop?.types ?? [])
         super.init(frame, next: next, carried: plan.carried, produced: plan.produced)
     }
 
@@ -34,6 +45,7 @@ private final class PathSelectionOperator: BatchingOperator {
         guard case .integer(let count) = given, count > 0 else {
             throw GraphError(.argumentError, "a selector takes an integer of 1 or more, not \(given.notation)")
         }
+        defer { distances.reset() }
         for row in 0..<batch.rowCount {
             candidate.clear(inputs)
             candidate.append(row, of: batch, inputs)
@@ -43,12 +55,45 @@ private final class PathSelectionOperator: BatchingOperator {
                 continue
             }
             for matcher in matchers { matcher.begin(row, of: batch) }
-            let search = PatternSearch(from: node(plan.step.from), matchers, frame, mayEnd: mayEnd)
-            defer { search.close() }
-            while let end = try search.nextEnd() {
-                if try !select(count, to: end, search) { return false }
-                if matchers[matchers.count - 1].step.isInto { break }
+            if try !(matchers[matchers.count - 1].step.isInto ? selectToKnownEnd(count) : selectToAllEnds(count)) {
+                return false
             }
+        }
+        return true
+    }
+
+    private func selectToAllEnds(_ count: Int64) throws(GraphError) -> Bool {
+        let search = PatternSearch(
+            from: node(plan.step.from), matchers, frame, lengthLimit: .max, mayReachEnd: nil, mayEnd: mayEnd)
+        defer { search.close() }
+        while let end = try search.nextEnd() {
+            var missingCount = count
+            if try !select(&missingCount, to: end, search) { return false }
+        }
+        return true
+    }
+
+    /// Searches anew for each length, and leaves out the nodes that are too far from the end for that length. Once these
+    /// searches have cost a good part of a whole one, a last search takes all other lengths.
+    private func selectToKnownEnd(_ count: Int64) throws(GraphError) -> Bool {
+        let types = plan.commonHop == nil ? nil : types.resolve(frame)
+        let mayReachEnd = types.map { types in
+            { [self] (node: UInt64, left: Int) in distances.mayReachEnd(from: node, in: left, types, frame.transaction)
+            }
+        }
+        distances.begin(to: node(matchers[matchers.count - 1].step.to))
+        var (missingCount, length, budget) = (count, 0, frame.transaction.relationshipCount() / 4)
+        while missingCount > 0 {
+            let isLast = types == nil || budget < 0 || length >= min(lengthMaximum, Self.ownSearchLengthMaximum)
+            let search = PatternSearch(
+                from: node(plan.step.from), matchers, frame, lengthLimit: isLast ? .max : length,
+                mayReachEnd: mayReachEnd, mayEnd: mayEnd)
+            defer { search.close() }
+            if let end = try search.nextEnd(), try !select(&missingCount, to: end, search, lengthMinimum: length) {
+                return false
+            }
+            if isLast { break }
+            (length, budget) = (length + 1, budget - search.matchCount)
         }
         return true
     }
@@ -69,9 +114,10 @@ private final class PathSelectionOperator: BatchingOperator {
     }
 
     /// Passes on the shortest paths to one end. Returns false when no more rows are wanted.
-    private func select(_ count: Int64, to end: Int, _ search: PatternSearch) throws(GraphError) -> Bool {
-        var missingCount = count
-        var length = search.states[end].distance
+    private func select(
+        _ missingCount: inout Int64, to end: Int, _ search: PatternSearch, lengthMinimum: Int = 0
+    ) throws(GraphError) -> Bool {
+        var length = max(lengthMinimum, search.states[end].distance)
         while missingCount > 0, length <= search.lengthMaximum {
             var trails = try TrailSearch(to: end, length: length, search)
             var hasFound = false

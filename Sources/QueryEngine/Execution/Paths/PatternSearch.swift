@@ -39,6 +39,8 @@ final class PatternSearch {
     /// The first one is where the search began.
     private(set) var states: [State] = []
     private(set) var arcs: [Arc] = []
+    /// The matches that it has looked at, as a measure of its work.
+    private(set) var matchCount = 0
     private var numbers: [Place: Int] = [:]
     /// The states that have not been visited, by distance.
     private var waiting: [[Int]] = [[0]]
@@ -48,19 +50,24 @@ final class PatternSearch {
     /// With only one stretch of several lengths, `lengthMaximum` keeps its upper bound, which saves many states.
     private let countsToMaximum: Bool
     private let mayEnd: (_ stretch: Int, _ node: UInt64) throws(GraphError) -> Bool
+    private let mayReachEnd: ((_ node: UInt64, _ left: Int) -> Bool)?
     /// Roughly the memory of an arc, and of a state with its entries in `numbers` and `waiting`.
     private static let byteCounts = (arc: 48, state: 128)
 
-    /// - Parameter mayEnd: whether a stretch may end at a node.
+    /// - Parameters:
+    ///   - lengthLimit: longer paths are not wanted.
+    ///   - mayReachEnd: false where no path can end within so many relationships of a node.
+    ///   - mayEnd: whether a stretch may end at a node.
     init(
-        from node: UInt64, _ matchers: [StretchMatcher], _ frame: Frame,
-        mayEnd: @escaping (Int, UInt64) throws(GraphError) -> Bool
+        from node: UInt64, _ matchers: [StretchMatcher], _ frame: Frame, lengthLimit: Int,
+        mayReachEnd: ((UInt64, Int) -> Bool)?, mayEnd: @escaping (Int, UInt64) throws(GraphError) -> Bool
     ) {
+        self.mayReachEnd = mayReachEnd
         self.frame = frame
         self.matchers = matchers
         self.mayEnd = mayEnd
         let steps = matchers.map(\.step)
-        lengthMaximum = steps.reduce(0) { addSaturating($0, $1.maximum == .max ? .max : $1.maximum * $1.hopCount) }
+        lengthMaximum = min(lengthLimit, steps.lengthMaximum)
         countsToMaximum = steps.count { $0.minimum != $0.maximum } > 1
         states = [State(place: Place(node: node, stretch: 0, matchCount: 0), distance: 0)]
         numbers[states[0].place] = 0
@@ -122,6 +129,9 @@ final class PatternSearch {
         let count = min(place.matchCount + 1, countsToMaximum && maximum != .max ? maximum : minimum)
         for match in try matcher.matches(from: place.node) {
             let next = Place(node: matcher.end(of: match), stretch: place.stretch, matchCount: count)
+            matchCount += 1
+            try frame.step()
+            if mayReachEnd?(next.node, lengthMaximum - length) == false { continue }
             try reach(next, at: length, from: state, by: match)
         }
     }
