@@ -203,22 +203,30 @@ extension ContiguousArray {
     /// Appends an element for each number below `count`. A lazy map would cost two calls for each.
     @inline(__always)
     mutating func append(count: Int, _ element: (Int) -> Element) {
-        guard isEmpty, count >= 256 else {
-            for index in 0..<count { append(element(index)) }
-            return
+        #if compiler(>=6.3)
+        append(addingCapacity: count) {
+            $0.withUnsafeMutableBufferPointer { elements, madeCount in
+                for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
+                madeCount = count
+            }
         }
-        // New memory costs less than so many appends.
-        self = ContiguousArray(unsafeUninitializedCapacity: Swift.max(count, capacity)) { elements, made in
-            for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
-            made = count
-        }
+        #else
+        for index in 0..<count { append(element(index)) }
+        #endif
     }
 
     /// Keeps only the selected elements. The selection must be in ascending order.
     mutating func keep(_ selection: ContiguousArray<Int>) {
         precondition(selection.last ?? -1 < count, "a column lacks rows")
         withUnsafeMutableBufferPointer { elements in
-            for (target, source) in selection.enumerated() { elements[target] = elements[source] }
+            // A value is moved. A copy would have to ask whether it holds a reference.
+            for (target, source) in selection.enumerated() {
+                if Element.self == Value.self {
+                    elements.swapAt(target, source)
+                } else {
+                    elements[target] = elements[source]
+                }
+            }
         }
         removeLast(count - selection.count)
     }
