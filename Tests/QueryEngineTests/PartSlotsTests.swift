@@ -29,17 +29,17 @@ import Testing
         "WITH {k: b.k} AS m MATCH (c:P {k: m.k}) RETURN c.g, count(m.k)",
         "WITH {k: a.k} AS m RETURN m.k, COUNT { (c:Q) WHERE c.k > m.k }",
         "WITH [a, b.k] AS l CALL (l) { RETURN l[0].g AS g UNION RETURN l[1] AS g } RETURN g, count(*)",
+        "RETURN a {.k, n: COUNT { (a)-->() }} AS m ORDER BY m.n DESC, m.k LIMIT 5",
+        "RETURN b {own: a.k, n: COUNT { (b)<--() }, one: 1} AS m ORDER BY m.n DESC, m.one, m.own, a.k LIMIT 20",
+        "RETURN [a.k * a.m % 7, b, a] AS a ORDER BY a[0], a[2] DESC SKIP 2 LIMIT 9",
+        "WITH b {twice: a.k * 2} AS m ORDER BY m.twice DESC LIMIT 20 RETURN m.twice, m",
         "WITH [a.k] AS l RETURN l.x", "WITH {k: a.k} AS m RETURN m[0]", "WITH [a.k, 1 / (a.k - 9)] AS l RETURN l[0]",
     ])
     func theAnswerIsThatOfThePlainestPlan(ending: String) throws {
         let (graph, query) = (try makeGraph(), "MATCH (a:P) OPTIONAL MATCH (a)-[r]->(b) " + ending)
-        let transaction = graph.store.beginRead()
-        let outcomes = [true, false].map { mergesRows in
-            var options = QueryEngine.Options()
-            options.mergesRows = mergesRows
+        let outcomes = [true, false].map { isFast in
             do {
-                let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
-                return try Graph.run(prepared, transaction).sorted
+                return try (isFast ? graph.lines(query) : graph.plainLines(query)).sorted()
             } catch {
                 return ["error: \(error)"]
             }

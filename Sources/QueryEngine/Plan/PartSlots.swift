@@ -4,20 +4,27 @@ internal import GraphModel
 /// The slots that have parts of a list or map which WITH writes out. Behind `WITH {who: a, age: a.age} AS m`, `m.who.name`
 /// and `m.age` read these. If nothing reads `m` itself, the maps are not made.
 struct PartSlots: Sendable {
-    /// nil for a part that is calculated.
+    /// nil for a part that only the whole has.
     private var slots: [Slot?] = []
     /// The key of each part; nil for a list.
     private let keys: [String]?
 
-    /// - Parameter items: gets what the projection has to compute as well. None of it can fail.
-    init(_ composite: Composite, _ context: PlanContext, adding items: inout [(expression: Compiled, slot: Slot)]) {
+    /// - Parameters:
+    ///   - calculates: whether a calculated part gets a slot too, if vectors can compute it.
+    ///   - items: gets what the projection has to compute as well. It fails only where the whole does.
+    init(
+        _ composite: Composite, _ context: PlanContext, calculates: Bool,
+        adding items: inout [(expression: Compiled, slot: Slot)]
+    ) {
         keys = composite.keys
-        for part in composite.parts {
+        for var part in composite.parts {
             // Where its subject is null, a map projection is null with all its parts.
-            guard composite.subject.map({ part.slots == [$0] }) ?? true, part.shape.isProperty || part.slot != nil
-            else {
-                slots.append(nil)
-                continue
+            if composite.subject.map({ part.slots != [$0] }) ?? false || !part.shape.isProperty && part.slot == nil {
+                guard calculates, !part.isRandom, let guarded = part.null(without: composite.subject) else {
+                    slots.append(nil)
+                    continue
+                }
+                part = guarded
             }
             let slot = part.slot ?? context.slot(.value)
             if part.slot == nil { items.append((part, slot)) }
@@ -49,6 +56,17 @@ extension ExpressionCompiler {
 }
 
 extension Compiled {
+    /// The same, but null in rows that lack an entity; nil when it has no form for vectors.
+    fileprivate func null(without subject: Slot?) -> Compiled? {
+        guard let vector else { return nil }
+        guard let subject else { return self }
+        return Compiled(
+            evaluate: { [evaluate] frame, row throws(GraphError) in
+                frame.batch.columns[subject.index].ids[row] == noID ? .null : try evaluate(frame, row)
+            }, slots: slots.union([subject]), text: text,
+            vector: .choice(.isNull(.column(subject)), .literal(.null), vector))
+    }
+
     /// The slot that it reads, if it does nothing else.
     fileprivate var slot: Slot? { if case .slot(let slot) = shape { slot } else { nil } }
 }

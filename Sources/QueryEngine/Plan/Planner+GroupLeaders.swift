@@ -31,22 +31,30 @@ extension Step {
 }
 
 extension Planner {
-    /// Lets `ORDER BY x WITH key, collect(y)[..3]` sort only the rows that may be among the first three of their group.
+    /// Lets `WITH key, collect(y)[..3]` keep only three values of each group. A sort before it gets only the rows that may be
+    /// among these.
     ///
     /// - Parameter clause: the one that was planned last.
-    func sortOnlyGroupLeaders(for clause: Clause, followedBy later: ArraySlice<Clause>) {
+    func collectOnlyWhatIsRead(by clause: Clause, followedBy later: ArraySlice<Clause>) {
         guard !context.isWrite, let projection = clause.projection,
             projection.items.contains(where: \.expression.containsAggregate),
-            let index = steps.lastIndex(where: \.replacesRows), index > 0,
-            case .aggregate(let keys, let aggregates) = steps[index], case .sort(let order, _, nil) = steps[index - 1],
-            !order[0].slot.isID, !keys.contains(where: \.expression.isRandom),
-            aggregates.allSatisfy({ $0.function == .collect && !$0.isDistinct && $0.argument?.mayFail == false })
+            let index = steps.lastIndex(where: \.replacesRows),
+            case .aggregate(let keys, var aggregates) = steps[index],
+            aggregates.contains(where: { $0.function == .collect })
         else { return }
-        let count = clause.readElementCount(projection, later)
+        let count = max(1, clause.readElementCount(projection, later))
         guard count <= Step.GroupLeaders.countMaximum else { return }
+        for (place, own) in aggregates.enumerated()
+        where own.function == .collect && !own.isDistinct && own.argument?.mayFail == false {
+            aggregates[place].keptCount = count
+        }
+        steps[index] = .aggregate(keys: keys, aggregates: aggregates)
+        guard index > 0, case .sort(let order, _, nil) = steps[index - 1], !order[0].slot.isID,
+            !keys.contains(where: \.expression.isRandom), aggregates.allSatisfy({ $0.keptCount != nil })
+        else { return }
         let leaders = Step.GroupLeaders(
             keys: keys.map(\.expression), order: .reading(order[0].slot), isDescending: order[0].isDescending,
-            values: aggregates.compactMap(\.argument), count: .integer(max(1, count)))
+            values: aggregates.compactMap(\.argument), count: .integer(count))
         steps.insert(leaders, beforeSortAt: index - 1)
     }
 }
@@ -63,7 +71,7 @@ extension [Step] {
 }
 
 extension Clause {
-    fileprivate var projection: Projection? {
+    var projection: Projection? {
         switch kind {
         case .with(let projection), .return(let projection): projection
         default: nil
@@ -74,14 +82,14 @@ extension Clause {
     fileprivate func readElementCount(_ projection: Projection, _ later: ArraySlice<Clause>) -> Int {
         // DISTINCT compares whole lists.
         let isWith = if case .with = kind { !projection.isDistinct } else { false }
-        let named = projection.items.filter { isWith && $0.expression.isAggregate }
+        let named = projection.items.filter { isWith && $0.expression.isCollect }
         let names = Set(named.map(\.name))
         func isNamed(_ list: Expression) -> Bool {
             if case .variable(let name) = list.kind { names.contains(name) } else { false }
         }
         let own =
             projection.items.filter { !names.contains($0.name) }.map(\.expression) + projection.order.map(\.expression)
-        var count = own.reduce(0) { count, part in max(count, part.readElementCount { $0.isAggregate || isNamed($0) }) }
+        var count = own.reduce(0) { count, part in max(count, part.readElementCount { $0.isCollect || isNamed($0) }) }
         for clause in later where !names.isEmpty {
             guard let expressions = clause.onlyReadExpressions else { return .max }
             count = expressions.reduce(count) { max($0, $1.readElementCount(of: isNamed)) }
@@ -102,6 +110,8 @@ extension Clause {
 }
 
 extension Expression {
+    fileprivate var isCollect: Bool { if case .function("collect", _, _) = kind { true } else { false } }
+
     /// How many of the first elements of some lists it reads; `Int.max` for all.
     fileprivate func readElementCount(of isList: (Expression) -> Bool) -> Int {
         switch kind {

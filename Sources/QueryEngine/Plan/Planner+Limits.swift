@@ -70,6 +70,7 @@ extension Step {
     }
 
     var isOptional: Bool { if case .optional = self { true } else { false } }
+    var isExpansion: Bool { if case .expand = self { true } else { false } }
     var isFilter: Bool { if case .filter = self { true } else { false } }
 }
 

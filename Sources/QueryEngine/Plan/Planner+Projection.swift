@@ -36,10 +36,12 @@ extension Planner {
         }
         let aggregates = items.contains { $0.expression.containsAggregate }
         let outer = scope
-        let keepsParts = context.rewords && !context.isWrite && !isReturn && !projection.isDistinct
+        let isTop = !projection.order.isEmpty && projection.limit != nil
+        let keepsParts = context.rewords && !context.isWrite && !projection.isDistinct && (!isReturn || isTop)
         let columns =
             aggregates
-            ? try aggregate(items, projection.order.map(\.expression)) : try compute(items, keepsParts: keepsParts)
+            ? try aggregate(items, projection.order.map(\.expression))
+            : try compute(items, keepsParts: keepsParts, isTop: isTop)
         var inner = Scope()
         for column in columns.variables { inner.add(column) }
         if projection.isDistinct { steps.append(.distinct(columns.variables.map(\.slot))) }
@@ -76,8 +78,10 @@ extension Planner {
 
     private typealias Projected = (variables: [Variable], substitutions: [(expression: Expression, slot: Slot)])
 
-    /// - Parameter keepsParts: whether lists and maps get ``Variable/parts``.
-    private func compute(_ items: [Item], keepsParts: Bool) throws(GraphError) -> Projected {
+    /// - Parameters:
+    ///   - keepsParts: whether lists and maps get ``Variable/parts``.
+    ///   - isTop: whether a sort with a limit follows. Few lists and maps are made then, so a part may be calculated twice.
+    private func compute(_ items: [Item], keepsParts: Bool, isTop: Bool) throws(GraphError) -> Projected {
         var variables: [Variable] = []
         var computed: [(expression: Compiled, slot: Slot)] = []
         for item in items {
@@ -92,7 +96,9 @@ extension Planner {
             let slot = context.slot(.value)
             let compiled = try compile(item.expression)
             computed.append((compiled, slot))
-            let parts = keepsParts ? compiled.composite.map { PartSlots($0, context, adding: &computed) } : nil
+            let parts = (keepsParts ? compiled.composite : nil).map {
+                PartSlots($0, context, calculates: isTop, adding: &computed)
+            }
             variables.append(
                 Variable(
                     name: item.name, slot: slot, type: .any, types: compiler().types(of: item.expression),
@@ -182,6 +188,24 @@ extension Planner {
         }
     }
 
+    /// `CASE WHEN … THEN id(n) END` for a CASE that gives only nodes, or only relationships; else the expression itself. Both
+    /// have the same count, and ids fit into vectors.
+    private func idOfChosenEntity(_ expression: Expression) -> Expression {
+        guard context.rewords, case .conditional(let subject, let branches, let otherwise) = expression.kind else {
+            return expression
+        }
+        var holdings: Set<Slot.Holding> = []
+        func id(_ result: Expression) -> Expression {
+            if case .literal(.null) = result.kind { return result }
+            holdings.insert(compiler().onlyVariable([result])?.slot.holding ?? .value)
+            return Expression(.function("id", distinct: false, [result]), at: result.offset)
+        }
+        let ids = Expression.Kind.conditional(
+            subject: subject, branches: branches.map { .init(condition: $0.condition, result: id($0.result)) },
+            otherwise: otherwise.map(id))
+        return holdings == [.node] || holdings == [.relationship] ? Expression(ids, at: expression.offset) : expression
+    }
+
     private func collectAggregates(
         _ expression: Expression, _ aggregates: inout [Step.Aggregate],
         _ substitutions: inout [(expression: Expression, slot: Slot)]
@@ -210,7 +234,7 @@ extension Planner {
             function = known
             isDistinct = distinct
             var compiler = compiler()
-            argument = try compiler.compile(arguments[0])
+            argument = try compiler.compile(known == .count ? idOfChosenEntity(arguments[0]) : arguments[0])
             if case .variable(let variable) = arguments[0].kind { argumentSlot = scope.find(variable)?.slot }
         }
         aggregates.append(
@@ -265,6 +289,7 @@ extension Planner {
                 let compiled = try compiler.compile(expression)
                 if compiled.slots.count == 1, let slot = compiled.slots.first,
                     compiler.substitution(expression) != nil || expression.isVariable
+                        || compiler.knownPart(expression) == slot
                 {
                     keys.append(Step.SortKey(slot: slot, isDescending: isDescending, text: compiled.text))
                     continue

@@ -132,9 +132,10 @@ final class Planner {
     func adopt(_ branches: [Planner], _ body: QueryBody) throws(GraphError) {
         for branch in branches {
             branch.improveAsPart()
-            // So the branch need not follow every path.
+            // So the branch need not follow every path, nor make the value that many relationships lead to again and again.
+            let repeatsValues = branch.columns.count == 1 && branch.steps.contains(where: \.isExpansion)
             if branches.count > 1, body.unionIsDistinct, !branch.columns.isEmpty, context.rewords, !context.isWrite,
-                branch.steps.contains(where: \.hasVariableLength)
+                repeatsValues || branch.steps.contains(where: \.hasVariableLength)
             {
                 branch.steps.append(.distinct(branch.columns.map(\.slot)))
             }
@@ -221,7 +222,7 @@ final class Planner {
             }
             if !writes { recordReads(clause, filter) }
             if context.rewords {
-                sortOnlyGroupLeaders(for: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])
+                collectOnlyWhatIsRead(by: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])
             }
         }
         addCountsOfCollectedLists()

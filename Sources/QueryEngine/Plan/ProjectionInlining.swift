@@ -63,7 +63,7 @@ extension [Step] {
                     function: aggregate.function, argument: argument,
                     argumentSlot: aggregate.argumentSlot.flatMap { known[$0] == nil ? $0 : nil },
                     isDistinct: aggregate.isDistinct, parameter: aggregate.parameter, slot: aggregate.slot,
-                    text: aggregate.text))
+                    text: aggregate.text, keptCount: aggregate.keptCount))
         }
         return .aggregate(keys: newKeys, aggregates: newAggregates)
     }

@@ -342,6 +342,8 @@ indirect enum Step: Sendable {
         let text: String
         /// Set when each row has a different node and a property of it is counted.
         var identification: Identification?
+        /// For `collect`, the number of its first values that are read; nil for all.
+        var keptCount: Int?
     }
 
     /// A property that may identify nodes. If it does, it has as many distinct values as there are nodes. That is

@@ -25,6 +25,9 @@ struct RowNumbering {
     private var others: ContiguousArray<ContiguousArray<Int>>
     /// For the same keys, the strings that ``newValues(ofKey:_:)`` has made, by these numbers.
     private var strings: ContiguousArray<ContiguousArray<StringValue?>>
+    /// Has the pairs of groups and one key instead of the last table, until `hasBitsEnded`.
+    private var bits = PairBits()
+    private var hasBitsEnded = false
     private var heldByteCount = 0
 
     init(keyCount: Int) {
@@ -44,11 +47,12 @@ struct RowNumbering {
 
     /// Numbers the rows of the frame's batch. Throws what the keys throw, and `.queryMemory`.
     ///
-    /// - Parameter groups: numbers that count as one more key, before the others.
+    /// - Parameter groups: numbers that count as one more key, before the others. With these, only ``newRows`` is valid
+    ///   afterwards.
     mutating func number(
         _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
     ) throws(GraphError) {
-        let countBefore = count
+        var countBefore = count
         sources.removeAll(keepingCapacity: true)
         if let groups { numbers = groups }
         for (place, key) in keys.enumerated() {
@@ -59,6 +63,10 @@ struct RowNumbering {
                 sources.append(
                     try Self.number(
                         key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others[index - 1]))
+                if groups != nil, keys.count == 1, !hasBitsEnded {
+                    if findNewRowsByBits(frame) { return try holdTables(frame) }
+                    countBefore = count
+                }
                 let counts = (
                     groups != nil && index == 1 ? nil : tables[2 * index - 2].count, tables[2 * index - 1].count
                 )
@@ -78,7 +86,24 @@ struct RowNumbering {
                 }
             }
         }
-        let byteCount = tables.indices.reduce(0) { addSaturating($0, tables[$1].byteCount) }
+        try holdTables(frame)
+    }
+
+    /// Returns false when the bits would take too much memory. It then moves their pairs into the last table.
+    private mutating func findNewRowsByBits(_ frame: Frame) -> Bool {
+        let (valueCount, room) = (tables[1].count, min(64 << 20, frame.control.byteCountMaximum / 16))
+        if bits.insert(numbers, others[0], valueCount: valueCount, byteCountMaximum: room, newRows: &newRows) {
+            return true
+        }
+        bits.forEachPart { groups, values in tables[2].pair(&groups, values, (nil, valueCount)) }
+        bits.removeAll()
+        hasBitsEnded = true
+        return false
+    }
+
+    private mutating func holdTables(_ frame: Frame) throws(GraphError) {
+        let byteCount = tables.indices.reduce(bits.byteCount) { addSaturating($0, tables[$1].byteCount) }
+        guard byteCount > heldByteCount else { return }
         defer { heldByteCount = byteCount }
         try frame.hold(byteCount - heldByteCount)
     }
@@ -97,6 +122,10 @@ struct RowNumbering {
                     }
                 }
                 for row in numbers.indices {
+                    if case .integer(let integer) = column.values[row] {
+                        numbers[row] = table.number(integer)
+                        continue
+                    }
                     // UNWIND and expansions repeat a row's values.
                     if row > 0, case .string(let text) = column.values[row],
                         case .string(let earlier) = column.values[row - 1], text === earlier
@@ -154,7 +183,7 @@ struct RowNumbering {
     /// The same for all of ``newRows``. Combinations share the strings of a later key that has far fewer values.
     mutating func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
         let index = index(ofKey: key)
-        guard index > 0, tables[2 * index - 1].count * 4 < count else {
+        guard index > 0, tables[2 * index - 1].count * 4 < max(count, bits.count) else {
             if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
             return newRows.map { value(ofKey: key, $0, frame) }
         }
@@ -200,6 +229,7 @@ struct RowNumbering {
         if numbers.capacity > 1 << 12 {
             (numbers, newRows, others) = ([], [], ContiguousArray(repeating: [], count: others.count))
         }
-        heldByteCount = 0
+        if bits.byteCount > 0 || hasBitsEnded { bits.removeAll() }
+        (heldByteCount, hasBitsEnded) = (0, false)
     }
 }

@@ -16,7 +16,8 @@ struct AggregatePlan: OperatorPlan {
                 guard readsOnlyIDs(aggregate.parameter) else { return false }
                 guard let argument = aggregate.argument, !readsOnlyIDs(argument) else { return true }
                 return !aggregate.isDistinct && aggregate.function != .count && !argument.isRandom
-                    && argument.composite == nil && !argument.slots.contains(where: \.isID)
+                    && aggregate.keptCount == nil && argument.composite == nil
+                    && !argument.slots.contains(where: \.isID)
             }
     }
 }

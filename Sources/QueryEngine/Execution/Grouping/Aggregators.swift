@@ -33,6 +33,9 @@ class Aggregator {
         case .avg: return make(Average())
         case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: frame.textUnit))
         case .collect:
+            if let count = aggregate.keptCount, let argument = aggregate.argument, !aggregate.isDistinct {
+                return FirstValuesCollector(argument, count: count)
+            }
             guard let composite = aggregate.argument?.composite, !aggregate.isDistinct else { return make(Collected()) }
             return CompositeCollector(composite, frame)
         case .stdev, .stdevp: return make(Deviation(isSample: aggregate.function == .stdev))

@@ -1,0 +1,61 @@
+import GraphModel
+import QueryEngine
+import Testing
+
+/// Aggregates that keep only some values of a group, or only bits for them.
+@Suite struct GroupValuesTests {
+    private func makeGraph() throws -> Graph {
+        let graph = try Graph(
+            "UNWIND range(0, 599) AS k CREATE (:P {k: k, t: 't' + toString(k % 70), rare: [k][k % 50], m: [1, 1.0, 'x'][k % 4]})"
+        )
+        try graph.run(
+            "MATCH (a:P) UNWIND [1, 7, 7, 31] AS d MATCH (b:P {k: a.k * d % 600}) CREATE (a)-[:R {w: d}]->(b)")
+        return graph
+    }
+
+    @Test(arguments: [
+        "RETURN a.t, count(*), collect(b.t)[..3], head(collect(b.rare)), collect(b)[1]",
+        "RETURN collect(b.rare)[5], collect({k: b.k, m: b.m})[1..2], collect(b.m)[..0]",
+        "WITH r.w AS w, collect(b.m) AS l, sum(a.k) AS s WHERE l[2] IS NULL OR s > 0 RETURN w, l[..4], s",
+        "WITH a, collect(b.k) AS l RETURN a.k, l[0], l[-1]", "WITH a, collect(b.k) AS l RETURN a.k, l[0], size(l)",
+        "WITH a.t AS t, collect(DISTINCT b.m) AS l, collect(r) AS m RETURN t, l[1], m[0].w",
+        "WITH a.k % 9 AS x, b MATCH (b)-->(c) RETURN b.k, collect(x)[..5], max(x)",
+        "WITH a.t AS t, b ORDER BY b.k DESC RETURN t, count(*), collect(b.k)[..2]",
+        "RETURN a.t, count(CASE WHEN r.w > 1 THEN b END), count(DISTINCT CASE r.w WHEN 1 THEN a WHEN 7 THEN b ELSE null END)",
+        "RETURN count(DISTINCT CASE WHEN r.w > 1 THEN r ELSE a END), count(DISTINCT CASE WHEN r.w > 1 THEN a ELSE id(a) END)",
+        "WHERE b.k < 40 RETURN a.m AS x UNION MATCH (a:P)-->(b) RETURN b.t AS x",
+    ])
+    func theAnswerIsThatOfThePlainestPlan(ending: String) throws {
+        let (graph, query) = (try makeGraph(), "MATCH (a:P)-[r]->(b) " + ending)
+        #expect(try graph.sorted(query) == graph.plainLines(query).sorted())
+    }
+
+    @Test func valuesThatAreNotReadTakeNoMemory() throws {
+        let graph = try Graph()
+        let query = "UNWIND range(1, 200000) AS x RETURN x % 2 AS k, count(*), collect(x)"
+        let control = { ExecutionControl(byteCountMaximum: 1 << 20) }
+        #expect(
+            try graph.run(query + "[..2]", control: control()).sorted == ["0 | 100000 | [2, 4]", "1 | 100000 | [1, 3]"])
+        #expect(throws: GraphError.self) { try graph.run(query + "[-1]", control: control()) }
+    }
+
+    /// The groups or the values stay few, or both become many, at once or after several batches.
+    @Test(
+        arguments: [
+            { ($0 % 5, $0 * 7 % 3001) }, { ($0 / 4, $0 % 3) }, { ($0 / 6, $0 / 2) }, { ($0 * 13 % 2003, $0 % 4006) },
+            { $0 < 5000 ? ($0 % 9, $0 % 100) : ($0 % 4000, $0 % 8000) },
+        ] as [@Sendable (Int) -> (Int, Int)])
+    func eachValueCountsOnceInItsGroup(pair: @Sendable (Int) -> (Int, Int)) throws {
+        let (graph, pairs) = (try Graph(), (0..<15000).map(pair))
+        var lists: [Int: [Int]] = [:]
+        var seen: Set<[Int]> = []
+        for (group, value) in pairs where value != 0 && seen.insert([group, value]).inserted {
+            lists[group, default: []].append(value)
+        }
+        let rows = pairs.map { Value.list([.integer(Int64($0)), $1 == 0 ? .null : .integer(Int64($1))]) }
+        let query = "UNWIND $rows AS x RETURN x[0], count(DISTINCT x[1]), collect(DISTINCT x[1])"
+        let expected = Set(pairs.map(\.0)).map { "\($0) | \(lists[$0]?.count ?? 0) | \(lists[$0] ?? [])" }.sorted()
+        // The second execution uses the same operators.
+        for _ in 0..<2 { #expect(try graph.sorted(query, ["rows": .list(rows)]) == expected) }
+    }
+}
