@@ -20,12 +20,23 @@ let commit = Context.gitInformation.map { String($0.currentCommit.prefix(12)) }
 let withoutExclusivityChecks = SwiftSetting.unsafeFlags(
     ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
 
+// Intel's processors from Skylake to Cascade Lake decode a loop anew in each round if one of its jumps touches a boundary
+// of 32 bytes. Without this, a change elsewhere moves such a loop and makes a query take a quarter longer.
+#if arch(x86_64)
+let alignedJumps = [
+    SwiftSetting.unsafeFlags(["-Xllvm", "-x86-branches-within-32B-boundaries"], .when(configuration: .release))
+]
+let alignedJumpsInC = [CSetting.unsafeFlags(["-mbranches-within-32B-boundaries"])]
+#else
+let (alignedJumps, alignedJumpsInC) = ([SwiftSetting](), [CSetting]())
+#endif
+
 let swiftSettings: [SwiftSetting] =
     [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
-    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks])
+    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks] + alignedJumps)
     + (warningsAsErrors ? [.treatAllWarnings(as: .error)] : [])
 
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
@@ -44,7 +55,7 @@ var targets: [Target] = [
     .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
     .target(name: "CCRC32C"),
     .target(name: "CPrefetch"),
-    .target(name: "CWords"),
+    .target(name: "CWords", cSettings: alignedJumpsInC),
     .target(name: "CMalloc"),
     .target(name: "CBriefLock"),
     .target(name: "CByteSearch"),
