@@ -43,7 +43,7 @@ import Testing
                 "ceil(№)",
                 "toFloat(№)", "toInteger(№)", "size(¶)", "coalesce(№, №)", "CASE WHEN ¿ THEN № ELSE № END",
                 "round(№)", "toInteger(right(¶, 1))", "coalesce(n.f, 0)", "log(№)", "(№ ^ 2)",
-                "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
+                "size(split(¶, 'b'))", "round(№, 1)", "sign(№)", "atan2(№, №)", "COUNT { (n)-[s]->(x) WHERE x.i < № }",
                 "point.distance(point({x: №, y: №}), point({y: 1, x: 2.5}))",
                 "point.distance(point({latitude: №, longitude: n.k}), point({longitude: r.i, latitude: №}))",
                 "point.distance(point({latitude: 9, longitude: 1, height: 2}), point({longitude: n.i, latitude: №}))",
@@ -55,6 +55,7 @@ import Testing
                 "substring(¶, abs(n.k % 5), size(¶))", "right(¶, abs(n.k % 3))", "replace(¶, 'a', 'ää')",
                 "replace(¶, ' ', '')",
                 "split(¶, ' ')[1]", "split(¶, 'b')[0]", "split(¶, 'am')[-1]", "ltrim(¶)", "rtrim(¶)",
+                "head(split(¶, 'a'))", "last(split(¶, ' '))", "split(¶, ' ')[-2]",
             ],
             "¿": [
                 "(№ < №)", "(№ = №)", "(№ >= №)", "(¶ <> ¶)", "(¶ > ¶)", "(¶ = №)", "(¿ AND ¿)", "(¿ OR ¿)", "(NOT ¿)",
@@ -67,6 +68,7 @@ import Testing
                 "(¶ =~ '.?(ä|A)?b(😀a)*')", "(¶ =~ '.*(?:ab|me n)+.*')", "(¶ =~ '(?s).*ä.*')", "(n.m = №)",
                 "(n.s = 'ab' OR r.s < 'ab' OR n.s = 'new' OR ¿)", "(a.s STARTS WITH 'ä' XOR n.s <> '')",
                 "any(x IN ['', 'Ab'] WHERE n.s = x AND ¿)", "all(x IN [0.5] WHERE x <= №)",
+                "('a' IN split(¶, 'b'))", "('' IN split(¶, 'ab'))", "(1 IN split(¶, ' '))",
                 "EXISTS { (n)<-[s]-(x) WHERE s.i > a.i OR x.s = 'ab' }",
             ],
         ]
@@ -137,9 +139,17 @@ import Testing
                 ?? ["error"]
         }
         for ending in repeatElement(Self.endings, count: 12).joined() {
-            let query = "MATCH (a:P)-[r]->(n) " + expressions.filled(ending)
+            let filled = expressions.filled(ending)
+            let query = "MATCH (a:P)-[r]->(n) " + filled
             let expected = try #require(try? lines(query, vectorsFrom: .max), "seed \(seed): \(query)")
             for found in [try lines(query, vectorsFrom: 1), try lines(query, vectorsFrom: 20, helpers)] {
+                var expected = expected
+                // A top k need not compute the rows that it drops. Then their errors do not show.
+                if expected == ["error"], found != expected, filled.contains("LIMIT") {
+                    let parts = filled.split(separator: " ORDER BY ")
+                    expected = try lines(
+                        "MATCH (a:P)-[r]->(n) WITH * ORDER BY \(parts[1]) \(parts[0])", vectorsFrom: .max)
+                }
                 let difference = zip(found + ["end"], expected + ["end"]).first { $0 != $1 }
                 #expect(difference == nil, "seed \(seed): \(query)")
             }

@@ -71,10 +71,7 @@ extension ExpressionCompiler {
         case .subscripted(let list, let index):
             if let property = property(index, of: list) { return property }
             if case .ofKind(let slot)? = form(list), constant(index) != nil { return .ofKind(slot) }
-            guard case .function("split", _, let arguments) = list.kind, substitution(list) == nil,
-                let delimiter = constant(arguments[1]), let index = constant(index)
-            else { return nil }
-            return form(arguments[0]).map { .function(.part(index, splitBy: delimiter), nil, $0) }
+            return constant(index).flatMap { index in ofSplit(list) { .part(index, splitBy: $0) } }
         case .isNull(let a): return (entity(a).map(VectorExpression.column) ?? form(a)).map(VectorExpression.isNull)
         case .stringMatch(let match, let a, let b): return both(a, b).map { .match(match, $0, pattern: $1) }
         case .in(let a, let b):
@@ -83,6 +80,7 @@ extension ExpressionCompiler {
             {
                 return .choice(.isNull(.column(slot)), .literal(.null), .not(.isNull(property)))
             }
+            if let part = constant(a), let test = ofSplit(b, { .hasPart(part, splitBy: $0) }) { return test }
             if case .list(let elements) = b.kind, 1...8 ~= elements.count, a.depth <= 3, form(b) == nil {
                 let tests = elements.map { Expression(.compare(.equal, a, $0), at: $0.offset) }
                 return form(tests.dropFirst().reduce(tests[0]) { Expression(.or($0, $1), at: $1.offset) })
@@ -127,6 +125,12 @@ extension ExpressionCompiler {
         }
         if name == "point.distance" || name == "distance" { return distance(arguments) }
         if name == "labels" || name == "type" { return entity(arguments[0]).map(VectorExpression.ofKind) }
+        if name == "size", let count = ofSplit(arguments[0], { .partCount(splitBy: $0) }) { return count }
+        if let index: Int64 = ["head": 0, "last": -1][name],
+            let part = ofSplit(arguments[0], { .part({ _, _ in .integer(index) }, splitBy: $0) })
+        {
+            return part
+        }
         let (all, constants) = (arguments.compactMap(form), arguments.dropFirst().compactMap(constant))
         guard let first = all.first, all.count == arguments.count else { return nil }
         if case .ofKind = first, all.count == 1, ["head", "last", "size"].contains(name) { return first }
@@ -150,6 +154,16 @@ extension ExpressionCompiler {
             if case .many = function.body { return nil }
             return .call(function.body, all)
         }
+    }
+
+    /// What a function reads of a list that `split` makes with a constant delimiter; nil for other lists.
+    private func ofSplit(_ list: Expression, _ function: (@escaping Evaluator) -> VectorExpression.Function)
+        -> VectorExpression?
+    {
+        guard case .function("split", _, let arguments) = list.kind, substitution(list) == nil,
+            let delimiter = constant(arguments[1])
+        else { return nil }
+        return form(arguments[0]).map { .function(function(delimiter), nil, $0) }
     }
 
     /// `(a)-[:T]->()` as a condition, and the same within `EXISTS { }` or `COUNT { }`.

@@ -110,6 +110,9 @@ extension Vector {
         case .part(let index, let delimiter):
             guard case .integer(let index)? = try? index(frame, 0) else { return false }
             return frame.withText(delimiter) { part(Int(index), of: a, splitBy: $0) }
+        case .partCount(let delimiter): return frame.withText(delimiter) { countParts(of: a, splitBy: $0) }
+        case .hasPart(let part, let delimiter):
+            return frame.withText(part) { part in frame.withText(delimiter) { find(part, in: a, splitBy: $0) } }
         case .tostring where a.kind == .integer: write(integers: x)
         case .sign where a.hasOnlyNumbers:
             produce(.integer, x.count) { (numbers[$0] > 0 ? 1 : 0) - (numbers[$0] < 0 ? 1 : 0) }

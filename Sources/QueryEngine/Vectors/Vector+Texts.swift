@@ -145,25 +145,6 @@ extension Vector {
         return true
     }
 
-    /// `split(text, delimiter)[index]`, for a delimiter that is not empty and an index that is not negative.
-    func part(_ index: Int, of a: Vector, splitBy delimiter: UnsafeRawBufferPointer) -> Bool {
-        guard a.kind == .text, index >= 0, !delimiter.isEmpty else { return false }
-        let x = a.cells
-        begin(.text, count: x.count)
-        for row in x.rows {
-            let text = x.text(row)
-            var (start, end, number) = (0, text.offset(of: delimiter, from: 0), 0)
-            while number < index, let found = end {
-                (start, number) = (found + delimiter.count, number + 1)
-                end = text.offset(of: delimiter, from: start)
-            }
-            cells.set(row, UnsafeRawBufferPointer(rebasing: text[start..<(end ?? text.count)]))
-            if number < index { setNull(row) }
-        }
-        takeNulls(of: a)
-        return true
-    }
-
     func replace(_ search: UnsafeRawBufferPointer, in a: Vector, by replacement: UnsafeRawBufferPointer) -> Bool {
         guard a.kind == .text, !search.isEmpty else { return false }
         let x = a.cells

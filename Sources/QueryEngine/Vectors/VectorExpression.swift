@@ -72,6 +72,9 @@ indirect enum VectorExpression: Sendable {
         case replace(Evaluator, by: Evaluator)
         /// One of the parts that `split` makes, with a constant delimiter and index.
         case part(Evaluator, splitBy: Evaluator)
+        /// Their number, and whether a constant is one of them.
+        case partCount(splitBy: Evaluator)
+        case hasPart(Evaluator, splitBy: Evaluator)
         /// Any other that makes a float of a number.
         case float(@Sendable (Double) -> Double)
 
