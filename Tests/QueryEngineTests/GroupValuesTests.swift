@@ -24,10 +24,34 @@ import Testing
         "RETURN a.t, count(CASE WHEN r.w > 1 THEN b END), count(DISTINCT CASE r.w WHEN 1 THEN a WHEN 7 THEN b ELSE null END)",
         "RETURN count(DISTINCT CASE WHEN r.w > 1 THEN r ELSE a END), count(DISTINCT CASE WHEN r.w > 1 THEN a ELSE id(a) END)",
         "WHERE b.k < 40 RETURN a.m AS x UNION MATCH (a:P)-->(b) RETURN b.t AS x",
+        "RETURN b.t, b.m, b.k % 2, count(*), sum(r.w), collect(a.k)", "RETURN [b.rare, b.t], b {.m}, min(a.k)",
+        "OPTIONAL MATCH (b)-[{w: 7}]->(c {m: 'x'}) RETURN c.t, c, count(*)",
     ])
     func theAnswerIsThatOfThePlainestPlan(ending: String) throws {
         let (graph, query) = (try makeGraph(), "MATCH (a:P)-[r]->(b) " + ending)
         #expect(try graph.sorted(query) == graph.plainLines(query).sorted())
+    }
+
+    @Test(arguments: [
+        ("RETURN b.k, collect(a.t) AS l, count(*) AS n ORDER BY n DESC, b.k LIMIT 9", true),
+        ("WITH b, collect(a.rare) AS l WHERE size(l) > 0 RETURN b.k, l, size(l)", true),
+        (
+            "WITH b.t AS t, collect({a: a, w: r.w, m: b.m}) AS l RETURN t, size(l), l[1..] ORDER BY size(l), t LIMIT 4",
+            true
+        ),
+        ("RETURN a.m AS m, collect(b.t), collect(r), collect(r.w) ORDER BY m SKIP 1 LIMIT 2", true),
+        ("WITH b, collect(a) AS l, collect(a.m) AS m WHERE size(l) > 4 AND 'x' IN m UNWIND l AS x RETURN x.k, m", true),
+        ("OPTIONAL MATCH (b)-[{w: 7}]->(c {m: 'x'}) WITH a, collect(c.k) AS l WHERE a.k < 30 RETURN a.k, l", true),
+        ("WITH b.k AS k, collect(a.k) AS l ORDER BY k DESC SKIP 590 RETURN k, l", true),
+        ("RETURN a.k AS k, collect(b.k) AS l ORDER BY l, k LIMIT 3", false),
+        ("WITH a, collect(b.k) AS l WHERE l[-1] = 7 RETURN a.k, l", false),
+        ("RETURN a.k AS k, collect(DISTINCT b.k) ORDER BY k LIMIT 3", false),
+    ])
+    func onlyGroupsThatStayGetTheirLists(ending: String, isLate: Bool) throws {
+        let (graph, query) = (try makeGraph(), "MATCH (a:P)-[r]->(b) WITH * ORDER BY id(r) " + ending)
+        #expect(try graph.sorted(query) == graph.plainLines(query).sorted())
+        let plan = try graph.lines("EXPLAIN " + query).joined().split(separator: "\n")
+        #expect(plan.contains { $0.hasPrefix("Projection") && $0.contains("collect(") } == isLate, "\(plan)")
     }
 
     @Test func valuesThatAreNotReadTakeNoMemory() throws {

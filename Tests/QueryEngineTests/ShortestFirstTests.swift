@@ -44,6 +44,20 @@ import Testing
         #expect(foundCount > 0, "seed \(seed)")
     }
 
+    @Test(arguments: [
+        "-[]->+", "-[:S]-+", "-[:S]-*", "-[r WHERE r.w > 1]-{1,3}", "<-[:R]-{0,4}", "(()-->(x WHERE x.k > 50))+",
+    ])
+    func theShortestPathsToAllEndsAreThoseOfTheWholeSearch(way: String) throws {
+        let graph = try makeGraph(seed: 2)
+        try graph.run(
+            "MATCH (a:N {k: 0}), (b:N {k: 1}) CREATE (a)-[:S {w: 2}]->(b)-[:S {w: 3}]->(a), (b)-[:S {w: 2}]->(b)")
+        for (selector, column) in [("ANY SHORTEST", "length(p)"), ("ALL SHORTEST", "p")] {
+            let query = "UNWIND range(0, 3) AS k MATCH p = \(selector) (a:N {k: k})\(way)(b) RETURN k, b.k, \(column)"
+            let lines = try graph.sorted(query)
+            #expect(try lines.count > 4 && lines == graph.plainLines(query).sorted())
+        }
+    }
+
     @Test func pathsBeyondTheSearchesForOneLengthAreFound() throws {
         let graph = try Graph("UNWIND range(0, 399) AS k CREATE (:N {k: k})")
         try graph.run("MATCH (a:N), (b:N) WHERE b.k = a.k + 1 CREATE (a)-[:R]->(b)")
@@ -55,6 +69,8 @@ import Testing
     @Test(arguments: [
         ("RETURN length(p) ORDER BY length(p) LIMIT 5", true), ("RETURN size(r) AS n ORDER BY n LIMIT 1", true),
         ("WHERE b.k > 3 WITH p ORDER BY length(p) LIMIT 7 RETURN length(p)", true),
+        ("WHERE all(x IN r WHERE x.w <> 2) RETURN length(p) ORDER BY length(p) LIMIT 2", true),
+        ("WHERE none(x IN nodes(p) WHERE x.k % 10 = 9) AND k > 2 RETURN length(p) ORDER BY length(p) LIMIT 3", true),
         ("RETURN length(p) ORDER BY length(p) DESC LIMIT 1", false),
         ("RETURN length(p) ORDER BY length(p) SKIP 3 LIMIT 1", false),
         ("RETURN DISTINCT length(p) ORDER BY length(p) LIMIT 2", false),

@@ -194,7 +194,8 @@ struct PhysicalPlanner {
         case .unwindRange(let bounds, let slot):
             return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
         case .project(let items): return ProjectPlan(parts: [items])
-        case .aggregate(let keys, let aggregates): return AggregatePlan(keys: keys, aggregates: aggregates)
+        case .aggregate(let keys, let aggregates):
+            return AggregatePlan(keys: keys, aggregates: aggregates, isGraphSteady: context.rewordsReading)
         case .aggregateEach(let inner, let aggregates, let row):
             let read = Step.aggregate(keys: [], aggregates: aggregates).reads
             var subplan = subplan(inner, Self.sorted(read) + [row])
@@ -251,7 +252,7 @@ struct PhysicalPlanner {
                 from: step.from, stretch: stretch(step.stretch), unique: step.unique, carried: carried,
                 produced: Self.sorted(after.intersection(step.stretch.writes)))
         case .pathSelection(let step):
-            let hop = context.rewords && step.stretches.last?.isInto == true ? step.stretches.commonHop : nil
+            let hop = context.rewords ? step.stretches.commonHop : nil
             return PathSelectionPlan(
                 step: step, stretches: step.stretches.map(stretch),
                 commonHop: hop.map { ($0.direction, Set(types($0.types)).sorted()) },

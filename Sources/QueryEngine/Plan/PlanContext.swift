@@ -49,6 +49,8 @@ final class PlanContext {
 
     /// Whether the query may be planned in other words than its own: see `Rewording.swift`.
     var rewords: Bool { dialect == .cypher9 && options.mergesRows }
+    /// The same for a statement that sees one state of the graph from its beginning to its end.
+    var rewordsReading: Bool { rewords && !isWrite && !commitsParts }
 
     /// The address at which the thread's stack is used up.
     private let stackFloor = ThreadStack.floor

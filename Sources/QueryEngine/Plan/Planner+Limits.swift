@@ -32,7 +32,7 @@ extension Planner {
     /// Chooses the nodes of a page first, in `MATCH (a) OPTIONAL MATCH … WITH a, collect(…) … ORDER BY a.x LIMIT 10`. Each node
     /// is one group there, whatever the optional parts find.
     func limitBeforeOptionalMatches() {
-        guard context.rewords, !context.isWrite, !context.commitsParts, let node = steps.first?.distinctNode,
+        guard context.rewordsReading, let node = steps.first?.distinctNode,
             let start = steps.indices.dropFirst().first(where: { !steps[$0].isFilter }),
             let end = steps[start...].firstIndex(where: { !$0.isOptional }),
             end > start,

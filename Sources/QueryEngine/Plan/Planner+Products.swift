@@ -5,7 +5,7 @@ extension Planner {
     /// it looks for `c` only with the first `b` of each row. The others get null, which the aggregates leave out. So the rows
     /// are as many as `b` and `c` together, not their product.
     func avoidProductsOfOptionalMatches() {
-        guard context.rewords, !context.isWrite, !context.commitsParts else { return }
+        guard context.rewordsReading else { return }
         for end in steps.indices.reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[end], steps[end].ignoresEqualRows == true,
                 !keys.contains(where: \.expression.isRandom)

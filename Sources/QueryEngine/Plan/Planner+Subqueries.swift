@@ -22,7 +22,7 @@ extension Planner {
 
     /// Steps that do for whole batches what the subquery does for each row; nil when there are none.
     private func withoutApply(_ inner: Planner, _ isSameForAllRows: Bool) -> [Step]? {
-        guard context.rewords, !context.isWrite, !context.commitsParts, !inner.columns.isEmpty else { return nil }
+        guard context.rewordsReading, !inner.columns.isEmpty else { return nil }
         // At the beginning of a query there is only one row.
         if isOutermost, steps.isEmpty { return inner.steps }
         // To find such rows takes longer than to pass them on again.

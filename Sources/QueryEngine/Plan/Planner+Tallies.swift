@@ -17,7 +17,7 @@ extension Step {
 extension Planner {
     /// Puts a tally before expansions whose rows end in counts, sums or averages, if several rows may be at the same node.
     func tallyRows() {
-        guard context.rewords, !context.isWrite, !context.commitsParts else { return }
+        guard context.rewordsReading else { return }
         for end in steps.indices.reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[end], steps[end].ignoresEqualRows == false,
                 aggregates.allSatisfy(\.takesWeights), !keys.contains(where: \.expression.isRandom)

@@ -71,6 +71,7 @@ final class Planner {
         planner.steps = planner.steps.rewritten(needed: needed, options)
         planner.avoidProductsOfOptionalMatches()
         planner.tallyRows()
+        planner.makeListsLate()
         let steps = planner.steps
         // Nothing fills a column that no step writes, so reading it would go beyond its end.
         guard steps.liveSlots(after: needed).first?.isEmpty ?? true else {

@@ -14,11 +14,15 @@ extension [Clause] {
             if case .filter(let condition)? = next.first?.kind {
                 (next, conditions) = (next.dropFirst(), condition.conjuncts)
             }
+            // The selector must see them, or it would choose paths that they drop.
+            let ofEach = conditions[conditions.partition(by: parts[0].isTestOfEachElement)...]
+            conditions.removeLast(ofEach.count)
             guard let count = next.first?.projection?.shortestPathCount(of: parts[0]),
                 // A list from outside may give the relationships.
                 !hasVariables || parts[0].relationships.first?.variable == nil,
                 parts[0].isLongWayBetweenFewNodes(conditions, after: self[..<index])
             else { continue }
+            parts[0].conditions = [Expression](ofEach)
             parts[0].selector = PathSelector(count: count, countsGroups: false)
             result[index] = Clause(kind: .match(parts, optional: false), offset: self[index].offset)
         }
@@ -47,6 +51,12 @@ extension Projection {
 }
 
 extension PatternPart {
+    fileprivate func isTestOfEachElement(_ condition: Expression) -> Bool {
+        let name = relationships.first?.variable
+        guard let each = condition.testOfEach(path: pathVariable, relationships: name ?? "") else { return false }
+        return each.predicate.variables == [each.variable] && !each.predicate.looksAroundOrIsRandom
+    }
+
     /// Whether it is one variable length with many paths, and only its ends have conditions. Between many ends, following
     /// all paths may take less time than a selection.
     fileprivate func isLongWayBetweenFewNodes(_ conditions: [Expression], after earlier: ArraySlice<Clause>) -> Bool {

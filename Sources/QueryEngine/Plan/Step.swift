@@ -344,6 +344,8 @@ indirect enum Step: Sendable {
         var identification: Identification?
         /// For `collect`, the number of its first values that are read; nil for all.
         var keptCount: Int?
+        /// For `collect`, whether a later step makes the list: see ``LateList``.
+        var isLate = false
     }
 
     /// A property that may identify nodes. If it does, it has as many distinct values as there are nodes. That is

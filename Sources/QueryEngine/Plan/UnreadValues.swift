@@ -37,15 +37,20 @@ extension [Step.Aggregate] {
         for (index, own) in enumerated() where own.function == .collect && !needed.contains(own.slot) {
             let readers = sizes.indices.filter { sizes[$0].expression.slots.contains(own.slot) }
             guard readers.count == 1, case .size = sizes[readers[0]].expression.shape else { continue }
-            let countsRows = !own.isDistinct && own.argument.map { $0.isKeyOfParts && !$0.mayFail } == true
-            self[index] = .init(
-                function: .count, argument: countsRows ? nil : own.argument, argumentSlot: own.argumentSlot,
-                isDistinct: own.isDistinct, slot: sizes.remove(at: readers[0]).slot, text: "size of \(own.text)")
+            self[index] = own.size(in: sizes.remove(at: readers[0]).slot)
         }
     }
 }
 
 extension Step.Aggregate {
+    /// The count that gives the size of what `collect` makes.
+    func size(in slot: Slot) -> Self {
+        let countsRows = !isDistinct && argument.map { $0.isKeyOfParts && !$0.mayFail } == true
+        return .init(
+            function: .count, argument: countsRows ? nil : argument, argumentSlot: argumentSlot, isDistinct: isDistinct,
+            slot: slot, text: "size of \(text)")
+    }
+
     fileprivate var mayFail: Bool { function != .count && function != .collect || argument?.mayFail == true }
 }
 

@@ -61,10 +61,10 @@ extension ListLoop<Value> {
 
 /// The memory for loops over lists. A frame keeps it from one list to the next.
 final class LoopScratch {
-    fileprivate let batch: Batch
-    fileprivate var vectors = VectorEvaluator()
+    let batch: Batch
+    var vectors = VectorEvaluator()
 
-    fileprivate init(_ frame: Frame) { batch = Batch(slotCount: frame.slotCount) }
+    init(_ frame: Frame) { batch = Batch(slotCount: frame.slotCount) }
 }
 
 /// Computes a body over batches in which each element of a list is a row.

@@ -5,6 +5,8 @@ internal import Storage
 struct AggregatePlan: OperatorPlan {
     let keys: [(expression: Compiled, slot: Slot)]
     let aggregates: [Step.Aggregate]
+    /// Whether a key has the same value each time that it is computed for a node.
+    var isGraphSteady = false
 
     func make(_ frame: Frame, next: Operator) -> Operator { AggregateOperator(frame, next: next, self) }
 
@@ -33,6 +35,7 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     private var vectors = VectorEvaluator()
     private let plan: AggregatePlan
     private var total = RowTotal()
+    private let nodeGroups: NodeGroups?
 
     override var takesRuns: Bool { plan.takesRuns }
 
@@ -42,6 +45,7 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         keyParts = keys.flatMap(\.keyParts)
         aggregators = plan.aggregates.map { (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame), $0.slot) }
         numbering = RowNumbering(keyCount: keyParts.count)
+        nodeGroups = plan.isGraphSteady ? NodeGroups(keyParts) : nil
         groups = Batch(slotCount: keys.isEmpty ? 0 : frame.slotCount)
         super.init(frame, next: next, carried: plan.keys.map(\.slot), produced: plan.aggregates.map(\.slot))
         grow(to: keys.isEmpty ? 1 : 0)
@@ -54,7 +58,15 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         try total.add(batch)
-        let numbers = try group(batch, by: keys, keyParts)
+        let numbers: Groups
+        if let nodeGroups, nodeGroups.isWorthwhile(for: batch, frame) {
+            numbers = try nodeGroups.group(batch, frame) { nodes throws(GraphError) in
+                try group(nodes, by: keys, keyParts) ?? []
+            }
+            vectors.begin()
+        } else {
+            numbers = try group(batch, by: keys, keyParts)
+        }
         for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
         return true
     }
@@ -129,6 +141,7 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     override func reset() {
         if total.weight != 1 { weigh(1) }
         total = RowTotal()
+        nodeGroups?.reset()
         numbering.removeAll()
         vectors.reset()
         groups.clear(carried)

@@ -33,6 +33,7 @@ class Aggregator {
         case .avg: return make(Average())
         case .min, .max: return make(Extreme(wantsLarger: aggregate.function == .max, unit: frame.textUnit))
         case .collect:
+            if aggregate.isLate, let argument = aggregate.argument { return EntityCollector(LateList(argument)) }
             if let count = aggregate.keptCount, let argument = aggregate.argument, !aggregate.isDistinct {
                 return FirstValuesCollector(argument, count: count)
             }

@@ -6,7 +6,7 @@ internal import Storage
 struct PathSelectionPlan: OperatorPlan {
     let step: Step.PathSelection
     let stretches: [StretchPlan]
-    /// Allows every hop of the pattern. It is set only where the row has the last node.
+    /// Allows every hop of the pattern.
     let commonHop: (direction: Direction, types: [Int])?
     let wholeTests: Subplan?
     let carried: [Slot]
@@ -55,18 +55,27 @@ private final class PathSelectionOperator: BatchingOperator {
                 continue
             }
             for matcher in matchers { matcher.begin(row, of: batch) }
-            if try !(matchers[matchers.count - 1].step.isInto ? selectToKnownEnd(count) : selectToAllEnds(count)) {
-                return false
-            }
+            let last = matchers[matchers.count - 1].step
+            if try !(last.isInto ? select(count, toKnownEnd: node(last.to)) : selectToAllEnds(count)) { return false }
         }
         return true
     }
 
     private func selectToAllEnds(_ count: Int64) throws(GraphError) -> Bool {
+        let (start, first) = (node(plan.step.from), matchers[0].step)
+        // Then a shortest way to another node has no node twice. So it is a path, and no longer way is needed.
+        let isPlain =
+            count == 1 && matchers.count == 1 && first.hopCount == 1 && first.minimum <= 1 && plan.wholeTests == nil
+            && plan.commonHop != nil
+        // Without a direction, the shortest way back to the start takes one relationship twice.
+        let isStartApart = isPlain && first.minimum == 1 && plan.commonHop?.direction == .both
+        if isStartApart, try mayEnd(0, at: start), try !select(count, toKnownEnd: start) { return false }
         let search = PatternSearch(
-            from: node(plan.step.from), matchers, frame, lengthLimit: .max, mayReachEnd: nil, mayEnd: mayEnd)
+            from: start, matchers, frame, lengthLimit: .max,
+            keptArcs: !isPlain ? .all : plan.step.countsGroups ? .shortest : .first, mayReachEnd: nil, mayEnd: mayEnd)
         defer { search.close() }
         while let end = try search.nextEnd() {
+            if isStartApart, search.states[end].place.node == start { continue }
             var missingCount = count
             if try !select(&missingCount, to: end, search) { return false }
         }
@@ -75,13 +84,16 @@ private final class PathSelectionOperator: BatchingOperator {
 
     /// Searches anew for each length, and leaves out the nodes that are too far from the end for that length. Once these
     /// searches have cost a good part of a whole one, a last search takes all other lengths.
-    private func selectToKnownEnd(_ count: Int64) throws(GraphError) -> Bool {
+    private func select(_ count: Int64, toKnownEnd last: UInt64) throws(GraphError) -> Bool {
         let types = plan.commonHop == nil ? nil : types.resolve(frame)
         let mayReachEnd = types.map { types in
             { [self] (node: UInt64, left: Int) in distances.mayReachEnd(from: node, in: left, types, frame.transaction)
             }
         }
-        distances.begin(to: node(matchers[matchers.count - 1].step.to))
+        distances.begin(to: last)
+        func mayEnd(_ stretch: Int, at end: UInt64) throws(GraphError) -> Bool {
+            end == last || stretch < matchers.count - 1 ? try self.mayEnd(stretch, at: end) : false
+        }
         var (missingCount, length, budget) = (count, 0, frame.transaction.relationshipCount() / 4)
         while missingCount > 0 {
             let isLast = types == nil || budget < 0 || length >= min(lengthMaximum, Self.ownSearchLengthMaximum)

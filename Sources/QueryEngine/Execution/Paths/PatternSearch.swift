@@ -6,7 +6,7 @@ internal import GraphModel
 /// arcs that lead to it. It lets a way use a relationship twice, so a distance is only the least length that a path can
 /// have. ``TrailSearch`` finds the paths.
 final class PatternSearch {
-    struct Place: Hashable {
+    struct Place {
         let node: UInt64
         /// The index of the stretch; behind the last one the pattern is complete.
         let stretch: Int
@@ -22,6 +22,9 @@ final class PatternSearch {
         var firstArc: Int?
         fileprivate var lastArc: Int?
     }
+
+    /// Which of the arcs that lead to a state are recorded.
+    enum KeptArcs { case all, shortest, first }
 
     struct Arc {
         /// The state from which it comes.
@@ -41,7 +44,10 @@ final class PatternSearch {
     private(set) var arcs: [Arc] = []
     /// The matches that it has looked at, as a measure of its work.
     private(set) var matchCount = 0
-    private var numbers: [Place: Int] = [:]
+    /// The numbers of the states, by the stretch, the count of matches and the node of their place.
+    private var numbers: [[IntegerTable]]
+    private let keptArcs: KeptArcs
+    private var heldByteCount = 0
     /// The states that have not been visited, by distance.
     private var waiting: [[Int]] = [[0]]
     private var distance = 0
@@ -51,18 +57,19 @@ final class PatternSearch {
     private let countsToMaximum: Bool
     private let mayEnd: (_ stretch: Int, _ node: UInt64) throws(GraphError) -> Bool
     private let mayReachEnd: ((_ node: UInt64, _ left: Int) -> Bool)?
-    /// Roughly the memory of an arc, and of a state with its entries in `numbers` and `waiting`.
-    private static let byteCounts = (arc: 48, state: 128)
+    /// Roughly the memory of an arc, of a state with its entries in `numbers` and `waiting`, and of an empty table.
+    private static let byteCounts = (arc: 48, state: 128, table: 1024)
 
     /// - Parameters:
     ///   - lengthLimit: longer paths are not wanted.
     ///   - mayReachEnd: false where no path can end within so many relationships of a node.
     ///   - mayEnd: whether a stretch may end at a node.
     init(
-        from node: UInt64, _ matchers: [StretchMatcher], _ frame: Frame, lengthLimit: Int,
+        from node: UInt64, _ matchers: [StretchMatcher], _ frame: Frame, lengthLimit: Int, keptArcs: KeptArcs = .all,
         mayReachEnd: ((UInt64, Int) -> Bool)?, mayEnd: @escaping (Int, UInt64) throws(GraphError) -> Bool
     ) {
         self.mayReachEnd = mayReachEnd
+        self.keptArcs = keptArcs
         self.frame = frame
         self.matchers = matchers
         self.mayEnd = mayEnd
@@ -70,12 +77,13 @@ final class PatternSearch {
         lengthMaximum = min(lengthLimit, steps.lengthMaximum)
         countsToMaximum = steps.count { $0.minimum != $0.maximum } > 1
         states = [State(place: Place(node: node, stretch: 0, matchCount: 0), distance: 0)]
-        numbers[states[0].place] = 0
+        numbers = Array(repeating: [IntegerTable()], count: matchers.count + 1)
+        numbers[0][0].insert(Int64(bitPattern: node), 0)
     }
 
     /// Gives back the memory that the search has counted.
     func close() {
-        frame.release(arcs.count * Self.byteCounts.arc + (states.count - 1) * Self.byteCounts.state)
+        frame.release(heldByteCount)
         for matcher in matchers { matcher.forget(from: 0) }
     }
 
@@ -136,20 +144,35 @@ final class PatternSearch {
         }
     }
 
-    private func reach(_ place: Place, at length: Int, from source: Int, by match: Int?) throws(GraphError) {
-        let state = numbers[place] ?? states.count
-        if state == states.count {
-            numbers[place] = state
-            states.append(State(place: place, distance: .max))
-            try frame.hold(Self.byteCounts.state)
+    private func hold(_ byteCount: Int) throws(GraphError) {
+        heldByteCount += byteCount
+        try frame.hold(byteCount)
+    }
+
+    /// The state of a place. It is made if there is none.
+    private func state(at place: Place) throws(GraphError) -> Int {
+        if place.matchCount == numbers[place.stretch].count {
+            numbers[place.stretch].append(IntegerTable())
+            try hold(Self.byteCounts.table)
         }
+        let known = numbers[place.stretch][place.matchCount].find(Int64(bitPattern: place.node))
+        guard known < 0 else { return known }
+        numbers[place.stretch][place.matchCount].insert(Int64(bitPattern: place.node), states.count)
+        states.append(State(place: place, distance: .max))
+        try hold(Self.byteCounts.state)
+        return states.count - 1
+    }
+
+    private func reach(_ place: Place, at length: Int, from source: Int, by match: Int?) throws(GraphError) {
+        let state = try state(at: place)
+        if keptArcs != .all, length + (keptArcs == .first ? 1 : 0) > states[state].distance { return }
         if let last = states[state].lastArc {
             arcs[last].next = arcs.count
         } else {
             states[state].firstArc = arcs.count
         }
         arcs.append(Arc(source: source, match: match))
-        try frame.hold(Self.byteCounts.arc)
+        try hold(Self.byteCounts.arc)
         try frame.step()
         states[state].lastArc = arcs.count - 1
         guard length < states[state].distance else { return }
