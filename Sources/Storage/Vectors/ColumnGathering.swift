@@ -172,8 +172,7 @@ struct ColumnGathering {
     private func readNeighbouring(
         _ ids: UnsafeBufferPointer<UInt64>, _ slots: Range<Int>, _ source: Source, into vector: Vector
     ) -> Bool {
-        guard vector.kind != .text, slots.upperBound <= source.denseCount, source.column?.pointee.hasAll(slots) ?? false
-        else { return false }
+        guard vector.kind != .text, slots.upperBound <= source.denseCount else { return false }
         let all = UnsafeMutablePointer<Int64>.allocate(capacity: slots.count)
         defer { all.deallocate() }
         source.values.read(slots, adding: source.addend, into: all)
@@ -181,6 +180,10 @@ struct ColumnGathering {
         for row in ids.indices {
             guard ids[row] &- first < count else { return false }
             words[row] = all[Int(truncatingIfNeeded: ids[row] &- first)]
+        }
+        if source.column?.pointee.hasAll(slots) == true { return true }
+        for row in ids.indices where !source.has(slots.lowerBound &+ Int(truncatingIfNeeded: ids[row] &- first)) {
+            vector.setNull(row)
         }
         return true
     }
@@ -199,9 +202,7 @@ struct ColumnGathering {
         source.values.read(stored, adding: source.addend, into: cells.words)
         if vector.kind == .text { column.pointee.findTexts(stored, cells.part(0..<stored.count)) }
         if column.pointee.hasAll(stored) { return }
-        for slot in stored where column.pointee.index(of: slot) == nil {
-            vector.setNull(first + slot - slots.lowerBound)
-        }
+        column.pointee.forEachGap(in: stored) { vector.setNull(first &+ $0 &- slots.lowerBound) }
     }
 
     /// nil when the range has values that do not fit the vector.
@@ -259,6 +260,21 @@ extension ColumnKind {
 }
 
 extension ColumnSet.Column {
+    /// Calls `body` with each slot of a dense column that has no value. It tests 64 slots at once.
+    @inline(__always)
+    fileprivate func forEachGap(in slots: Range<Int>, _ body: (Int) -> Void) {
+        for start in stride(from: slots.lowerBound & ~7, to: slots.upperBound, by: 64) {
+            let count = min(64, slots.upperBound - start)
+            var gaps: UInt64 = 0
+            for byte in 0..<(count + 7) / 8 { gaps |= UInt64(~presence[start >> 3 + byte]) &<< (8 * byte) }
+            gaps &= (UInt64.max >> (64 - count)) & (UInt64.max << max(0, slots.lowerBound - start))
+            while gaps != 0 {
+                body(start &+ gaps.trailingZeroBitCount)
+                gaps &= gaps &- 1
+            }
+        }
+    }
+
     /// Replaces the stored numbers of one or more slots that follow one another by their texts.
     fileprivate func findTexts(_ slots: Range<Int>, _ cells: Vector.Cells) {
         let address = Int64(Int(bitPattern: blob.baseAddress))
