@@ -54,6 +54,24 @@ import Testing
         #expect(plan.contains { $0.hasPrefix("Projection") && $0.contains("collect(") } == isLate, "\(plan)")
     }
 
+    /// The values have gaps, and groups come in runs that begin anywhere in a batch.
+    @Test(arguments: [false, true])
+    func sumsOfRunsAreThoseOfTheirRows(isFiltered: Bool) throws {
+        let graph = try Graph(
+            "UNWIND range(0, 4999) AS k CREATE (:P {k: k, v: CASE WHEN k * k % 11 > 1 THEN k % 90 - 40 END})")
+        try graph.store.checkpoint()
+        let rows = (0..<5000).filter { !isFiltered || $0 % 7 > 0 }
+        let expected = Dictionary(grouping: rows) { $0 / 23 % 50 }.map { group, keys in
+            let values = keys.filter { $0 * $0 % 11 > 1 }.map { $0 % 90 - 40 }
+            let average = Double(keys.reduce(0, +)) / Double(keys.count)
+            return "\(group) | \(values.count) | \(values.reduce(0, +)) | \(-keys.reduce(0, +)) | \(average)"
+        }
+        let match = "MATCH (p:P) " + (isFiltered ? "WHERE 0 < p.k % 7 " : "")
+        #expect(
+            try graph.sorted(match + "RETURN p.k / 23 % 50, count(p.v), sum(p.v), sum(-p.k), avg(p.k)")
+                == expected.sorted())
+    }
+
     @Test func valuesThatAreNotReadTakeNoMemory() throws {
         let graph = try Graph()
         let query = "UNWIND range(1, 200000) AS x RETURN x % 2 AS k, count(*), collect(x)"

@@ -53,6 +53,8 @@ extension ExpressionCompiler {
             {
                 return .compare(comparison, .column(x), .column(y))
             }
+            // Later steps look for a constant on the right.
+            if constant(a) != nil { return both(b, a).map { .compare(comparison.turned, $0, $1) } }
             return both(a, b).map { .compare(comparison, $0, $1) }
         case .arithmetic(let operation, let a, let b): return both(a, b).map { .arithmetic(operation, $0, $1) }
         case .negate(let a): return form(a).map { .arithmetic(.multiply, $0, .literal(.integer(-1))) }

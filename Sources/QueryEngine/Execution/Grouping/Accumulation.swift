@@ -9,8 +9,12 @@ protocol Accumulation {
 
     /// Whether it keeps all values until the end.
     static var keepsValues: Bool { get }
+    /// Whether it needs only the sum and the number of integers.
+    static var takesTotals: Bool { get }
     mutating func add(_ value: Value) throws(GraphError)
     mutating func add(integer: Int64) throws(GraphError)
+    /// Adds integers by their sum, which is below 2^52. Returns false when it needs them one by one.
+    mutating func add(total: Int64, count: Int) -> Bool
     mutating func add(float: Double)
     mutating func add(integer: Int64, times: Int) throws(GraphError)
     mutating func add(float: Double, times: Int)
@@ -46,6 +50,9 @@ protocol Accumulation {
 
 extension Accumulation {
     static var keepsValues: Bool { false }
+    static var takesTotals: Bool { false }
+
+    func add(total: Int64, count: Int) -> Bool { false }
 
     func fill(_ states: inout States, to count: Int) { states += repeatElement(self, count: count - states.count) }
 
@@ -63,6 +70,9 @@ extension Accumulation {
         if groups.hasLongRuns {
             // Each row would have to wait for the one before it to store its result.
             let (all, count) = (numbers.numbers, groups.count)
+            if takesTotals, numbers.kind == .integer, !numbers.hasNulls, all.cells.magnitude < UInt64(1 << 52 / count) {
+                return try add(totalsOf: all, groups, to: &states)
+            }
             var start = 0
             while start < count {
                 var end = start + 1
@@ -92,6 +102,32 @@ extension Accumulation {
                 if areFloats { return try addEach { $0.add(float: cells.float($1)) } }
                 try addEach { state, row throws(GraphError) in try state.add(integer: cells.words[row]) }
             }
+        }
+    }
+
+    /// Finds the ends and the sums of all runs in one loop, in which no branch depends on the length of a run.
+    private static func add(
+        totalsOf integers: Vector.Numbers, _ groups: ContiguousArray<Int>, to states: inout States
+    ) throws(GraphError) {
+        let (words, last) = (integers.cells.words, groups.count - 1)
+        let runs = UnsafeMutablePointer<(end: Int, total: Int64)>.allocate(capacity: groups.count)
+        defer { runs.deallocate() }
+        var (runCount, total) = (0, 0 as Int64)
+        groups.withUnsafeBufferPointer { groups in
+            for row in 0..<last {
+                total &+= words[row]
+                runs[runCount] = (row &+ 1, total)
+                runCount &+= groups[row] == groups[row &+ 1] ? 0 : 1
+            }
+        }
+        runs[runCount] = (last + 1, total &+ words[last])
+        var before = (end: 0, total: 0 as Int64)
+        for run in UnsafeBufferPointer(start: runs, count: runCount + 1) {
+            let group = groups[before.end]
+            if !states[group].add(total: run.total &- before.total, count: run.end &- before.end) {
+                try states[group].add(integers.part(before.end..<run.end))
+            }
+            before = run
         }
     }
 

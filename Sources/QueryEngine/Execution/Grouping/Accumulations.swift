@@ -46,6 +46,13 @@ enum Sum: Accumulation {
         }
     }
 
+    static var takesTotals: Bool { true }
+
+    mutating func add(total: Int64, count: Int) -> Bool {
+        add(integer: total)
+        return true
+    }
+
     @inline(__always) mutating func add(integer: Int64, times: Int) {
         let (product, overflows) = integer.multipliedReportingOverflow(by: Int64(times))
         if overflows { widened().add(whole: Int128(integer) * Int128(times)) } else { add(integer: product) }
@@ -137,14 +144,24 @@ struct Average: Accumulation {
     mutating func add(_ numbers: Vector.Numbers) {
         // Null is 0 in a vector.
         let cells = numbers.cells
-        // While no step rounds, the order of the steps makes no difference.
-        if !numbers.areFloats, sum.magnitude < 0x1p52, sum == Double(Int64(sum)), let more = cells.exactSum {
+        if !numbers.areFloats, isExact, let more = cells.exactSum {
             sum += Double(more)
         } else {
             sum = cells.rows.reduce(sum) { $0 + numbers[$1] }
         }
         count += numbers.hasNulls ? cells.rows.count { !cells.isNull[$0] } : cells.count
     }
+
+    static var takesTotals: Bool { true }
+
+    mutating func add(total: Int64, count more: Int) -> Bool {
+        guard isExact else { return false }
+        (sum, count) = (sum + Double(total), count &+ more)
+        return true
+    }
+
+    /// Whether adding integers rounds in no step. The order of the steps then makes no difference.
+    private var isExact: Bool { sum.magnitude < 0x1p52 && sum == Double(Int64(sum)) }
 
     mutating func absorb(_ other: Average) {
         (sum, count) = (sum + other.sum, count + other.count)
