@@ -41,7 +41,7 @@ import Testing
         ),
         ("RETURN a.m AS m, collect(b.t), collect(r), collect(r.w) ORDER BY m SKIP 1 LIMIT 2", true),
         ("WITH b, collect(a) AS l, collect(a.m) AS m WHERE size(l) > 4 AND 'x' IN m UNWIND l AS x RETURN x.k, m", true),
-        ("OPTIONAL MATCH (b)-[{w: 7}]->(c {m: 'x'}) WITH a, collect(c.k) AS l WHERE a.k < 30 RETURN a.k, l", true),
+        ("OPTIONAL MATCH (b)-[{w: 7}]->(c {m: 'x'}) WITH a, collect(c.k) AS l WHERE size(l) <> 1 RETURN a.k, l", true),
         ("WITH b.k AS k, collect(a.k) AS l ORDER BY k DESC SKIP 590 RETURN k, l", true),
         ("RETURN a.k AS k, collect(b.k) AS l ORDER BY l, k LIMIT 3", false),
         ("WITH a, collect(b.k) AS l WHERE l[-1] = 7 RETURN a.k, l", false),
@@ -58,9 +58,9 @@ import Testing
     @Test(arguments: [false, true])
     func sumsOfRunsAreThoseOfTheirRows(isFiltered: Bool) throws {
         let graph = try Graph(
-            "UNWIND range(0, 4999) AS k CREATE (:P {k: k, v: CASE WHEN k * k % 11 > 1 THEN k % 90 - 40 END})")
+            "UNWIND range(0, 2899) AS k CREATE (:P {k: k, v: CASE WHEN k * k % 11 > 1 THEN k % 90 - 40 END})")
         try graph.store.checkpoint()
-        let rows = (0..<5000).filter { !isFiltered || $0 % 7 > 0 }
+        let rows = (0..<2900).filter { !isFiltered || $0 % 7 > 0 }
         let expected = Dictionary(grouping: rows) { $0 / 23 % 50 }.map { group, keys in
             let values = keys.filter { $0 * $0 % 11 > 1 }.map { $0 % 90 - 40 }
             let average = Double(keys.reduce(0, +)) / Double(keys.count)

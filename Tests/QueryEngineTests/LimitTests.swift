@@ -135,7 +135,8 @@ import Testing
 
     @Test func setsOfNodesInGroupsAreCounted() throws {
         let graph = try Graph("UNWIND range(1, 1000) AS i CREATE ()")
-        let query = "MATCH (n) UNWIND range(1, 100) AS g RETURN g, count(DISTINCT n) AS count"
+        // So many groups that a bit for each node is too much for the smaller limit.
+        let query = "MATCH (n) UNWIND range(1, 600) AS g RETURN g, count(DISTINCT n) AS count"
         #expect(error(graph, query) == .queryMemory)
         #expect(error(graph, query, byteCountMaximum: 16 << 20) == nil)
         #expect(try graph.lines(query + " ORDER BY g LIMIT 2") == ["1 | 1000", "2 | 1000"])
