@@ -211,7 +211,15 @@ extension ContiguousArray {
             }
         }
         #else
-        for index in 0..<count { append(element(index)) }
+        guard isEmpty, count >= 256 else {
+            for index in 0..<count { append(element(index)) }
+            return
+        }
+        // New memory costs less than so many appends.
+        self = ContiguousArray(unsafeUninitializedCapacity: Swift.max(count, capacity)) { elements, made in
+            for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
+            made = count
+        }
         #endif
     }
 

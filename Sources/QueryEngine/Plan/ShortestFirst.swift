@@ -14,15 +14,15 @@ extension [Clause] {
             if case .filter(let condition)? = next.first?.kind {
                 (next, conditions) = (next.dropFirst(), condition.conjuncts)
             }
-            // The selector must see them, or it would choose paths that they drop.
-            let ofEach = conditions[conditions.partition(by: parts[0].isTestOfEachElement)...]
-            conditions.removeLast(ofEach.count)
             guard let count = next.first?.projection?.shortestPathCount(of: parts[0]),
                 // A list from outside may give the relationships.
-                !hasVariables || parts[0].relationships.first?.variable == nil,
-                parts[0].isLongWayBetweenFewNodes(conditions, after: self[..<index])
+                !hasVariables || parts[0].relationships.first?.variable == nil
             else { continue }
-            parts[0].conditions = [Expression](ofEach)
+            let others = conditions.filter { !parts[0].isTestOfEachElement($0) }
+            guard parts[0].isLongWayBetweenFewNodes(others, after: self[..<index]) else { continue }
+            // The selector must see these, or it would choose paths that they drop.
+            let ofEach = conditions.filter(parts[0].isTestOfEachElement)
+            parts[0].conditions = ofEach
             parts[0].selector = PathSelector(count: count, countsGroups: false)
             result[index] = Clause(kind: .match(parts, optional: false), offset: self[index].offset)
         }

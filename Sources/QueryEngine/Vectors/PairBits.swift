@@ -12,8 +12,8 @@ struct PairBits {
     private var width = 1
     /// The rows so far.
     private var rowCount = 0
-    /// The last group, as long as the rows have come group by group.
-    private var run: Int? = 0
+    /// Whether the rows so far have come group by group.
+    private var isInRuns = true
     private static let byteCountPerRowMaximum = 64
     /// For more groups that come one after the other, ``PairRuns`` takes less memory and time.
     private static let runCountMaximum = 128
@@ -27,11 +27,10 @@ struct PairBits {
         newRows: inout ContiguousArray<Int>
     ) -> Bool {
         rowCount += groups.count
-        let groupCount = max(words.count / width, groups.reduce(0, max) + 1)
-        if let last = run {
-            run = groups.first ?? last >= last && zip(groups, groups.dropFirst()).allSatisfy(<=) ? groupCount - 1 : nil
-            if run != nil, groupCount > Self.runCountMaximum { return false }
-        }
+        let knownCount = words.count / width
+        let groupCount = max(knownCount, groups.reduce(0, max) + 1)
+        isInRuns = isInRuns && groups.first ?? .max >= knownCount - 1 && zip(groups, groups.dropFirst()).allSatisfy(<=)
+        if isInRuns, groupCount > Self.runCountMaximum { return false }
         var newWidth = width
         while newWidth * 64 < valueCount { newWidth *= 2 }
         guard newWidth * 8 <= min(rowCount * Self.byteCountPerRowMaximum, byteCountMaximum) / groupCount else {
@@ -82,6 +81,6 @@ struct PairBits {
 
     mutating func removeAll() {
         words.removeAll(keepingCapacity: words.count <= 1 << 12)
-        (count, width, rowCount, run) = (0, 1, 0, 0)
+        (count, width, rowCount, isInRuns) = (0, 1, 0, true)
     }
 }

@@ -22,7 +22,6 @@ private final class PathSelectionOperator: BatchingOperator {
     private let candidate: Batch
     private let inputs: [Slot]
     private let pathSlots: [Slot]
-    private let lengthMaximum: Int
     private var distances: DistancesToEnd
     private var types: TypeNumbers
     /// Each length up to this one may get a search of its own.
@@ -34,7 +33,6 @@ private final class PathSelectionOperator: BatchingOperator {
         candidate = Batch(slotCount: frame.slotCount)
         inputs = Array(plan.step.reads.union(plan.carried))
         pathSlots = Array(plan.step.writes)
-        lengthMaximum = plan.step.stretches.lengthMaximum
         distances = DistancesToEnd(plan.commonHop?.direction ?? .both)
         types = TypeNumbers(plan.commonHop?.types ?? [])
         super.init(frame, next: next, carried: plan.carried, produced: plan.produced)
@@ -94,9 +92,10 @@ private final class PathSelectionOperator: BatchingOperator {
         func mayEnd(_ stretch: Int, at end: UInt64) throws(GraphError) -> Bool {
             end == last || stretch < matchers.count - 1 ? try self.mayEnd(stretch, at: end) : false
         }
+        let lastLength = min(plan.step.stretches.lengthMaximum, Self.ownSearchLengthMaximum)
         var (missingCount, length, budget) = (count, 0, frame.transaction.relationshipCount() / 4)
         while missingCount > 0 {
-            let isLast = types == nil || budget < 0 || length >= min(lengthMaximum, Self.ownSearchLengthMaximum)
+            let isLast = types == nil || budget < 0 || length >= lastLength
             let search = PatternSearch(
                 from: node(plan.step.from), matchers, frame, lengthLimit: isLast ? .max : length,
                 mayReachEnd: mayReachEnd, mayEnd: mayEnd)

@@ -173,7 +173,6 @@ final class PatternSearch {
         }
         arcs.append(Arc(source: source, match: match))
         try hold(Self.byteCounts.arc)
-        try frame.step()
         states[state].lastArc = arcs.count - 1
         guard length < states[state].distance else { return }
         states[state].distance = length
