@@ -189,28 +189,27 @@ extension Database {
     }
 
     private func makeControl(_ request: RequestOptions, foundCountMaximum: Int) -> ExecutionControl {
-        let (own, byteCountMaximum, passwords) = currentOptions.withLock {
-            ($0.queryTimeout, $0.queryByteCountMaximum, $0.passwords)
-        }
+        let options = sharedOptions
+        let own = options.all.queryTimeout
         // 0 means no limit.
         let asked = request.timeout ?? 0
         let limit = own.rawValue == 0 || asked.rawValue == 0 ? max(own, asked) : min(own, asked)
         return ExecutionControl(
             deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
-            byteCountMaximum: byteCountMaximum, statementInstant: nil,
-            foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: passwords,
+            byteCountMaximum: options.all.queryByteCountMaximum, statementInstant: nil,
+            foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.all.passwords,
             form: request.form, surroundings: self)
     }
 
     /// Every statement of a client comes here: this is where it is refused what its sender may not do.
     func run<Consumer: ResultConsumer>(
-        _ query: PreparedQuery, _ statement: Statement, _ control: ExecutionControl, _ consumer: Consumer,
+        _ query: PreparedQuery, _ statement: Statement, _ control: ExecutionControl, _ consumer: consuming Consumer,
         in transaction: Transaction, _ parts: StatementParts? = nil
     ) throws(GraphError) -> Consumer {
         do throws(GraphError) {
             let access = control.access
             try access.require(query.privilege, at: .statement)
-            var consumer = consumer
+            var consumer = consume consumer
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)
             try consumer.begin(columns: query.columns, in: transaction)

@@ -67,8 +67,14 @@ public final class Database: Sendable {
         public init() {}
     }
 
+    /// Lets each request read a few options without copying all of them.
+    final class SharedOptions: Sendable {
+        let all: Options
+        fileprivate init(_ all: Options) { self.all = all }
+    }
+
     public let pipeline: any CommitPipeline
-    let currentOptions: BriefMutex<Options>
+    private let currentOptions: BriefMutex<SharedOptions>
     public let engine = QueryEngine()
     let workers: WorkerPool
     /// The commits of query threads whose outcome is not known yet.
@@ -86,19 +92,21 @@ public final class Database: Sendable {
 
     public init(_ pipeline: any CommitPipeline, options: Options = Options()) {
         self.pipeline = pipeline
-        currentOptions = BriefMutex(options)
+        currentOptions = BriefMutex(SharedOptions(options))
         let count = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
         workers = WorkerPool(threadCount: count, niceness: options.queryNiceness)
     }
 
     /// As they are now: see ``change(_:)``.
-    public var options: Options { currentOptions.withLock { $0 } }
+    public var options: Options { sharedOptions.all }
+
+    var sharedOptions: SharedOptions { currentOptions.withLock { $0 } }
 
     /// Changes limits while the database runs, for what begins from now on. Threads stay as they are.
     public func change(_ body: (inout Options) -> Void) {
         var options = options
         body(&options)
-        currentOptions.withLock { $0 = options }
+        currentOptions.withLock { $0 = SharedOptions(options) }
     }
 
     public var status: DatabaseStatus { pipeline.status }

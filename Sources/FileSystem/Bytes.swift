@@ -12,8 +12,23 @@ public struct ByteWriter: Sendable {
     @inlinable public var byteCount: Int { storage.count }
 
     @inlinable public mutating func write<T: FixedWidthInteger>(_ value: T) {
+        #if compiler(>=6.3)
+        if T.bitWidth <= 64 { return write(lowest: MemoryLayout<T>.size, of: UInt64(truncatingIfNeeded: value)) }
+        #endif
         withUnsafeBytes(of: value.littleEndian) { storage.append(contentsOf: $0) }
     }
+
+    #if compiler(>=6.3)
+    /// Stores the whole word, and keeps some of its bytes. To append them as a sequence takes four times as long.
+    @usableFromInline mutating func write(lowest byteCount: Int, of word: UInt64) {
+        storage.append(addingCapacity: 8) {
+            $0.withUnsafeMutableBufferPointer { bytes, count in
+                UnsafeMutableRawBufferPointer(bytes).storeBytes(of: word.littleEndian, as: UInt64.self)
+                count = byteCount
+            }
+        }
+    }
+    #endif
 
     @inlinable public mutating func write(_ value: Bool) { storage.append(value ? 1 : 0) }
 
@@ -76,10 +91,10 @@ public struct ByteReader: Sendable {
     @inlinable public var remainingByteCount: Int { bytes.endIndex - cursor }
     @inlinable public var isAtEnd: Bool { cursor == bytes.endIndex }
 
-    @usableFromInline func need(_ count: Int, _ what: String) throws(MalformedBytes) {
+    @usableFromInline func need(_ count: Int, _ what: @autoclosure () -> String) throws(MalformedBytes) {
         guard count >= 0, remainingByteCount >= count else {
             throw MalformedBytes(
-                offset: offset - bytes.startIndex, detail: "\(what) needs \(count) bytes, \(remainingByteCount) left")
+                offset: offset - bytes.startIndex, detail: "\(what()) needs \(count) bytes, \(remainingByteCount) left")
         }
     }
 

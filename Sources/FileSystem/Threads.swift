@@ -4,7 +4,7 @@ internal import Glibc
 /// sleep until there is work. Where no thread has to sleep, use `Synchronization.Mutex`.
 public final class Monitor<State>: @unchecked Sendable {
     // Safety: `state` is touched only while `mutex` is held.
-    private var state: State
+    @usableFromInline var state: State
     private let mutex: UnsafeMutablePointer<pthread_mutex_t>
     private let condition: UnsafeMutablePointer<pthread_cond_t>
 
@@ -27,9 +27,14 @@ public final class Monitor<State>: @unchecked Sendable {
         mutex.deallocate()
     }
 
+    @usableFromInline func lock() { pthread_mutex_lock(mutex) }
+
+    @usableFromInline func unlock() { pthread_mutex_unlock(mutex) }
+
+    @inlinable
     public func withLock<R, E: Error>(_ body: (inout State) throws(E) -> R) throws(E) -> R {
-        pthread_mutex_lock(mutex)
-        defer { pthread_mutex_unlock(mutex) }
+        lock()
+        defer { unlock() }
         return try body(&state)
     }
 
@@ -50,22 +55,27 @@ public final class Monitor<State>: @unchecked Sendable {
     ///
     /// - Parameter deadline: a time of ``monotonicNanoseconds()``. Once it is reached, `body` runs a last time, and its
     ///   result is returned even if it is nil. Without a deadline the wait has no end.
+    @inlinable
     public func wait<R>(untilNanoseconds deadline: UInt64? = nil, _ body: (inout State) -> R?) -> R? {
-        pthread_mutex_lock(mutex)
-        defer { pthread_mutex_unlock(mutex) }
+        lock()
+        defer { unlock() }
         while true {
             if let result = body(&state) { return result }
-            if let deadline {
-                // Condition variables cannot use a clock that runs on while the machine is suspended, so the deadline
-                // is converted.
-                let now = monotonicNanoseconds()
-                let end = nanoseconds(of: CLOCK_MONOTONIC) &+ (deadline > now ? deadline - now : 0)
-                var time = timespec(tv_sec: Int(end / 1_000_000_000), tv_nsec: Int(end % 1_000_000_000))
-                if pthread_cond_timedwait(condition, mutex, &time) == ETIMEDOUT { return body(&state) }
-            } else {
-                pthread_cond_wait(condition, mutex)
-            }
+            if !sleep(untilNanoseconds: deadline) { return body(&state) }
         }
+    }
+
+    /// Gives the mutex up until a signal comes. Returns false when the deadline has come first.
+    @usableFromInline func sleep(untilNanoseconds deadline: UInt64?) -> Bool {
+        guard let deadline else {
+            pthread_cond_wait(condition, mutex)
+            return true
+        }
+        // Condition variables cannot use a clock that runs on while the machine is suspended, so the deadline is converted.
+        let now = monotonicNanoseconds()
+        let end = nanoseconds(of: CLOCK_MONOTONIC) &+ (deadline > now ? deadline - now : 0)
+        var time = timespec(tv_sec: Int(end / 1_000_000_000), tv_nsec: Int(end % 1_000_000_000))
+        return pthread_cond_timedwait(condition, mutex, &time) != ETIMEDOUT
     }
 }
 
@@ -180,9 +190,8 @@ public final class ThreadLocal<Object: AnyObject>: Sendable {
     public var current: Object? {
         get {
             // Safety: only `set` below writes the place, always an `Object` that it retained.
-            pthread_getspecific(key).map {
-                unsafeDowncast(Unmanaged<AnyObject>.fromOpaque($0).takeUnretainedValue(), to: Object.self)
-            }
+            guard let pointer = pthread_getspecific(key) else { return nil }
+            return Unmanaged<Object>.fromOpaque(pointer).takeUnretainedValue()
         }
         set {
             let before = pthread_getspecific(key)

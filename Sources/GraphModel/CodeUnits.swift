@@ -3,6 +3,9 @@
 
 /// Whether two strings are the same sequence of code units.
 public func codeUnitsEqual(_ a: String, _ b: String) -> Bool {
+    if a.utf8.count != b.utf8.count { return false }
+    // The same bits are the same short text, or refer to the same long one.
+    if withUnsafeBytes(of: a, { x in withUnsafeBytes(of: b) { bytesEqual(x, $0) } }) { return true }
     let fast = a.utf8.withContiguousStorageIfAvailable { x in
         b.utf8.withContiguousStorageIfAvailable { y in
             bytesEqual(UnsafeRawBufferPointer(x), UnsafeRawBufferPointer(y))

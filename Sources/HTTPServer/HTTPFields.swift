@@ -80,6 +80,8 @@ package struct HTTPFields: Sendable {
     /// - Parameter known: has only letters, digits and hyphens. No other character of a name differs from these by this
     ///   bit alone.
     private static func isSame(_ known: String, _ other: String) -> Bool {
-        known.utf8.count == other.utf8.count && zip(known.utf8, other.utf8).allSatisfy { $0 | 0x20 == $1 | 0x20 }
+        guard known.utf8.count == other.utf8.count else { return false }
+        var (known, other) = (known, other)
+        return known.withUTF8 { a in other.withUTF8 { b in a.indices.allSatisfy { a[$0] | 0x20 == b[$0] | 0x20 } } }
     }
 }

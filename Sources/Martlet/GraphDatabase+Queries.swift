@@ -13,7 +13,7 @@ extension GraphDatabase {
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) throws(GraphError) -> QueryResult {
         let statement = Statement(text, dialect: dialect, parameters: parameters)
-        return try database.queryBlocking(statement) { ResultCollector() }.consumer.result
+        return try database.collectBlocking(statement).result
     }
 
     /// The same on a thread of the database.
@@ -22,7 +22,7 @@ extension GraphDatabase {
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) async throws(GraphError) -> QueryResult {
         let statement = Statement(text, dialect: dialect, parameters: parameters)
-        return try await database.query(statement) { ResultCollector() }.consumer.result
+        return try await database.query(statement) { ValueCollector() }.consumer.result
     }
 
     /// Runs a query in an open transaction. It sees all that the transaction sees, including what that has written.
@@ -31,7 +31,7 @@ extension GraphDatabase {
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9, in transaction: Transaction
     ) throws(GraphError) -> QueryResult {
         let prepared = try database.engine.prepare(text, dialect: dialect, over: transaction)
-        var collector = ResultCollector()
+        var collector = ValueCollector()
         collector.begin(columns: prepared.columns, in: transaction)
         let statistics = try prepared.run(
             in: transaction, parameters: parameters, control: database.makeControl(Database.RequestOptions())
@@ -74,21 +74,8 @@ extension GraphDatabase {
     }
 }
 
-/// Collects the values of all rows in one array.
-private struct ResultCollector: ResultConsumer, Sendable {
-    private var columns: [String] = []
-    private var values: ContiguousArray<Value> = []
-    private var rowCount = 0
-    private var statistics = QueryStatistics()
-
-    var result: QueryResult { QueryResult(RowStorage(columns, values), rowCount, statistics) }
-
-    mutating func begin(columns: [String], in transaction: Transaction) { self.columns = columns }
-    mutating func rows(_ batch: ResultBatch, in transaction: Transaction) {
-        batch.append(to: &values)
-        rowCount += batch.rowCount
-    }
-    mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) { self.statistics = statistics }
+extension ValueCollector {
+    fileprivate var result: QueryResult { QueryResult(RowStorage(columns, values), rowCount, statistics) }
 }
 
 /// Calls a closure with each row.

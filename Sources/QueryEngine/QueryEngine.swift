@@ -73,6 +73,9 @@ public final class QueryEngine: Sendable {
         }
 
         func hash(into hasher: inout Hasher) { hasher.combine(textHash) }
+
+        /// Its place among the ``Cache/latest`` plans.
+        var place: Int { Int((textHash >> 8) % UInt64(Cache.placeCount)) }
     }
 
     /// The cache has two generations. A plan that is used again moves to the younger one. The older one is dropped as a
@@ -80,6 +83,9 @@ public final class QueryEngine: Sendable {
     private struct Cache {
         var young: [Key: PreparedQuery] = [:]
         var old: [Key: PreparedQuery] = [:]
+        /// Some of the young plans: for each place the one that was used last. These are found without a second hash.
+        var latest = ContiguousArray<(key: Key, query: PreparedQuery)?>(repeating: nil, count: placeCount)
+        static var placeCount: Int { 64 }
     }
 
     private let cache = BriefMutex(Cache())
@@ -153,7 +159,11 @@ public final class QueryEngine: Sendable {
     }
 
     private func find(_ key: Key, in cache: inout Cache) -> PreparedQuery? {
-        if let query = cache.young[key] { return query }
+        if let latest = cache.latest[key.place], latest.key == key { return latest.query }
+        if let query = cache.young[key] {
+            cache.latest[key.place] = (key, query)
+            return query
+        }
         guard let query = cache.old.removeValue(forKey: key) else { return nil }
         insert(query, key, into: &cache)
         return query
@@ -161,10 +171,10 @@ public final class QueryEngine: Sendable {
 
     private func insert(_ query: PreparedQuery, _ key: Key, into cache: inout Cache) {
         if cache.young.count >= generationCapacity, cache.young[key] == nil {
-            cache.old = cache.young
-            cache.young = [:]
+            cache = Cache(old: cache.young)
         }
         cache.young[key] = query
+        cache.latest[key.place] = (key, query)
     }
 
     /// Whether the graph still has roughly the size for which the plan was made, and the same indexes.

@@ -27,8 +27,9 @@ public struct ResultBatch: Sendable {
             values.append(contentsOf: storage.columns[columns[0].index].values)
             return
         }
+        if values.isEmpty { values.reserveCapacity(rowCount * columns.count) }
         // The columns of a few rows are not worth lending.
-        guard rowCount > 16 else {
+        guard rowCount > 32 else {
             for row in 0..<rowCount {
                 for column in columns.indices { values.append(value(row: row, column: column)) }
             }

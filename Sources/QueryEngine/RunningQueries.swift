@@ -14,6 +14,7 @@ public final class RunningQueries: Sendable {
     }
 
     private struct Running: Sendable {
+        let number: UInt64
         let text: String
         let start: UInt64
         let control: ExecutionControl
@@ -21,7 +22,8 @@ public final class RunningQueries: Sendable {
 
     private struct State {
         var last: UInt64 = 0
-        var queries: [UInt64: Running] = [:]
+        /// There is about one for each thread, so a search through them is short.
+        var queries: ContiguousArray<Running> = []
     }
     private let state = BriefMutex(State())
     /// Those that took long.
@@ -33,22 +35,28 @@ public final class RunningQueries: Sendable {
     public func tracking<R, Failure: Error>(
         _ text: String, _ control: ExecutionControl, _ body: () throws(Failure) -> R
     ) throws(Failure) -> R {
-        let query = Running(text: text, start: monotonicNanoseconds(), control: control)
+        let start = monotonicNanoseconds()
         let number = state.withLock { state in
             state.last += 1
-            state.queries[state.last] = query
+            state.queries.append(Running(number: state.last, text: text, start: start, control: control))
             return state.last
         }
-        defer { state.withLock { _ = $0.queries.removeValue(forKey: number) } }
+        defer {
+            state.withLock { state in
+                guard let index = state.queries.lastIndex(where: { $0.number == number }) else { return }
+                state.queries.swapAt(index, state.queries.count - 1)
+                state.queries.removeLast()
+            }
+        }
         return try body()
     }
 
     /// The running queries, the oldest first.
     public func list() -> [Entry] {
         let now = monotonicNanoseconds()
-        return state.withLock { $0.queries }.sorted { $0.key < $1.key }.map { number, query in
+        return state.withLock { $0.queries }.sorted { $0.number < $1.number }.map { query in
             Entry(
-                name: "query-\(number)", text: query.text, elapsedNanoseconds: now - min(now, query.start),
+                name: "query-\(query.number)", text: query.text, elapsedNanoseconds: now - min(now, query.start),
                 isCancelled: query.control.isCancelled, origin: query.control.origin)
         }
     }
@@ -56,7 +64,7 @@ public final class RunningQueries: Sendable {
     /// Cancels a query. Returns false when no query of this name runs.
     public func terminate(_ name: String) -> Bool {
         guard let number = name.hasPrefix("query-") ? UInt64(name.dropFirst("query-".count)) : nil,
-            let query = state.withLock({ $0.queries[number] })
+            let query = state.withLock({ $0.queries.first { $0.number == number } })
         else { return false }
         query.control.cancel()
         return true

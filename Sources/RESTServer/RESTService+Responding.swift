@@ -204,7 +204,9 @@ extension RESTService {
 
     private func read(_ head: HTTPRequest, _ connection: HTTPConnection) async throws(ConnectionEnds) -> Incoming {
         let maximum = options.bodyByteCountMaximum
-        let tooLarge = Incoming(error: GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes"))
+        var tooLarge: Incoming {
+            Incoming(error: GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes"))
+        }
         let announced = head.headerFields[.contentLength].flatMap { Int($0) } ?? 0
         // A client that asks before it sends is spared the body.
         if announced > maximum, head.headerFields[.expect] != nil {

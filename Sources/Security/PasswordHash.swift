@@ -81,7 +81,7 @@ package struct PasswordHash: Sendable, Equatable {
 }
 
 /// Makes hashes of passwords, and blocks its caller meanwhile: it is not for event loops.
-package protocol PasswordHasher: Sendable {
+package protocol PasswordHasher: AnyObject, Sendable {
     /// A new hash, with a salt of its own.
     func hash(_ password: String) throws(GraphError) -> PasswordHash
     /// Whether a hash was made from this password.

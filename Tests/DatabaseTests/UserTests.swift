@@ -6,7 +6,7 @@ import Storage
 import Testing
 
 /// Hashes that cost nothing: the password itself, as far as it fits.
-struct PlainHasher: PasswordHasher {
+final class PlainHasher: PasswordHasher {
     func hash(_ password: String) throws(GraphError) -> PasswordHash {
         let bytes = Array(password.utf8.prefix(PasswordHash.keyByteCount))
         let padding = [UInt8](repeating: 0, count: PasswordHash.keyByteCount - bytes.count)

@@ -201,7 +201,7 @@ enum TryFailure: Error {
 extension Database {
     /// What every write is refused with; nil where they are not.
     public var refusalToWrite: GraphError? {
-        guard options.isReadOnly else { return nil }
+        guard sharedOptions.all.isReadOnly else { return nil }
         return GraphError(.readOnly, "this database is read-only (read_only=true): nothing can be changed in it")
     }
 
@@ -222,12 +222,12 @@ extension Database {
             case .suspending: pipeline.makeLockAuthority { [workers] body in workers.whileBlocked(body) }
             }
         let session = try pipeline.readableStore().locks.makeSession(
-            waiting, timeout: options.lockTimeout, authority: authority)
+            waiting, timeout: sharedOptions.all.lockTimeout, authority: authority)
         writingTransactions.begin(session)
         return session
     }
 
-    func retryDeadline() -> UInt64 { monotonicNanoseconds() + options.retryTimeout.rawValue * 1_000_000 }
+    func retryDeadline() -> UInt64 { monotonicNanoseconds() + sharedOptions.all.retryTimeout.rawValue * 1_000_000 }
 
     /// Whether to run a transaction again, and what has to happen to its locks.
     func isWorthAnotherTry(_ error: GraphError, _ deadline: UInt64, _ session: LockSession) -> Bool {
@@ -240,10 +240,10 @@ extension Database {
     /// A write transaction of the current snapshot. Where ids run out it waits for more as its session waits for locks.
     func beginWrite(_ session: LockSession, _ requestID: RequestID?) throws(GraphError) -> Transaction {
         var writeOptions = WriteOptions()
-        let options = options
         writeOptions.requestID = requestID
-        writeOptions.serverName = options.serverName
-        writeOptions.writeSetByteCountMaximum = options.transactionByteCountMaximum
+        let options = sharedOptions
+        writeOptions.serverName = options.all.serverName
+        writeOptions.writeSetByteCountMaximum = options.all.transactionByteCountMaximum
         let waiting = session.waiting
         if case .suspending = waiting {
         } else {

@@ -236,7 +236,7 @@ final class Frame {
         heldByteCount = 0
         heldByteCountPeak = 0
         for index in listSearches.indices { listSearches[index] = ListSearch() }
-        patterns = PatternCache()
+        patterns.removeAll()
         (batch, loopScratch, strings) = (noBatch, nil, StringCache())
         for index in locals.indices { locals[index] = .null }
         for index in subplans.indices { subplans[index]?.argument.trim() }

@@ -33,7 +33,7 @@ struct VectorEvaluator {
     mutating func reset() {
         if vectors.isEmpty { return }
         begin()
-        sets = []
+        if !sets.isEmpty { sets = [] }
         textTests?.reset()
         if vectors.reduce(0, { $0 + $1.capacity }) > Self.keptCapacity { vectors = [] }
     }

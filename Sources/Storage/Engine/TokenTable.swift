@@ -15,7 +15,14 @@ struct TokenTable: Sendable {
 
     func count(_ kind: TokenKind) -> Int { names[Int(kind.rawValue)].count }
 
-    func token(_ kind: TokenKind, _ name: String) -> TokenID? { numbers[Int(kind.rawValue)][Array(name.utf8)] }
+    /// To compare a name with so many others takes less time than to hash it.
+    private static let searchedCountMaximum = 16
+
+    func token(_ kind: TokenKind, _ name: String) -> TokenID? {
+        let index = Int(kind.rawValue)
+        guard count(kind) <= Self.searchedCountMaximum else { return numbers[index][Array(name.utf8)] }
+        return names[index].firstIndex { codeUnitsEqual($0, name) }.map { TokenID($0) }
+    }
 
     func name(_ kind: TokenKind, _ token: TokenID) -> String? {
         let names = names[Int(kind.rawValue)]

@@ -286,6 +286,8 @@ struct PatternCache {
     private var expressions: [Value: RegularExpression] = [:]
     private var last: (pattern: StringValue, expression: RegularExpression)?
 
+    mutating func removeAll() { if last != nil { self = PatternCache() } }
+
     mutating func expression(_ pattern: StringValue) throws(GraphError) -> RegularExpression {
         if let last, last.pattern === pattern { return last.expression }
         let key = Value.string(pattern)
