@@ -44,6 +44,24 @@ import Testing
         #expect(manager.isEmpty)
     }
 
+    /// Most of its locks go with their whole tables. One is shared with another session, and one has a neighbour.
+    @Test func aLargeTransactionReleasesOnlyItsOwnLocks() throws {
+        let manager = LockManager()
+        let (large, small) = (manager.makeSession(.blocking, timeout: 1), manager.makeSession(.blocking, timeout: 1))
+        let keys = (0..<3000).map { LockTable.Key(NodeID($0 * 7)) }
+        for _ in 0..<2 {
+            for key in keys { try large.acquire(key, .shared) }
+            try small.acquire(keys[2000], .shared)
+            try small.acquire(LockTable.Key(NodeID(1)), .exclusive)
+            large.release()
+            #expect(manager.statistics.lockedCount == 2)
+            #expect(throws: GraphError.self) { try large.acquire(LockTable.Key(NodeID(1)), .shared) }
+            small.release()
+            large.release()
+            #expect(manager.isEmpty)
+        }
+    }
+
     /// TX-19: a property locks its node or relationship, whatever is done to it.
     @Test func changingAPropertyLocksTheEntityAlone() throws {
         let (store, committer) = try makeStore()

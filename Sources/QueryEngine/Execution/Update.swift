@@ -99,8 +99,11 @@ extension Frame {
         case .null: return
         case .node(let id):
             // Removing a property that the node does not have changes nothing, and does not count.
-            if value.isNull, property(key, of: id) == nil, transaction.nodeExists(id) { return }
-            try transaction.setProperty(key, to: value, ofNode: id)
+            if !value.isNull {
+                try transaction.setProperty(key, to: value, ofNode: id)
+            } else if try !transaction.removeProperty(key, ofNode: id) {
+                return
+            }
         case .relationship(let id):
             if value.isNull, property(key, of: id) == nil, transaction.relationship(id) != nil { return }
             try transaction.setProperty(key, to: value, ofRelationship: id)
@@ -110,10 +113,6 @@ extension Frame {
                 "only nodes and relationships have properties to set, not a value of type \(entity.kindName)")
         }
         statistics.propertiesSet += 1
-    }
-
-    private func property(_ key: String, of id: NodeID) -> Value? {
-        transaction.token(.propertyKey, key).flatMap { transaction.property($0, ofNode: id) }
     }
 
     private func property(_ key: String, of id: RelationshipID) -> Value? {

@@ -17,7 +17,7 @@ extension Store {
             }
             var application = Application(before, overlay)
             for record in records {
-                do throws(GraphError) { try application.apply(record) } catch {
+                do throws(GraphError) { try application.apply(record, takeDecoded(record)) } catch {
                     // A damaged segment reads as if it were empty. So a damaged file is reported as the cause, not what
                     // followed from it.
                     try damage.requireNone()
@@ -45,6 +45,10 @@ extension Store {
         return after
     }
 
+    private func takeDecoded(_ record: LogRecord) -> DecodedEntry? {
+        lastDecoded.withLock { $0?.position == record.position ? $0.take() : nil }
+    }
+
     private func takeUnapplied(upTo transactionID: TransactionID) -> [LogRecord] {
         unapplied.withLock { unapplied in
             var records: [LogRecord] = []
@@ -54,6 +58,20 @@ extension Store {
             }
             return records
         }
+    }
+}
+
+/// What applying needs of a log entry.
+struct DecodedEntry: Sendable {
+    let position: LogPosition
+    let wallClockMilliseconds: Int64
+    let commands: [Command]
+}
+
+extension DecodedEntry {
+    fileprivate init(_ record: LogRecord) throws(MalformedBytes) {
+        let (header, commands) = try record.decoded()
+        self.init(position: record.position, wallClockMilliseconds: header.wallClockMilliseconds, commands: commands)
     }
 }
 
@@ -91,13 +109,15 @@ struct Application {
             nextRelationshipID: nextRelationshipID, wallClockMilliseconds: wallClock)
     }
 
-    mutating func apply(_ record: LogRecord) throws(GraphError) {
+    /// - Parameter decoded: the same entry, if the caller has it in that form.
+    mutating func apply(_ record: LogRecord, _ decoded: DecodedEntry?) throws(GraphError) {
         guard record.position.transactionID == position.transactionID.next else {
             throw GraphError(.corrupt, "\(record.position) cannot be applied after \(position)")
         }
         let transaction = record.position.transactionID.rawValue
         do {
-            let (header, commands) = try record.decoded()
+            let entry = try decoded ?? DecodedEntry(record)
+            let commands = entry.commands
             // The last stage looks 8 commands ahead.
             let needs = commands.count > 8 ? commands.map(Need.init) : []
             for (index, command) in commands.enumerated() {
@@ -107,7 +127,7 @@ struct Application {
                 try applyWithIndexes(command, transaction)
             }
             gathered.put(transaction)
-            wallClock = header.wallClockMilliseconds
+            wallClock = entry.wallClockMilliseconds
         } catch let error as MalformedBytes {
             throw GraphError(.corrupt, "\(record.position): \(error)")
         } catch let error as GraphError {

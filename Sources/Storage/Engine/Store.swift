@@ -104,6 +104,8 @@ public final class Store: Sendable {
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
     /// wait while other entries are applied.
     let unapplied: BriefMutex<ReleasingQueue<LogRecord>>
+    /// One of them that was decoded when it was ordered, and need not be decoded again.
+    let lastDecoded = BriefMutex<DecodedEntry?>(nil)
     /// Held while a checkpoint is made. The value says whether the store is closed and makes no more checkpoints.
     let checkpointing = Mutex(false)
     /// How many checkpoints failed at their last step, so that nobody knows whether their manifest is in force. The

@@ -171,8 +171,7 @@ public final class LockManager: Sendable {
     /// Releases all locks of a session. `held` must contain every key that it holds or waits for. If it still waits,
     /// the wait ends with an error.
     func release(_ held: [LockTable.Key], of session: LockSessionID) {
-        // The newest first: the last entry of a stripe leaves no gap that another one has to fill.
-        let contended = held.reversed().filter { !uncontended.release($0, of: session) }
+        let contended = uncontended.release(held, of: session)
         if contended.isEmpty { return }
         finish { state in
             let own = state.waits.removeValue(forKey: session)

@@ -59,8 +59,23 @@ final class UncontendedLocks: Sendable {
         }
     }
 
-    /// Releases a lock that belongs to the session. Returns false when the lock is in the table.
-    func release(_ key: LockTable.Key, of session: LockSessionID) -> Bool {
+    /// Releases the locks of a session. Returns the keys of those that are in the table.
+    func release(_ keys: [LockTable.Key], of session: LockSessionID) -> [LockTable.Key] {
+        // A bit for each stripe that had only locks of this session. A large transaction mostly has many to itself.
+        var emptied: UInt64 = 0
+        for index in keys.count > 4 * stripes.count ? stripes.indices : 0..<0 {
+            stripes[index].places.withLock { places in
+                guard places.entries.allSatisfy({ $0.element?.session == session }) else { return }
+                places.removeAll()
+                emptied |= 1 << index
+            }
+        }
+        // The newest first: the last entry of a stripe leaves no gap that another one has to fill.
+        return keys.reversed().filter { emptied >> $0.stripe & 1 == 0 && !release($0, of: session) }
+    }
+
+    /// Returns false when the lock is in the table.
+    private func release(_ key: LockTable.Key, of session: LockSessionID) -> Bool {
         withPlaces(of: key) { places in
             guard let index = places.index(of: key.bits) else { return true }
             guard let holder = places[at: index] else { return false }

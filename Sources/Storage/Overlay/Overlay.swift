@@ -43,11 +43,12 @@ final class EntityVersion: Sendable {
 /// Nothing is freed before the whole overlay is. That happens when a checkpoint has merged it and the last snapshot
 /// that reads it has ended.
 final class Overlay: @unchecked Sendable {
-    // Safety: only the thread that holds `Store.applying` touches `arena`, `versions` and `valueByteCount`. Everything
+    // Safety: only the thread that holds `Store.applying` touches the variables. Everything
     // that readers reach is immutable or atomic, and published by a releasing store.
     private var arena = Arena()
     private var versions: [EntityVersion] = []
     private var valueByteCount = 0
+    private var shared = SharedChange()
     private let deletedNodes = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
     let relationships = IDTable(minimumCapacity: 64)
@@ -250,7 +251,11 @@ final class Overlay: @unchecked Sendable {
     }
 
     private func set(_ key: TokenID, _ value: Value?, in version: EntityVersion) {
-        version.properties.set(key, version.isPartial ? value ?? .null : value)
+        if version.isPartial {
+            shared.set(key, value ?? .null, in: &version.properties)
+        } else {
+            version.properties.set(key, value)
+        }
         valueByteCount += 16 + (value?.heapByteCount ?? 0)
     }
 

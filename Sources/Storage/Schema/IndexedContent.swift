@@ -25,6 +25,7 @@ struct IndexedChange {
     private let part: Part
 
     var isCreation: Bool { if case .creation = part { true } else { false } }
+    var isDeletion: Bool { if case .deletion = part { true } else { false } }
 
     /// nil for a command that changes no entity.
     @inline(__always)

@@ -39,7 +39,7 @@ extension Transaction {
         var claims: [WriteSet.Claim] = []
         var holders: ContiguousArray<UInt64> = []
         for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
-            guard let layer = ownLayer(of: index) else { continue }
+            guard mayAddEntries(to: index), let layer = ownLayer(of: index) else { continue }
             let before = claims.count
             var violation: GraphError?
             layer.forEach { node in
@@ -66,6 +66,13 @@ extension Transaction {
         // A damaged file reads as empty, and could hide a duplicate.
         try requireIntact()
         return claims
+    }
+
+    /// Deletions add none, so a transaction that only deletes need not read the keys of its entities.
+    private func mayAddEntries(to index: IndexView) -> Bool {
+        (writes?.commands ?? []).contains { command in
+            IndexedChange(command).map { !$0.isDeletion && $0.concerns(index.entity, index.token, index.keys) } ?? false
+        }
     }
 
     /// Programs look for the words `already exists with label`, which Neo4j has in this message.

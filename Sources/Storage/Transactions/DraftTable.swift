@@ -19,6 +19,7 @@ struct DraftTable<Draft: EntityDraft> {
     private(set) var groups = IDGroups()
     /// A bit for each property that a draft may have changed. Keys that are 64 apart share theirs.
     private var changedKeys: UInt64 = 0
+    private var shared = SharedChange()
 
     /// The entities in which a property may differ from the snapshot; nil when there are none.
     func groups(changing key: TokenID) -> IDGroups? { changedKeys &>> key & 1 != 0 ? groups : nil }
@@ -57,18 +58,13 @@ struct DraftTable<Draft: EntityDraft> {
     /// Sets a property. Null removes it.
     mutating func set(_ key: TokenID, _ value: Value, at place: Int) {
         changedKeys |= 1 &<< UInt64(key)
-        let isPartial = drafts[at: place].isPartial
-        drafts[at: place].properties.set(key, isPartial ? value : value.stored)
+        if drafts[at: place].isPartial { return shared.set(key, value, in: &drafts[at: place].properties) }
+        drafts[at: place].properties.set(key, value.stored)
     }
 
     /// Whether the transaction has given a property this very value already. Many rows may set the same mark, and the log
-    /// needs it only once. Tells that only of booleans, integers and strings.
+    /// needs it only once. Tells that only of null, booleans, integers and strings.
     func has(_ value: Value, _ key: TokenID, at place: Int) -> Bool {
-        switch (drafts[at: place].properties.value(key), value) {
-        case (.boolean(let old)?, .boolean(let new)): old == new
-        case (.integer(let old)?, .integer(let new)): old == new
-        case (.string(let old)?, .string(let new)): codeUnitsEqual(old.text, new.text)
-        default: false
-        }
+        drafts[at: place].properties.value(key)?.isSurelySame(as: value) ?? false
     }
 }

@@ -87,6 +87,13 @@ struct IDMap<Element> {
         entries.removeLast()
     }
 
+    /// Keeps the memory, unless that is far more than these entries have needed.
+    mutating func removeAll() {
+        guard places.count <= 16 * count else { return self = IDMap() }
+        entries.removeAll(keepingCapacity: true)
+        places.withUnsafeMutableBufferPointer { $0.update(repeating: -1) }
+    }
+
     /// Moves later entries back into the gap, where a search for them would otherwise end.
     private mutating func free(_ place: Int) {
         var (gap, next) = (place, self.place(after: place))

@@ -147,6 +147,14 @@ public struct Sequencer: Sendable {
     public mutating func sequence(
         _ writeSetBytes: [UInt8], epoch: Epoch, commitPoint: TransactionID, wallClockMilliseconds: Int64
     ) throws(GraphError) -> LogRecord {
+        try order(writeSetBytes, epoch: epoch, commitPoint: commitPoint, wallClockMilliseconds: wallClockMilliseconds)
+            .record
+    }
+
+    /// The same. It also returns the commands of the entry if these are the very ones that it has decoded.
+    mutating func order(
+        _ writeSetBytes: [UInt8], epoch: Epoch, commitPoint: TransactionID, wallClockMilliseconds: Int64
+    ) throws(GraphError) -> (record: LogRecord, commands: [Command]?) {
         let writeSet: WriteSet
         do throws(MalformedBytes) { writeSet = try WriteSet(decoding: writeSetBytes) } catch {
             throw GraphError(.invalidRequest, "a write set cannot be read: \(error)")
@@ -194,7 +202,7 @@ public struct Sequencer: Sendable {
         history.append((transaction, touchedCount + writeSet.claims.count))
         historyKeyCount += touchedCount + writeSet.claims.count
         forget()
-        return record
+        return (record, numbers.isEmpty && writeSet.requestID == nil ? writeSet.commands : nil)
     }
 
     /// Returns the numbers of the names that a write set introduces. Those that are new here get theirs by a command.

@@ -99,9 +99,13 @@ public final class LocalCommitter: Sendable {
         _ writeSet: [UInt8], wakesLog: Bool, done: @escaping @Sendable (TransactionID, GraphError?) -> Void
     ) throws(GraphError) -> TransactionID {
         try sequencer.withLock { sequencer throws(GraphError) in
-            let record = try sequencer.sequence(
-                writeSet, epoch: epoch, commitPoint: store.durable.transactionID,
-                wallClockMilliseconds: wallClockMilliseconds())
+            let now = wallClockMilliseconds()
+            let (record, commands) = try sequencer.order(
+                writeSet, epoch: epoch, commitPoint: store.durable.transactionID, wallClockMilliseconds: now)
+            if let commands {
+                let entry = DecodedEntry(position: record.position, wallClockMilliseconds: now, commands: commands)
+                store.lastDecoded.withLock { $0 = entry }
+            }
             let transactionID = record.position.transactionID
             waiters.withLock { $0.append(Waiter(transactionID: transactionID, resume: done)) }
             do throws(GraphError) { try store.append([record], wakesLog: wakesLog) } catch {

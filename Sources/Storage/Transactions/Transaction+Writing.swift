@@ -127,9 +127,26 @@ extension Transaction {
         if stored == nil && old == nil { return }
         let token = try number(.propertyKey, key)
         if !follows, writes?.nodes.has(value, token, at: place) ?? false { return }
-        try record(.setNodeProperty(id.rawValue, key: token, value: stored))
-        writes?.nodes.set(token, value, at: place)
-        if follows { try follow(.node, id.rawValue, token, from: old, to: stored) }
+        try change(token, from: old, to: value, ofNode: id, at: place)
+    }
+
+    /// Removes a property. Returns false, and locks nothing, when the node exists without it.
+    package func removeProperty(_ key: String, ofNode id: NodeID) throws(GraphError) -> Bool {
+        guard let token = token(.propertyKey, key), let old = property(token, ofNode: id) else {
+            if !nodeExists(id) { _ = try nodeDraft(id) }
+            return false
+        }
+        try change(token, from: old, to: .null, ofNode: id, at: try nodeDraft(id))
+        return true
+    }
+
+    /// - Parameter old: counts only while automatic indexes follow the properties.
+    private func change(
+        _ key: TokenID, from old: Value?, to value: Value, ofNode id: NodeID, at place: Int
+    ) throws(GraphError) {
+        try record(.setNodeProperty(id.rawValue, key: key, value: value.stored))
+        writes?.nodes.set(key, value, at: place)
+        if followsProperties { try follow(.node, id.rawValue, key, from: old, to: value.stored) }
     }
 
     /// Sets these properties and removes all others.

@@ -252,8 +252,7 @@ public final class Transaction {
 
     /// The number of a name. nil when neither the store nor this transaction has used the name.
     public func token(_ kind: TokenKind, _ name: String) -> TokenID? {
-        writes?.recentNumber(kind, name) ?? state.tokens.token(kind, name)
-            ?? writes?.newNumbers[Int(kind.rawValue)][Array(name.utf8)]
+        isReadOnly ? state.tokens.token(kind, name) : writes?.knownNumber(kind, name, state.tokens)
     }
 
     /// The name for a number that this transaction returned.

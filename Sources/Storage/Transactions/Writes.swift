@@ -97,21 +97,20 @@ struct Writes {
 
     /// The number of a name. A name that is new to the store gets a provisional number.
     mutating func number(_ kind: TokenKind, _ name: String, _ tokens: TokenTable) -> TokenID {
-        if let token = lately.find(kind, name) { return token }
-        let token = tokens.token(kind, name) ?? newNumber(kind, name)
-        lately.record(kind, name, token)
+        if let token = knownNumber(kind, name, tokens) { return token }
+        let token = TokenID(newNames.count) | Command.provisionalBit
+        newNames.append(.init(kind: kind, name: name))
+        newNumbers[Int(kind.rawValue)][Array(name.utf8)] = token
         return token
     }
 
-    /// The number of a name that the transaction has written lately.
-    mutating func recentNumber(_ kind: TokenKind, _ name: String) -> TokenID? { lately.find(kind, name) }
-
-    private mutating func newNumber(_ kind: TokenKind, _ name: String) -> TokenID {
-        let key = Array(name.utf8)
-        if let token = newNumbers[Int(kind.rawValue)][key] { return token }
-        let token = TokenID(newNames.count) | Command.provisionalBit
-        newNames.append(.init(kind: kind, name: name))
-        newNumbers[Int(kind.rawValue)][key] = token
+    /// The number of a name that the store or the transaction has.
+    mutating func knownNumber(_ kind: TokenKind, _ name: String, _ tokens: TokenTable) -> TokenID? {
+        if let token = lately.find(kind, name) { return token }
+        guard let token = tokens.token(kind, name) ?? newNumbers[Int(kind.rawValue)][Array(name.utf8)] else {
+            return nil
+        }
+        lately.record(kind, name, token)
         return token
     }
 }
