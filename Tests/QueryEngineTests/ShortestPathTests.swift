@@ -162,6 +162,42 @@ import Testing
                 == ["2"])
     }
 
+    /// The graphs have parallel relationships, of which only some pass.
+    @Test(arguments: 1...20 as ClosedRange<UInt64>)
+    func agreesWithAllPathsThatSatisfyWhere(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
+        let links = (0..<22).map { _ in
+            Value.list([8, 8, 4].map { .integer(Int64.random(in: 0..<$0, using: &generator)) })
+        }
+        let graph = try Graph("UNWIND range(0, 7) AS k CREATE (:N {k: k})")
+        try graph.run(
+            "UNWIND $links AS l MATCH (a:N {k: l[0]}), (b:N {k: l[1]}) CREATE (a)-[:R {w: l[2]}]->(b)",
+            ["links": .list(links)])
+        if seed % 2 == 0 { try graph.store.checkpoint() }
+        for condition in [
+            "all(r IN relationships(p) WHERE r.w > a.k % 2)", "none(n IN nodes(p) WHERE n.k % 4 = 3)",
+            "all(r IN relationships(p) WHERE r.w > 0) AND nodes(p)[1].k % 2 = 0",
+        ] {
+            for arrow in ["-[*..4]->", "<-[*..4]-", "-[*..3]-"] {
+                func paths(_ function: String) throws -> [[Value]] {
+                    try graph.run(
+                        """
+                        MATCH (a:N), (b:N) WHERE a <> b MATCH p = \(function)((a)\(arrow)(b)) WHERE \(condition)
+                        RETURN 10 * a.k + b.k AS ends, length(p) AS l, [r IN relationships(p) | id(r)] AS ids
+                        ORDER BY ends, l, ids
+                        """
+                    ).rows
+                }
+                let (all, one) = (try paths(""), try paths("shortestPath"))
+                let least = Dictionary(all.map { ($0[0], $0[1]) }) { first, _ in first }
+                let shortest = all.filter { $0[1] == least[$0[0]] }
+                let comment: Comment = "seed \(seed): \(arrow) \(condition)"
+                #expect(try paths("allShortestPaths") == shortest, comment)
+                #expect(one.count == least.count && one.allSatisfy(shortest.contains), comment)
+            }
+        }
+    }
+
     /// The manual's language chooses first, and the way from a node to itself is to stay there.
     @Test func theManualsLanguageTestsThePathThatWasFound() throws {
         let graph = try graph()

@@ -69,7 +69,7 @@ private final class ShortestPathOperator: BatchingOperator {
         let isFound = try search.find(from, to, types, maximum: maximum, findsAll: false)
         try trees.from.note(visitedCount: search.visitedCount, types, maximum: maximum, frame)
         try trees.to.note(visitedCount: search.visitedCount, types, maximum: maximum, frame)
-        return isFound ? search.path() : nil
+        return isFound ? try search.path() : nil
     }
 
     override func reset() {
@@ -139,8 +139,13 @@ final class ShortestPathSearch {
         }
     }
 
+    /// Whether a path may take a relationship, and visit the node at its far end.
+    typealias HopTest = (_ relationship: UInt64, _ node: UInt64) throws(GraphError) -> Bool
+
     private let frame: Frame
     private let direction: Direction
+    /// nil when all hops are allowed. It must give the same answer each time within one search.
+    private let allows: HopTest?
     private var types: [TokenID] = []
     private var forward = Side()
     private var backward = Side()
@@ -153,8 +158,9 @@ final class ShortestPathSearch {
     private static let partCount = 16
     private static let keptByteCount = 1 << 20
 
-    init(_ frame: Frame, _ direction: Direction) {
+    init(_ frame: Frame, _ direction: Direction, allows: HopTest? = nil) {
         self.frame = frame
+        self.allows = allows
         self.direction = direction
     }
 
@@ -181,28 +187,30 @@ final class ShortestPathSearch {
             metForward = near < far || near == far && forward.depth <= backward.depth
             let hasMet =
                 metForward
-                ? try Self.advance(&forward, direction, types, frame, until: backward.nodes, findsAll, &meeting)
-                : try Self.advance(
-                    &backward, direction.reversed, types, frame, until: forward.nodes, findsAll, &meeting)
+                ? try advance(&forward, direction, until: backward.nodes, findsAll)
+                : try advance(&backward, direction.reversed, until: forward.nodes, findsAll)
             if hasMet { return true }
         }
         return false
     }
 
     /// Adds the next level of a side. Stops at the first meeting, unless `isWhole`. Returns whether the sides have met.
-    private static func advance(
-        _ side: inout Side, _ direction: Direction, _ types: [TokenID], _ frame: Frame,
-        until other: borrowing NodeSet, _ isWhole: Bool, _ meeting: inout Int
+    private func advance(
+        _ side: inout Side, _ direction: Direction, until other: borrowing NodeSet, _ isWhole: Bool
     ) throws(GraphError) -> Bool {
         let level = side.frontier
         var hasMet = false
         side.starts.append(side.nodes.count)
         var start = level.lowerBound
         while start < level.upperBound {
-            let end = min(level.upperBound, start + partCount)
+            let end = min(level.upperBound, start + Self.partCount)
             let before = side.nodes.count
-            frame.transaction.expandDistinct(
-                within: &side.nodes, start..<end, direction, types: types, ends: &side.ends)
+            if let allows {
+                for place in start..<end { try add(neighboursOf: place, to: &side, direction, allows) }
+            } else {
+                frame.transaction.expandDistinct(
+                    within: &side.nodes, start..<end, direction, types: types, ends: &side.ends)
+            }
             for place in before..<side.nodes.count where other.contains(NodeID(side.nodes[place])) {
                 meeting = place
                 hasMet = true
@@ -214,14 +222,27 @@ final class ShortestPathSearch {
         return hasMet
     }
 
+    private func add(
+        neighboursOf place: Int, to side: inout Side, _ direction: Direction, _ allows: HopTest
+    ) throws(GraphError) {
+        expand(side.nodes[place], direction)
+        try frame.step(neighbours.count)
+        for (node, relationship) in zip(neighbours, relationships) where !side.nodes.contains(NodeID(node)) {
+            if try allows(relationship, node) { side.nodes.insert(NodeID(node)) }
+        }
+        side.ends.append(side.nodes.count)
+    }
+
     // MARK: Paths
 
     /// One of the shortest paths, as a list of relationships.
-    func path() -> [Value] {
+    func path() throws(GraphError) -> [Value] {
         let node = metForward ? forward.nodes[meeting] : backward.nodes[meeting]
         var way: [UInt64] = (metForward ? forward.way(from: meeting) : forward.way(fromLast: node)).reversed()
         way += (metForward ? backward.way(fromLast: node) : backward.way(from: meeting)).dropFirst()
-        return (1..<way.count).map { .relationship(RelationshipID(relationship(way[$0 - 1], way[$0]))) }
+        return try (1..<way.count).map { place throws(GraphError) in
+            .relationship(RelationshipID(try relationship(way[place - 1], way[place])))
+        }
     }
 
     /// Calls `body` with every shortest path, as a list of relationships, until it returns false. Then returns false
@@ -252,7 +273,7 @@ final class ShortestPathSearch {
     ) throws(GraphError) -> Bool {
         let nearLength = near.count
         let length = nearLength + far.count
-        var forks = [fork(at: node, 0, near, far)]
+        var forks = [try fork(at: node, 0, near, far)]
         var path: [UInt64] = []
         while let last = forks.indices.last {
             try frame.step()
@@ -265,7 +286,7 @@ final class ShortestPathSearch {
             forks[last].next += 1
             path.append(relationship)
             if path.count < length {
-                forks.append(fork(at: path.count == nearLength ? node : neighbour, path.count, near, far))
+                forks.append(try fork(at: path.count == nearLength ? node : neighbour, path.count, near, far))
                 continue
             }
             let whole = path[..<nearLength].reversed() + path[nearLength...]
@@ -276,19 +297,22 @@ final class ShortestPathSearch {
     }
 
     /// The ways on from a node, for a path that has this many relationships so far.
-    private func fork(at node: UInt64, _ count: Int, _ near: [IDSet], _ far: [IDSet]) -> Fork {
+    private func fork(at node: UInt64, _ count: Int, _ near: [IDSet], _ far: [IDSet]) throws(GraphError) -> Fork {
         let nearLength = near.count
         expand(node, count < nearLength ? direction.reversed : direction)
         let level = count < nearLength ? near[nearLength - 1 - count] : far[far.count - 1 - (count - nearLength)]
-        return Fork(
-            steps: zip(neighbours, relationships).lazy.filter { level.contains($0.0) }.map {
-                (neighbour: $0.0, relationship: $0.1)
-            })
+        var fork = Fork(steps: [])
+        for (neighbour, relationship) in zip(neighbours, relationships) where level.contains(neighbour) {
+            if try allows?(relationship, neighbour) ?? true { fork.steps.append((neighbour, relationship)) }
+        }
+        return fork
     }
 
-    private func relationship(_ from: UInt64, _ to: UInt64) -> UInt64 {
+    private func relationship(_ from: UInt64, _ to: UInt64) throws(GraphError) -> UInt64 {
         expand(from)
-        for (index, neighbour) in neighbours.enumerated() where neighbour == to { return relationships[index] }
+        for (index, neighbour) in neighbours.enumerated() where neighbour == to {
+            if try allows?(relationships[index], to) ?? true { return relationships[index] }
+        }
         return noID
     }
 

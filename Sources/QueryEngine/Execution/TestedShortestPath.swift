@@ -51,12 +51,11 @@ private final class TestedShortestPathOperator: BatchingOperator {
     }
 }
 
-/// Finds the shortest paths that satisfy conditions. It tries one length after the other, until some path of a length
-/// satisfies them.
+/// Finds the shortest paths that satisfy conditions.
 ///
-/// First it searches backwards from the end and notes how far each node is away from it. This search only uses nodes
-/// and relationships that satisfy the conditions for single elements. A path then goes on only where it can still reach
-/// the end within its length. Without a condition on the whole path, the first length already gives a result.
+/// It searches from both ends, and only uses nodes and relationships that satisfy the conditions for single elements.
+/// When a condition on the whole path refuses all that it finds, it tries one length after the other. For that it notes
+/// how far each node is away from the end. A path then goes on only where it can still reach the end within its length.
 final class TestedPathSearch {
     private let frame: Frame
     private let step: Step.ShortestPath
@@ -76,6 +75,11 @@ final class TestedPathSearch {
     private var mayGoOn = false
     private var neighbours: ContiguousArray<UInt64> = []
     private var relationships: ContiguousArray<UInt64> = []
+    private lazy var fromBothEnds = ShortestPathSearch(frame, step.direction) {
+        [unowned self] relationship, node throws(GraphError) in
+        if try !passes(relationship: relationship) { return false }
+        return try passes(node: node)
+    }
 
     init(_ frame: Frame, _ step: Step.ShortestPath, _ tests: Step.PathTests) {
         self.frame = frame
@@ -91,6 +95,7 @@ final class TestedPathSearch {
         frontier = []
         nodeAnswers = [:]
         relationshipAnswers = [:]
+        fromBothEnds.reset()
         batch = frame.batch
     }
 
@@ -105,6 +110,7 @@ final class TestedPathSearch {
         nodeAnswers.removeAll(keepingCapacity: true)
         relationshipAnswers.removeAll(keepingCapacity: true)
         guard try passes(node: from), try passes(node: to) else { return }
+        if from != to, let types, try findFromBothEnds(from, to, types, body) { return }
         distances.removeAll(keepingCapacity: true)
         distances[to] = 0
         frontier = [to]
@@ -120,6 +126,25 @@ final class TestedPathSearch {
             if try walk(from, length, body) || !mayGoOn { return }
             length += 1
         }
+    }
+
+    /// Returns false when there are paths, but conditions on the whole path refuse all of the shortest ones.
+    private func findFromBothEnds(
+        _ from: UInt64, _ to: UInt64, _ types: [TokenID], _ body: ([Value]) throws(GraphError) -> Bool
+    ) throws(GraphError) -> Bool {
+        let needsAll = step.findsAll || !tests.whole.isEmpty
+        guard try fromBothEnds.find(from, to, types, maximum: step.maximum, findsAll: needsAll) else { return true }
+        guard needsAll else {
+            _ = try body(try fromBothEnds.path())
+            return true
+        }
+        var hasFound = false
+        _ = try fromBothEnds.forEachPath { path throws(GraphError) in
+            if !tests.whole.isEmpty, try !passes(path.map(\.entityID), from: from) { return true }
+            hasFound = true
+            return try body(path) && step.findsAll
+        }
+        return hasFound
     }
 
     /// Adds the next level of nodes around the end.
@@ -237,6 +262,14 @@ final class TestedPathSearch {
             if try test.test.test(frame, row) != .true { return false }
         }
         return true
+    }
+
+    private func passes(_ path: [UInt64], from start: UInt64) throws(GraphError) -> Bool {
+        var nodes = [start]
+        for link in path.compactMap({ frame.transaction.relationship(RelationshipID($0)) }) {
+            nodes.append((link.start.rawValue == nodes.last ? link.end : link.start).rawValue)
+        }
+        return try passes(path, nodes)
     }
 
     private func passes(_ path: [UInt64], _ nodes: [UInt64]) throws(GraphError) -> Bool {

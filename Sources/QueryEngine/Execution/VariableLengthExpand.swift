@@ -90,7 +90,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             if maximum == 0 || types == nil { continue }
             if let search, start != end {
                 guard try search.find(start, end, self.types, maximum: maximum, findsAll: false) else { continue }
-                if plan.isRelationshipNeeded { for link in search.path() { path.append(link.entityID) } }
+                if plan.isRelationshipNeeded { for link in try search.path() { path.append(link.entityID) } }
                 if try !emit(end, end, row, batch) { return false }
                 continue
             }
