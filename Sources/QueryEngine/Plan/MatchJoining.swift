@@ -135,7 +135,7 @@ extension Clause {
         self.init(kind: .with(projection), offset: offset)
     }
 
-    fileprivate var includesAll: Bool {
+    var includesAll: Bool {
         switch kind {
         case .with(let projection), .return(let projection): projection.includesAll
         default: false

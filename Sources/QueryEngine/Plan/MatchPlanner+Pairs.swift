@@ -31,7 +31,7 @@ extension MatchPlanner {
 }
 
 /// Recognises the lists of one variable length in expressions.
-private struct WalkLists {
+struct WalkLists {
     /// The name of a path that has nothing else.
     let path: String?
     let relationships: String

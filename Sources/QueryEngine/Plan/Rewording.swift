@@ -9,7 +9,8 @@ extension [Clause] {
     /// - Parameter hasVariables: whether the clauses see variables from outside.
     func reworded(hasVariables: Bool) -> [Clause] {
         var result: [Clause] = []
-        for clause in selectingShortestPaths(hasVariables: hasVariables).joiningMatches(hasVariables: hasVariables) {
+        let written = (hasVariables ? self : writingOutHops()).selectingShortestPaths(hasVariables: hasVariables)
+        for clause in written.joiningMatches(hasVariables: hasVariables) {
             if case .filter(let condition) = clause.kind {
                 let left = result.moveToEarlierMatches(condition.conjuncts, hasVariables: hasVariables)
                 let rest = left.count == condition.conjuncts.count ? condition : Expression.all(of: left)
