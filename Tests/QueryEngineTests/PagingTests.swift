@@ -63,11 +63,59 @@ import Testing
         #expect(try #require(seek.rowCount) < 200 && answer.rows.count == 5)
     }
 
+    /// Each query with whether an index orders it.
+    @Test(
+        arguments: [
+            ("(a:P)-[:R]->(b) RETURN a.t, b.k ORDER BY a.t, b.k", true),
+            ("(a:P)-[:R]->(b:P) RETURN a.t ORDER BY a.t DESC", true),
+            ("(a:P)-[r:R]-(b) WHERE a.i > 3 RETURN a.i, a.k, b.k ORDER BY a.i, a.k, b.k DESC", true),
+            ("(a:P)-[:R]->()-[:R]->(c) WHERE a.k > 9 AND c.g = 'x' RETURN a.k, c.k ORDER BY a.k DESC, c.k", true),
+            ("(a:P) RETURN DISTINCT a.t ORDER BY a.t", true),
+            ("(a:P) RETURN DISTINCT a.t, a.g ORDER BY a.t, a.g", true),
+            ("(a:P) WHERE a.i > 3 RETURN DISTINCT a.i ORDER BY a.i DESC", true),
+            ("(a:P) OPTIONAL MATCH (a)-[:R]->(b) RETURN a.k, b IS NULL ORDER BY a.k DESC", true),
+            ("(a:P) OPTIONAL MATCH (a)-[:R]->(b) RETURN a.t, b.k ORDER BY a.t, b.k", false),
+            ("(a:P) OPTIONAL MATCH (a)-[:R]->(b) WITH a, b WHERE b IS NULL RETURN a.k ORDER BY a.k", false),
+            ("(a:P) RETURN DISTINCT a.i ORDER BY a.i", false), ("(a:P)-[:S]->(b) RETURN a.t ORDER BY a.t", false),
+            ("(a:P)-[:R]->(b) RETURN DISTINCT a.t, b.g ORDER BY a.t, b.g", false),
+        ])
+    func relationshipsAndDistinctKeepTheOrderOfAnIndex(query: String, isOrdered: Bool) throws {
+        let graph = try WholeGraphTests.makeGraph()
+        let page = "MATCH \(query) SKIP $skip LIMIT $limit"
+        #expect(try graph.lines("EXPLAIN " + page).joined().contains(" order") == isOrdered)
+        for change in ["RETURN 1", "MATCH (a:P) WHERE a.k % 9 = 0 SET a.t = 'a', a.i = 4"] {
+            try graph.run(change)
+            let all = try graph.run("MATCH " + query).rows
+            for (skip, limit) in [(0, 0), (0, 1), (0, 7), (5, 40), (240, 30), (1100, 1100)] {
+                let found = try graph.run(page, ["skip": .integer(Int64(skip)), "limit": .integer(Int64(limit))])
+                #expect(found.rows == Array(all.dropFirst(skip).prefix(limit)), "\(skip), \(limit)")
+            }
+        }
+    }
+
+    /// The texts have the bytes at which the encoding of keys changes.
+    @Test(arguments: ["", " DESC"])
+    func textsComeFromTheKeysOfAnIndex(direction: String) throws {
+        let graph = try Graph()
+        let texts = ["", "\0", "a\0b", "\u{7F}", "ä", "\u{D7FF}", "\u{E000}", "\u{FFFD}", "\u{10000}", "\u{10FFFF}"]
+        try graph.run("CREATE INDEX FOR (n:P) ON (n.t)")
+        try graph.run(
+            "UNWIND $texts AS t UNWIND [t, t, t + 'and some more letters'] AS own CREATE (:P {t: own})",
+            ["texts": .list(texts.map { .string($0) })])
+        try graph.committer.finishSchemaWork()
+        try graph.store.checkpoint()
+        let query = "MATCH (n:P) RETURN n.t AS t ORDER BY t" + direction
+        let page = try graph.run("PROFILE \(query) LIMIT 40")
+        #expect(page.rows == (try graph.run(query).rows) && page.rows.count == 30)
+        #expect(try #require(page.statistics.plan?.operators.first { $0.name == "Projection" }).hitCount == 0)
+    }
+
     /// Each change, and whether the serial numbers still rise with the ids afterwards.
     @Test(
         arguments: [
-            ("RETURN 1", true), ("MATCH (n:P {k: 0}) SET n.k = 0.5", false),
-            ("MATCH (n:P {k: 700}) SET n.k = -1", false),
+            ("RETURN 1", true), ("MATCH (n:P {k: 0}) SET n.k = 0.5", true),
+            ("MATCH (n:P {k: 700}) SET n.k = -1", false), ("MATCH (n:P {k: 1499}) SET n.k = 0.0 / 0.0", false),
+            ("MATCH (n:P {k: 1499}) SET n.k = 9007199254740993", false),
             ("MATCH (n:P {k: 1499}) SET n.k = 'last'", false), ("MATCH (n:P {k: 0}) REMOVE n.k", false),
             ("MATCH (n:P) WHERE n.k % 7 = 3 DELETE n", true), ("MATCH (n:P) SET n.k = -1 - n.k", false),
         ], [false, true])
@@ -89,7 +137,7 @@ import Testing
                 let page = try graph.run("PROFILE \(query) SKIP \(skip) LIMIT \(limit)")
                 #expect(page.rows == Array(all.dropFirst(skip).prefix(limit)), "\(query): \(skip), \(limit)")
                 guard skip == 600, change.rises, isMerged, order != "n.i, n.k DESC" else { continue }
-                #expect(page.statistics.plan?.operators.first { $0.name == "NodeIndexSeek" }?.rowCount == limit + 1)
+                #expect(page.statistics.plan?.operators.first { $0.name == "NodeIndexSeek" }?.rowCount == limit)
             }
         }
     }

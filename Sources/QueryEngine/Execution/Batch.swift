@@ -29,6 +29,8 @@ final class Batch {
     var columns: ContiguousArray<Column>
     /// Where the columns of values are instead, for an operator that ``Operator/takesRuns``.
     var runs: Runs?
+    /// A column that a projection need not compute if it has all rows, because an index has filled it.
+    var indexedColumn: Int?
 
     init(slotCount: Int) { columns = ContiguousArray(repeating: Column(), count: slotCount) }
 
@@ -186,6 +188,7 @@ final class Batch {
 
     /// Keeps only the rows in a range.
     func keep(_ range: Range<Int>, _ slots: [Slot]) {
+        if range.count == rowCount { return }
         for slot in slots {
             if slot.isID {
                 columns[slot.index].ids.removeLast(rowCount - range.upperBound)

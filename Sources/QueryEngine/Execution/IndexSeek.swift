@@ -14,13 +14,34 @@ struct IndexSeekPlan: OperatorPlan {
 }
 
 private final class IndexSeekOperator: BatchingOperator {
+    private typealias Bound = (value: Evaluator, isIncluded: Bool)
+
+    /// In an array, a bare closure would be wrapped in another one.
+    private struct Count {
+        let evaluate: Evaluator
+    }
+
+    /// The same as ``Step/IndexSeek/Probe`` with only what an execution needs, which is far less to copy.
+    private enum Probe {
+        case equal
+        case list(Evaluator)
+        case range(Bound?, Bound?)
+        case prefix(Evaluator)
+    }
+
     private let plan: IndexSeekPlan
+    private let probe: Probe
+    private let wantedCounts: [Count]
+    private let skippedCount: Evaluator?
+    private let hasLiteralRange: Bool
+    /// A range between literals, once it has been made. It serves all executions.
+    private var literalRange: (range: IndexRange, isExact: Bool)?
     private let column: Int
     private let leadingValues: [Evaluator]
     private let isEqual: Bool
     private var index: SchemaRuleID?
     /// The keys of the index.
-    private var tokens: [TokenID] = []
+    private var tokens: [TokenID]
     /// The values for the first keys of the index, from the current row.
     private var leading: [Value] = []
     private var found: ContiguousArray<UInt64> = []
@@ -35,6 +56,19 @@ private final class IndexSeekOperator: BatchingOperator {
         self.plan = plan
         column = plan.seek.slot.index
         leadingValues = plan.seek.leading.map(\.evaluate)
+        probe =
+            switch plan.seek.probe {
+            case .equal: .equal
+            case .list(let list): .list(list.evaluate)
+            case .range(let lower, let upper):
+                .range(
+                    lower.map { ($0.value.evaluate, $0.isIncluded) }, upper.map { ($0.value.evaluate, $0.isIncluded) })
+            case .prefix(let text): .prefix(text.evaluate)
+            }
+        wantedCounts = plan.seek.wantedCounts.map { Count(evaluate: $0.evaluate) }
+        skippedCount = plan.seek.skipped?.evaluate
+        hasLiteralRange = plan.seek.hasLiteralRange
+        tokens = plan.keys.map { _ in noToken }
         if case .equal = plan.seek.probe { isEqual = true } else { isEqual = false }
         super.init(frame, next: next, carried: plan.carried, produced: [plan.seek.slot])
     }
@@ -50,12 +84,18 @@ private final class IndexSeekOperator: BatchingOperator {
                 plan.seek.tieKey.map { frame.transaction.risesWithIDs(frame.token($0), label: token) } ?? false
         }
         if let index, let values = exactValues(of: batch) { return try seek(values, in: index, batch) }
-        prepareTest(batch)
         for row in 0..<batch.rowCount {
             frame.batch = batch
             // The index may have been dropped since the query was planned. Then all entities with the label or type are
             // tested.
-            let goesOn = index == nil ? try scan(token, batch, row) : try seek(batch, row)
+            let goesOn =
+                if index == nil {
+                    try scan(token, batch, row)
+                } else if let (range, isExact) = literalRange {
+                    try walk(range, isExact, batch, row)
+                } else {
+                    try seek(batch, row)
+                }
             if !goesOn { return false }
         }
         return true
@@ -67,11 +107,9 @@ private final class IndexSeekOperator: BatchingOperator {
     }
 
     private func findIndex(_ token: TokenID) -> SchemaRuleID? {
-        tokens.removeAll(keepingCapacity: true)
-        for key in plan.keys {
-            let token = frame.token(key)
-            if token == noToken { return nil }
-            tokens.append(token)
+        for place in tokens.indices {
+            tokens[place] = frame.token(plan.keys[place])
+            if tokens[place] == noToken { return nil }
         }
         return plan.seek.slot.holding == .node
             ? frame.transaction.index(label: token, keys: tokens)
@@ -106,7 +144,7 @@ private final class IndexSeekOperator: BatchingOperator {
 
     private func seek(_ batch: Batch, _ row: Int) throws(GraphError) -> Bool {
         guard let index else { return true }
-        leading.removeAll(keepingCapacity: true)
+        if !leading.isEmpty { leading.removeAll(keepingCapacity: true) }
         var isExact = true
         for evaluate in leadingValues {
             let value = try evaluate(frame, row)
@@ -123,10 +161,10 @@ private final class IndexSeekOperator: BatchingOperator {
             try frame.control.checkFound(found.count)
             return try emit(isExact, batch, row)
         }
-        switch plan.seek.probe {
+        switch probe {
         case .equal: return true
         case .list(let list):
-            guard case .list(let values) = try list.evaluate(frame, row) else { return true }
+            guard case .list(let values) = try list(frame, row) else { return true }
             seen.removeAll()
             found.removeAll(keepingCapacity: true)
             for value in values.elements {
@@ -152,34 +190,35 @@ private final class IndexSeekOperator: BatchingOperator {
             isExact = isExact && bounds.isExact
             return try walk(.between(bounds.lower, bounds.upper, after: leading), isExact, batch, row)
         case .prefix(let text):
-            guard case .string(let prefix) = try text.evaluate(frame, row) else { return true }
+            guard case .string(let prefix) = try text(frame, row) else { return true }
             return try walk(.prefix(prefix.text, after: leading), isExact, batch, row)
         }
     }
 
-    private func bound(
-        _ bound: Step.IndexSeek.Bound?, _ row: Int, _ isExact: inout Bool
-    ) throws(GraphError) -> IndexRange.Bound? {
+    private func bound(_ bound: Bound?, _ row: Int, _ isExact: inout Bool) throws(GraphError) -> IndexRange.Bound? {
         guard let bound else { return nil }
-        let value = try bound.value.evaluate(frame, row)
+        let value = try bound.value(frame, row)
         isExact = isExact && value.isFoundExactly
         return IndexRange.Bound(value, isIncluded: bound.isIncluded)
     }
 
     private func walk(_ range: IndexRange, _ isExact: Bool, _ batch: Batch, _ row: Int) throws(GraphError) -> Bool {
         guard let index else { return true }
+        if hasLiteralRange, literalRange == nil { literalRange = (range, isExact) }
         var cursor = IndexCursor()
         var hasMore = true
         let order = plan.seek.order
         let limitMaximum = max(frame.batchRowCount, 64)
-        if isExact { try skip(range, in: index, &cursor) }
+        if isExact, skippedCount != nil { try skip(range, in: index, &cursor) }
         // One row more than is wanted shows whether the next one has another value.
-        var limit =
-            order == nil ? limitMaximum : min(wantedRowCount() - frame.skippedInIndexCount, limitMaximum - 1) + 1
+        let wanted = addSaturating(wantedRowCount() - frame.skippedInIndexCount, mayReorderTies ? 1 : 0)
+        var limit = order == nil ? limitMaximum : max(1, min(wanted, limitMaximum))
         while hasMore {
             found.removeAll(keepingCapacity: true)
             hasMore = try frame.transaction.scan(
                 index, range, order: order ?? .ascending, cursor: &cursor, limit: limit, into: &found)
+            if isExact, let order { readValues(from: index, cursor, order) }
+            defer { output.indexedColumn = nil }
             if try !emit(isExact, batch, row) { return false }
             // The first rows may be enough. So they do not wait until a batch is full.
             if order != nil, try !flush() { return false }
@@ -188,13 +227,21 @@ private final class IndexSeekOperator: BatchingOperator {
         return true
     }
 
+    /// Takes the values of a few entities that were just found from the index, as far as it has them.
+    private func readValues(from index: SchemaRuleID, _ cursor: IndexCursor, _ order: IndexOrder) {
+        guard let slot = plan.seek.valueSlot, output.rowCount == 0, found.count <= min(64, frame.batchRowCount)
+        else { return }
+        if !output.columns[slot.index].values.isEmpty { output.clear([slot]) }
+        frame.transaction.appendValues(of: index, readBy: cursor, order: order, to: &output.columns[slot.index].values)
+        if output.columns[slot.index].values.count == found.count { output.indexedColumn = slot.index }
+    }
+
     /// Moves the cursor past the rows that SKIP leaves out, as far as the index can tell which these are.
     private func skip(_ range: IndexRange, in index: SchemaRuleID, _ cursor: inout IndexCursor) throws(GraphError) {
-        guard let (number, keepsTiesTogether) = plan.seek.skipped, let order = plan.seek.order,
-            let count = try? frame.rowCount(number.evaluate, "SKIP")
+        guard let skippedCount, let order = plan.seek.order, let count = try? frame.rowCount(skippedCount, "SKIP")
         else { return }
         let skipped = try frame.transaction.skip(
-            index, range, order: order, count: count, keepsTiesTogether: keepsTiesTogether && !frame.areTiesInIndexOrder
+            index, range, order: order, count: count, keepsTiesTogether: mayReorderTies
         ) { frame.control.isOver }
         try frame.checkControl()
         guard let skipped, let last = frame.transaction.property(tokens[0], ofNode: NodeID(skipped.lastID)),
@@ -203,18 +250,27 @@ private final class IndexSeekOperator: BatchingOperator {
         (cursor, frame.skippedInIndexCount) = (skipped.cursor, skipped.count)
     }
 
+    /// Whether the sort may give entities that share a value another order than the index does.
+    private var mayReorderTies: Bool { plan.seek.hasFurtherKeys && !frame.areTiesInIndexOrder }
+
     /// What SKIP and LIMIT take together. Their own operators report wrong values.
     private func wantedRowCount() -> Int {
-        plan.seek.wantedCounts.reduce(0) { addSaturating($0, (try? frame.rowCount($1.evaluate, "LIMIT")) ?? 0) }
+        wantedCounts.reduce(0) { addSaturating($0, (try? frame.rowCount($1.evaluate, "LIMIT")) ?? 0) }
     }
 
     private func emit(_ isExact: Bool, _ batch: Batch, _ row: Int) throws(GraphError) -> Bool {
         if isExact, found.count <= frame.batchRowCount {
-            output.columns[column].ids.append(contentsOf: found)
-            output.append(row, of: batch, carried, count: found.count)
-            output.rowCount += found.count
+            let count = found.count
+            if output.rowCount == 0 {
+                swap(&output.columns[column].ids, &found)
+            } else {
+                output.columns[column].ids.append(contentsOf: found)
+            }
+            output.append(row, of: batch, carried, count: count)
+            output.rowCount += count
             return try flushIfFull()
         }
+        if !isExact, batch.columns[column].ids.count != batch.rowCount { prepareTest(batch) }
         for id in found {
             if !isExact, try !passes(id, batch, row) { continue }
             output.columns[column].ids.append(id)
@@ -254,6 +310,18 @@ private final class IndexSeekOperator: BatchingOperator {
             if try !emit(false, batch, row) { return false }
         }
         return true
+    }
+}
+
+extension Step.IndexSeek {
+    /// Whether it scans the same range for each row of each execution.
+    fileprivate var hasLiteralRange: Bool {
+        guard leading.allSatisfy(\.isLiteral) else { return false }
+        return switch probe {
+        case .equal, .list: false
+        case .range(let lower, let upper): [lower, upper].allSatisfy { $0?.value.isLiteral ?? true }
+        case .prefix(let text): text.isLiteral
+        }
     }
 }
 

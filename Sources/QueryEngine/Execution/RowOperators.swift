@@ -14,6 +14,7 @@ private final class ProjectOperator: Operator {
     private struct Item {
         let evaluate: Evaluator
         let vector: VectorExpression?
+        let shape: Compiled.Shape
         let lists: [ListSubquery]
         let target: Int
     }
@@ -29,7 +30,7 @@ private final class ProjectOperator: Operator {
                 Item(
                     evaluate: expression.evaluate,
                     vector: expression.vector.flatMap { $0.isNoFasterThanRows ? nil : $0 },
-                    lists: expression.lists, target: slot.index)
+                    shape: expression.shape, lists: expression.lists, target: slot.index)
             }
         }
         super.init(frame, next: next)
@@ -52,6 +53,9 @@ private final class ProjectOperator: Operator {
         vectors.begin()
         var byteCount = 0
         for item in items {
+            if batch.indexedColumn == item.target, batch.columns[item.target].values.count == batch.rowCount {
+                continue
+            }
             // Outside of the batch, so that the loops need not go through it for each row.
             var values: ContiguousArray<Value> = []
             swap(&values, &batch.columns[item.target].values)
@@ -59,7 +63,11 @@ private final class ProjectOperator: Operator {
             values.removeAll(keepingCapacity: true)
             values.reserveCapacity(batch.rowCount)
             // Each row needs a value anyway, so a vector is worth it only for more rows than elsewhere.
-            let vector = batch.rowCount / 2 < frame.vectorRowCountMinimum ? nil : vectors.evaluate(item.vector, frame)
+            let areFew = batch.rowCount / 2 < frame.vectorRowCountMinimum
+            if areFew, batch.rowCount > 2, case .nodeProperty(let nodes, let name) = item.shape {
+                frame.transaction.prefetch(frame.token(name), ofNodes: batch.columns[nodes.index].ids)
+            }
+            let vector = areFew ? nil : vectors.evaluate(item.vector, frame)
             if let vector, vector.kind != .text {
                 vector.append(to: &values)
                 continue

@@ -110,7 +110,8 @@ private final class SortOperator: BatchingOperator, Gathering {
         guard areTiesInOrder, plan.keys[0].isIndexOrder, frame.isInIndexOrder, rows.rowCount == 0,
             batch.rowCount >= count
         else { return false }
-        return batch.columns[plan.keys[0].slot.index].values.prefix(count).allSatisfy(\.isOrderedAlikeInIndexes)
+        let column = plan.keys[0].slot.index
+        return (0..<count).allSatisfy { batch.columns[column].values[$0].isOrderedAlikeInIndexes }
     }
 
     /// The numbers of the needed rows, in order. Throws when the query must end.

@@ -211,6 +211,7 @@ extension Value {
         case .float(let float): return float.magnitude < 0x1p53
         case .string(let string):
             var text = string.text
+            if text.utf8Span.isKnownASCII { return true }
             // Characters from U+E000 on begin with these bytes: see `IndexBounds`.
             return text.withUTF8 { $0.reduce(0, Swift.max) < 0xEE }
         case .temporal(let temporal): return temporal.content.sort != .duration

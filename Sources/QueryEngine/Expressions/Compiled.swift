@@ -37,6 +37,8 @@ struct Compiled: Sendable {
     var vector: VectorExpression?
     /// Whether the same row can give another value the next time.
     var isRandom = false
+    /// Whether the query writes the value out.
+    var isLiteral = false
     /// Its parts, if it is a list or a map that the query writes out.
     var composite: Composite?
     /// The lists within it that an operator may find for a whole batch beforehand.

@@ -44,11 +44,12 @@ struct ExpressionCompiler {
         let isCase = if case .conditional = expression.kind { true } else { false }
         let evaluate = if let composite, !isCase { composite.evaluator } else { try evaluator(expression) }
         let isRandom = context.randomCallCount > randomCallCount
+        let isLiteral = if case .literal = expression.kind { slots.isEmpty } else { false }
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
             vector: vector(expression)
                 ?? (isRandom || composite != nil ? nil : vector(ofOneProperty: expression, evaluate)),
-            isRandom: isRandom, composite: composite,
+            isRandom: isRandom, isLiteral: isLiteral, composite: composite,
             lists: neededLists(expression))
     }
 

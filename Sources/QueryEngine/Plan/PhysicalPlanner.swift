@@ -24,6 +24,13 @@ struct PhysicalPlanner {
                 index += 2
                 continue
             }
+            if recorder == nil, index > 0, case .limit(let limit) = steps[index], !limit.isRandom,
+                case .sort(_, _, let own?) = steps[index - 1], codeUnitsEqual(own.text, limit.text)
+            {
+                // The sort passes on no more rows.
+                index += 1
+                continue
+            }
             if recorder == nil, let (filters, end) = filters(steps, live, index) {
                 result.append(filters)
                 index = end

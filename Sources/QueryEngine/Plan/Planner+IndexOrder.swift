@@ -18,10 +18,14 @@ extension Planner {
         }
         // The columns that have properties of the nodes, with the names of these.
         var properties: [Slot: Int] = [:]
-        var isFiltered = false
+        // Whether some nodes may give no row, or several rows.
+        var (isFiltered, isExpanded) = (false, false)
         for index in steps.indices.dropFirst() {
             switch steps[index] {
             case .filter: isFiltered = true
+            case .expand(let expansion) where expansion.keepsOrder: (isFiltered, isExpanded) = (true, true)
+            // With DISTINCT, expansions may become a walk that has an order of its own.
+            case .distinct where !steps.contains(where: \.isExpansion): isFiltered = true
             case .project(let items):
                 for item in items {
                     if case .nodeProperty(seek.slot, let name) = item.expression.shape { properties[item.slot] = name }
@@ -30,10 +34,13 @@ extension Planner {
                 guard limit != nil, let first = keys.first, let name = properties[first.slot],
                     codeUnitsEqual(context.references.names[name].text, seek.keys[0])
                 else { return }
-                if keys.count > 1, keys[1].isDescending == first.isDescending { seek.tieKey = properties[keys[1].slot] }
+                if keys.count > 1, keys[1].isDescending == first.isDescending, !isExpanded {
+                    seek.tieKey = properties[keys[1].slot]
+                }
                 seek.order = first.isDescending ? .descending : .ascending
                 seek.wantedCounts = [skip, limit].compactMap { $0 }
-                seek.skipped = isFiltered ? nil : skip.map { ($0, keys.count > 1) }
+                (seek.skipped, seek.hasFurtherKeys) = (isFiltered ? nil : skip, keys.count > 1)
+                if !isFiltered { seek.valueSlot = first.slot }
                 keys[0].isIndexOrder = true
                 steps[0] = .indexSeek(seek)
                 steps[index] = .sort(keys, skip: skip, limit: limit)
@@ -66,7 +73,8 @@ extension Planner {
     }
 
     /// Finds the nodes of a label in the index of the property by which the first few of them are wanted. Not behind a
-    /// filter, unless that asks for this property: one that few nodes pass would be tested faster in the order of their ids.
+    /// filter, unless that asks for this property or for a neighbour's label. A filter that few nodes pass is faster in the
+    /// order of their ids.
     private func scanIndexInsteadOfLabel() {
         guard steps.count > 1, case .nodesByLabel(let slot, let label) = steps[0] else { return }
         var required: (test: CompiledPredicate, name: Int)?
@@ -75,17 +83,32 @@ extension Planner {
         }
         let start = required == nil ? 1 : 2
         var names: [Slot: Int] = [:]
+        let nodeCount = transaction.token(.label, label).map(transaction.nodeCount(label:)) ?? 0
+        var isDistinct = false
         for step in steps.dropFirst(start) {
-            if case .project(let items) = step {
+            switch step {
+            case .project(let items):
                 for item in items {
                     if case .nodeProperty(slot, let name) = item.expression.shape { names[item.slot] = name }
                 }
                 continue
+            case .distinct where !steps.contains(where: \.isExpansion):
+                isDistinct = true
+                continue
+            // Most nodes are likely to give a row.
+            case .expand(let expansion) where expansion.keepsOrder && relationshipCount(expansion.types) >= nodeCount:
+                continue
+            case .filter(let test, false):
+                guard case .label(let end, _)? = test.vector, end != slot else { return }
+                continue
+            default: break
             }
             guard case .sort(let keys, _, .some) = step, let name = keys.first.flatMap({ names[$0.slot] }),
                 case let key = context.references.names[name].text, let distinctCount = distinctCount(key, label),
                 // With further keys, all nodes that share a value must be read.
-                keys.count == 1 || distinctCount >= 20
+                keys.count == 1 || distinctCount >= 20,
+                // DISTINCT reads all nodes that share one of the first values.
+                !isDistinct || 16 * distinctCount >= nodeCount
             else { return }
             if let required {
                 guard required.name == name else { return }
@@ -107,4 +130,9 @@ extension Planner {
         else { return nil }
         return transaction.statistics(index).distinctKeyCount
     }
+}
+
+extension Step.Expansion {
+    /// Whether its rows come in the order of those that it gets.
+    fileprivate var keepsOrder: Bool { length == nil && !isInto && !goesByStartNodes }
 }

@@ -192,15 +192,12 @@ indirect enum Step: Sendable {
 
     /// Finds nodes with a label, or relationships of a type, by the values of an index's keys.
     struct IndexSeek: Sendable {
-        /// An object, so that each execution copies only a reference.
-        final class Bound: Sendable {
+        struct Bound: Sendable {
             let value: Compiled
             let isIncluded: Bool
-
-            init(value: Compiled, isIncluded: Bool) { (self.value, self.isIncluded) = (value, isIncluded) }
         }
         /// The condition on the key after the leading ones.
-        enum Probe: Sendable {
+        indirect enum Probe: Sendable {
             /// None: `leading` has the values of all keys.
             case equal
             case list(Compiled)
@@ -221,11 +218,15 @@ indirect enum Step: Sendable {
         var wantedCounts: [Compiled] = []
         /// The number after SKIP, if the seek may leave out so many rows. With further sort keys it must not part the
         /// entities that share a value.
-        var skipped: (count: Compiled, keepsTiesTogether: Bool)?
+        var skipped: Compiled?
         /// Set when the first rows in this order of the index may be enough.
         var order: IndexOrder?
         /// The name of the second sort key, if that is a property in the same direction. See ``Frame/areTiesInIndexOrder``.
         var tieKey: Int?
+        /// With an order, whether ORDER BY has more keys than that of the index.
+        var hasFurtherKeys = false
+        /// With an order, the slot into which a projection reads the indexed property of all rows.
+        var valueSlot: Slot?
     }
 
     struct Expansion: Sendable {

@@ -299,6 +299,13 @@ final class Base: @unchecked Sendable {
         return nil
     }
 
+    /// The column that has a property for most nodes of a range. Valid while this object exists.
+    @inline(__always)
+    func denseColumn(_ key: TokenID, range: Int) -> UnsafePointer<ColumnSet.Column>? {
+        (columnStarts[range]..<columnStarts[range + 1]).first { columns[$0].key == key && columns[$0].isDense }
+            .map { UnsafePointer(columns + $0) }
+    }
+
     /// Where the properties of a node are stored: its range, and its slot there.
     @inline(__always)
     func place(ofNode id: UInt64) -> (range: Int, slot: Int)? {

@@ -94,6 +94,18 @@ package enum IndexKey {
         }
     }
 
+    /// The string that a key of one property stands for; nil for another kind of value.
+    static func text(of key: UnsafeRawBufferPointer) -> String? {
+        guard key.count >= 2, key[0] == Tag.string else { return nil }
+        return String(unsafeUninitializedCapacity: key.count - 2) { text in
+            for index in 0..<key.count - 2 {
+                let byte = key[index + 1]
+                text[index] = byte <= 0xEE ? byte &- 1 : byte < 0xF4 ? byte &+ 1 : byte &- 6
+            }
+            return key.count - 2
+        }
+    }
+
     /// Appends a temporal value as numbers of fixed width, in the order in which `Temporal.order` compares them. Their
     /// sign bits are inverted, so that negative numbers come first.
     private static func append(_ temporal: Temporal, to key: inout [UInt8]) {
@@ -143,6 +155,11 @@ package enum IndexKey {
             key.append(UInt8(remainder >> 8))
             key.append(UInt8(remainder & 0xFF))
         }
+    }
+
+    /// Whether a key is that of a single number with a magnitude below 2^53. Larger ones have longer keys.
+    static func isSmallNumber(_ key: UnsafeRawBufferPointer) -> Bool {
+        key.count == 9 && key[0] == Tag.number && key.loadUnaligned(fromByteOffset: 1, as: UInt64.self) != ordered(.nan)
     }
 
     // MARK: Comparing and hashing

@@ -39,6 +39,7 @@ public struct IndexRange: Sendable {
     /// The range is empty when the bounds are of two kinds, when no property can have such a value, and for points and
     /// durations, which comparisons do not order.
     public static func between(_ lower: Bound?, _ upper: Bound?, after leading: [Value] = []) -> IndexRange {
+        if lower == nil, upper == nil, leading.isEmpty { return .all }
         var prefix: [UInt8] = []
         for value in leading where !IndexKey.append(value, to: &prefix) { return .empty }
         var kind: UInt8?

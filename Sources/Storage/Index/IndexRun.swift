@@ -17,10 +17,12 @@ final class IndexRun: @unchecked Sendable {
     private let damage: StoreDamage
     let chunkCount: Int
     let entryCount: Int
+    /// For each chunk the number of entries before it, and then that of all.
+    let starts: ContiguousArray<Int>
     /// The number of distinct keys. A key with entries in two chunks counts twice.
     let keyCount: Int
-    /// What ``risingIDs`` has found out.
-    private let rising = Mutex<ClosedRange<UInt64>??>(nil)
+    /// What ``areNumbersThatRiseWithIDs`` has found out.
+    private let rises = Mutex<Bool?>(nil)
 
     init(_ rule: SchemaRuleID, _ files: [SegmentFile], damage: StoreDamage) throws(GraphError) {
         self.rule = rule
@@ -39,7 +41,8 @@ final class IndexRun: @unchecked Sendable {
         chunks.initialize(from: list, count: list.count)
         verified = .allocate(capacity: list.count)
         for (number, file) in files.enumerated() { (verified + number).initialize(to: Atomic(file.isVerified)) }
-        entryCount = list.reduce(0) { $0 + $1.entryCount }
+        starts = list.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1.entryCount) }
+        entryCount = starts[list.count]
         keyCount = list.reduce(0) { $0 + $1.keyCount }
     }
 
@@ -197,42 +200,22 @@ final class IndexRun: @unchecked Sendable {
         return end(chunkCount - 1)
     }
 
-    /// The first and the last entity, if each entry has a higher id than the one before. The first call may read all entries.
-    var risingIDs: ClosedRange<UInt64>? {
-        if let known = rising.withLock({ $0 }) { return known }
-        var found: ClosedRange<UInt64>?
-        search: for number in 0..<chunkCount {
+    /// Whether all keys are numbers that a float holds exactly, and each entry has a higher id than the one before. The
+    /// first call may read all entries.
+    var areNumbersThatRiseWithIDs: Bool {
+        if let known = rises.withLock({ $0 }) { return known }
+        // An index has only numbers between two numbers.
+        var found = [start(0), end(chunkCount - 1)].allSatisfy { $0.map(key).map(IndexKey.isSmallNumber) ?? false }
+        var last: UInt64?
+        for number in 0..<chunkCount where found {
             let chunk = self[number]
-            for id in (0..<chunk.entryCount).lazy.map(chunk.id) {
-                guard found.map({ $0.upperBound < id }) ?? true else {
-                    found = nil
-                    break search
-                }
-                found = (found?.lowerBound ?? id)...id
+            found = (0..<chunk.entryCount).lazy.map(chunk.id).allSatisfy { id in
+                defer { last = id }
+                return last.map { $0 < id } ?? true
             }
         }
-        rising.withLock { [found] in $0 = .some(found) }
+        rises.withLock { [found] in $0 = found }
         return found
-    }
-
-    /// The number of entries before a place.
-    func position(of place: Place) -> Int { (0..<place.chunk).reduce(place.entry) { $0 + chunks[$1].entryCount } }
-
-    /// The place that has so many entries before it; nil when there is none.
-    func place(at position: Int) -> Place? {
-        var (number, entry) = (0, position)
-        while number < chunkCount, entry >= chunks[number].entryCount {
-            (number, entry) = (number + 1, entry - chunks[number].entryCount)
-        }
-        guard number < chunkCount, entry >= 0 else { return nil }
-        let chunk = self[number]
-        var (low, high) = (0, chunk.keyCount)
-        while low < high {
-            let middle = (low + high) / 2
-            if chunk.entries(middle).upperBound <= entry { low = middle + 1 } else { high = middle }
-        }
-        let entries = chunk.entries(low)
-        return entries.contains(entry) ? Place(chunk: number, key: low, entry: entry, entries: entries) : nil
     }
 
     @inline(__always)

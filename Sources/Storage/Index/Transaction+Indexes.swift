@@ -3,6 +3,10 @@ public import GraphModel
 /// Remembers how far a scan of an index has come. Use it only within the transaction in which the scan began.
 public struct IndexCursor: Sendable {
     var last: (key: [UInt8], id: UInt64)?
+    /// Instead of `last`, what is left of the range in the run, when the transaction sees no changes to the index.
+    var positions: Range<Int>?
+    /// With `positions`, those of the entries that the last scan has returned.
+    var lastPositions = 0..<0
     var isAtEnd = false
     public init() {}
 }
@@ -204,6 +208,14 @@ extension Transaction {
     ) throws(GraphError) -> Bool {
         if cursor.isAtEnd { return false }
         let index = try readable(id)
+        if let run = index.run, cursor.last == nil, var positions = cursor.positions ?? positions(of: range, in: index)
+        {
+            cursor.lastPositions = positions.take(limit, order)
+            run.appendIDs(at: cursor.lastPositions, order: order, to: &ids)
+            (cursor.positions, cursor.isAtEnd) = (positions, positions.isEmpty)
+            try requireIntact()
+            return !positions.isEmpty
+        }
         var merge = merge(index, range, order, after: cursor.last)
         var left = limit
         var last: (key: UnsafeRawBufferPointer, id: UInt64)?
@@ -222,6 +234,15 @@ extension Transaction {
         return true
     }
 
+    /// Appends the values of the entities that the last scan of an index of one property has returned. The keys lie side by
+    /// side, unlike the entities' own values. It appends fewer or none where the keys do not tell the values: those of
+    /// 1 and 1.0 are the same, for example.
+    package func appendValues(
+        of id: SchemaRuleID, readBy cursor: IndexCursor, order: IndexOrder, to values: inout ContiguousArray<Value>
+    ) {
+        view.schema.index(id)?.run?.appendTexts(at: cursor.lastPositions, order: order, to: &values)
+    }
+
     /// Passes over at most `count` entries at the beginning of a range. Returns nil when it has passed none. Throws like
     /// ``scan(_:_:order:cursor:limit:into:)``.
     ///
@@ -234,13 +255,25 @@ extension Transaction {
         _ id: SchemaRuleID, _ range: IndexRange, order: IndexOrder, count: Int, keepsTiesTogether: Bool,
         isOver: () -> Bool
     ) throws(GraphError) -> (cursor: IndexCursor, count: Int, lastID: UInt64)? {
-        var merge = merge(try readable(id), range, order)
+        let index = try readable(id)
+        var cursor = IndexCursor()
+        if let run = index.run, var positions = positions(of: range, in: index) {
+            let skipped = run.skip(count, of: &positions, order: order, keepsTiesTogether: keepsTiesTogether)
+            try requireIntact()
+            cursor.positions = positions
+            return skipped.map { (cursor, $0.count, $0.lastID) }
+        }
+        var merge = merge(index, range, order)
         let skipped = merge.skip(count, keepsTiesTogether: keepsTiesTogether, isOver: isOver)
         try requireIntact()
         guard let (count, last) = skipped else { return nil }
-        var cursor = IndexCursor()
         cursor.last = (Array(last.key), last.id)
         return (cursor, count, last.id)
+    }
+
+    /// The positions of a range in the run of an index; nil unless the run has all that this transaction can ever see.
+    private func positions(of range: IndexRange, in index: IndexView) -> Range<Int>? {
+        isReadOnly && index.isMerged ? index.run?.positions(of: range) : nil
     }
 
     func merge(

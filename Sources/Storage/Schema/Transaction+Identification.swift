@@ -27,17 +27,9 @@ extension Transaction {
     package func risesWithIDs(_ key: TokenID, label: TokenID) -> Bool {
         guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index), index.isMerged,
             index.rule.kind == .uniqueness, index.rule.state == .online,
-            index.run?.entryCount == nodeCount(label: label),
-            let ids = index.run?.risingIDs
+            let run = index.run, run.entryCount == nodeCount(label: label)
         else { return false }
-        // An index has only numbers between two numbers.
-        return [ids.lowerBound, ids.upperBound].allSatisfy {
-            if case .integer(let integer)? = property(key, ofNode: NodeID($0)) {
-                integer.magnitude < 1 << 53
-            } else {
-                false
-            }
-        }
+        return run.areNumbersThatRiseWithIDs
     }
 
     /// Whether an index of one property is known to have every node of its label. Never in a write transaction.

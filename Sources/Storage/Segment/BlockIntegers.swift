@@ -95,6 +95,12 @@ struct BlockIntegers {
         return start &+ Self.load(bits + offset(block), place, width(block))
     }
 
+    /// Where the directory describes the block of a value.
+    @inline(__always)
+    func addressOfBlock(of index: Int) -> UnsafeRawPointer {
+        directory + (index >> Self.blockShift) &* Self.entryByteCount
+    }
+
     /// Where the bits of a value begin.
     @inline(__always)
     func address(of index: Int) -> UnsafeRawPointer {

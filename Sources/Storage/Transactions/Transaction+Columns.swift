@@ -73,6 +73,11 @@ extension Transaction {
         for layer in view.layers { layer.prefetchVersions(ids, at: at) }
     }
 
+    /// Starts loading a property of a few nodes from their segments.
+    package func prefetch(_ key: TokenID, ofNodes ids: ContiguousArray<UInt64>) {
+        ids.withUnsafeBufferPointer { base.prefetch(key, ofNodes: $0) }
+    }
+
     /// The highest code that ``readCodes(_:of:areNodes:into:)`` gives for a property, and a number that stays the same as
     /// long as the codes mean the same.
     package func codes(_ key: TokenID, ofNodes: Bool) -> (count: Int, generation: UInt32) {
