@@ -12,7 +12,11 @@ struct BareHTTPCommand: AsyncParsableCommand {
     @Option(help: "Length of the body.")
     var bytes = 1500
 
+    @Option(help: "Before each answer, another thread appends 256 bytes to a file in this directory and syncs them.")
+    var syncsIn: String?
+
     func run() async throws {
+        let disk = try syncsIn.map(SyncingThread.init)
         let body = ByteBuffer(string: "{\"data\": \"" + String(repeating: "x", count: max(0, bytes - 12)) + "\"}")
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(ChannelOptions.backlog, value: 1024)
@@ -20,7 +24,7 @@ struct BareHTTPCommand: AsyncParsableCommand {
                 channel.eventLoop.makeCompletedFuture {
                     let pipeline = channel.pipeline.syncOperations
                     try pipeline.configureHTTPServerPipeline()
-                    try pipeline.addHandler(StaticAnswer(body))
+                    try pipeline.addHandler(StaticAnswer(body, disk))
                 }
             }
             .bind(host: "127.0.0.1", port: 0).get()
@@ -29,16 +33,39 @@ struct BareHTTPCommand: AsyncParsableCommand {
     }
 }
 
+/// The least that a server does for a durable write whose event loop must not wait.
+private final class SyncingThread: Sendable {
+    private let thread = NIOThreadPool(numberOfThreads: 1)
+    private let disk: Monitor<DiskRate>
+
+    init(directory: String) throws {
+        disk = Monitor(try DiskRate(directory: directory))
+        thread.start()
+    }
+
+    func sync(for eventLoop: any EventLoop) -> EventLoopFuture<Void> {
+        thread.runIfActive(eventLoop: eventLoop) { [disk] in try disk.withLock { try $0.appendAndSync() } }
+    }
+}
+
 private final class StaticAnswer: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
     private let body: ByteBuffer
+    private let disk: SyncingThread?
 
-    init(_ body: ByteBuffer) { self.body = body }
+    init(_ body: ByteBuffer, _ disk: SyncingThread?) { (self.body, self.disk) = (body, disk) }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard case .end = unwrapInboundIn(data) else { return }
+        guard let disk else { return answer(context) }
+        disk.sync(for: context.eventLoop).assumeIsolated().whenComplete { outcome in
+            if case .success = outcome { self.answer(context) } else { context.close(promise: nil) }
+        }
+    }
+
+    private func answer(_ context: ChannelHandlerContext) {
         let fields: HTTPHeaders = ["Content-Type": "application/json", "Content-Length": "\(body.readableBytes)"]
         context.write(
             wrapOutboundOut(.head(HTTPResponseHead(version: .http1_1, status: .ok, headers: fields))), promise: nil)

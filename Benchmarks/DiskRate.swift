@@ -24,6 +24,7 @@ struct SyncRateCommand: ParsableCommand {
 struct DiskRate {
     private let fileSystem = POSIXFileSystem()
     private let file: any File
+    private let record = [UInt8](repeating: 7, count: 256)
     private var offset: UInt64 = 0
     private var allocated: UInt64 = 0
     private static let step: UInt64 = 4 << 20
@@ -32,20 +33,23 @@ struct DiskRate {
         file = try fileSystem.open(directory + "/sync-rate", .createEmpty)
     }
 
+    mutating func appendAndSync() throws {
+        if offset + 256 > allocated {
+            allocated += Self.step
+            try file.preallocate(to: allocated)
+        }
+        try file.write(record, at: offset)
+        try file.sync()
+        offset += 256
+    }
+
     /// Syncs per second.
     mutating func measure(seconds: Double) throws -> Double {
-        let record = [UInt8](repeating: 7, count: 256)
         let start = monotonicNanoseconds()
         let end = start + UInt64(seconds * 1e9)
         var count = 0
         while monotonicNanoseconds() < end {
-            if offset + 256 > allocated {
-                allocated += Self.step
-                try file.preallocate(to: allocated)
-            }
-            try file.write(record, at: offset)
-            try file.sync()
-            offset += 256
+            try appendAndSync()
             count += 1
         }
         return Double(count) / (Double(monotonicNanoseconds() - start) / 1e9)

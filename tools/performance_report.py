@@ -101,6 +101,12 @@ def tables(results):
             f"{cell(results, name + ' p50')} | {cell(results, name + ' p99')} | "
             f"{ratio(results, name, 'fdatasync')} | {cell(results, name + ' (commits/sync)')} |"
         )
+    name = "http write bare"
+    lines.append(
+        f"| bare NIO handler, and a thread that only syncs, 1 client | {cell(results, name)} | "
+        f"{cell(results, name + ' p50')} | {cell(results, name + ' p99')} | "
+        f"{ratio(results, name, 'fdatasync beside single')} | |"
+    )
     for kind, text in (("single", "HTTP, one server"), ("cluster", "HTTP, three members")):
         for clients in (1, 32):
             name = f"http write {kind} {clients} clients"
