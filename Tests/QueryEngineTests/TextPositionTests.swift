@@ -6,6 +6,17 @@ import Testing
 
 /// Positions and lengths of texts with characters beyond U+FFFF.
 @Suite struct TextPositionTests {
+    /// A vector counts eight bytes at a time, so the texts have every length and alignment.
+    @Test func sizesOfManyTextsAreTheirCodePoints() throws {
+        let texts = (0..<20).flatMap { count in
+            ["", "ä", "€x", "😀😀😀", "ääääää"].map { String(repeating: "a", count: count) + $0 }
+        }
+        let graph = try Graph()
+        try graph.run("UNWIND $texts AS t CREATE (:P {t: t})", ["texts": .list(texts.map { .string($0) })])
+        try graph.store.checkpoint()
+        #expect(try graph.lines("MATCH (n:P) RETURN size(n.t)") == texts.map { "\($0.unicodeScalars.count)" })
+    }
+
     @Test(
         arguments: [
             ("left('Hi 👋', 4)", "Hi 👋"), ("left('Hi 👋', 3)", "Hi "), ("left('👋👋', 1)", "👋"), ("left('👋', 9)", "👋"),
