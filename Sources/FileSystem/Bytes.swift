@@ -19,7 +19,7 @@ public struct ByteWriter: Sendable {
     }
 
     #if compiler(>=6.3)
-    /// Stores the whole word, and keeps some of its bytes. To append them as a sequence takes four times as long.
+    /// Stores the whole word, and keeps some of its bytes. So no number needs a call of `memmove`.
     @usableFromInline mutating func write(lowest byteCount: Int, of word: UInt64) {
         storage.append(addingCapacity: 8) {
             $0.withUnsafeMutableBufferPointer { bytes, count in

@@ -18,6 +18,26 @@ public enum TextUnit: Sendable {
     }
 }
 
+extension UnsafeRawBufferPointer {
+    /// The number of code points in UTF-8: all bytes but those that begin with the bits 10.
+    @inlinable @inline(__always)
+    package var codePointCount: Int {
+        /// Among the eight bytes from `offset` on, without the first `skipped` ones.
+        func continuationCount(at offset: Int, skipped: Int) -> Int {
+            let word = loadUnaligned(fromByteOffset: offset, as: UInt64.self).littleEndian &>> (8 &* skipped)
+            let ones: UInt64 = 0x0101_0101_0101_0101
+            return Int(truncatingIfNeeded: (((word >> 7) & ~(word >> 6) & ones) &* ones) >> 56)
+        }
+        guard count >= 8 else { return reduce(0) { $0 &+ (UTF8.isContinuation($1) ? 0 : 1) } }
+        var (result, offset) = (count, 0)
+        while offset &+ 8 < count {
+            result &-= continuationCount(at: offset, skipped: 0)
+            offset &+= 8
+        }
+        return result &- continuationCount(at: count &- 8, skipped: offset &+ 8 &- count)
+    }
+}
+
 extension String {
     /// The length of the text in this unit. O(1) for ASCII.
     package func count(by unit: TextUnit) -> Int {
@@ -25,11 +45,7 @@ extension String {
         // A text with as many bytes as UTF-16 units is ASCII.
         if unit == .utf16 || unitCount == utf8.count { return unitCount }
         var text = self
-        return text.withUTF8 { bytes in
-            var count = 0
-            for byte in bytes where byte & 0xC0 != 0x80 { count += 1 }
-            return count
-        }
+        return text.withUTF8 { UnsafeRawBufferPointer($0).codePointCount }
     }
 
     /// The part of the text that begins after `start` units and is `length` units long, or shorter where the text ends.

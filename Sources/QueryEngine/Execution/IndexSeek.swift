@@ -38,7 +38,7 @@ private final class IndexSeekOperator: BatchingOperator {
     private var literalRange: (range: IndexRange, isExact: Bool)?
     private let column: Int
     private let leadingValues: [Evaluator]
-    private let isEqual: Bool
+    private var isEqual: Bool { if case .equal = probe { true } else { false } }
     private var index: SchemaRuleID?
     /// The keys of the index.
     private var tokens: [TokenID]
@@ -69,7 +69,6 @@ private final class IndexSeekOperator: BatchingOperator {
         skippedCount = plan.seek.skipped?.evaluate
         hasLiteralRange = plan.seek.hasLiteralRange
         tokens = plan.keys.map { _ in noToken }
-        if case .equal = plan.seek.probe { isEqual = true } else { isEqual = false }
         super.init(frame, next: next, carried: plan.carried, produced: [plan.seek.slot])
     }
 
@@ -209,7 +208,7 @@ private final class IndexSeekOperator: BatchingOperator {
         var hasMore = true
         let order = plan.seek.order
         let limitMaximum = max(frame.batchRowCount, 64)
-        if isExact, skippedCount != nil { try skip(range, in: index, &cursor) }
+        if isExact, let skippedCount { try skip(skippedCount, of: range, in: index, &cursor) }
         // One row more than is wanted shows whether the next one has another value.
         let wanted = addSaturating(wantedRowCount() - frame.skippedInIndexCount, mayReorderTies ? 1 : 0)
         var limit = order == nil ? limitMaximum : max(1, min(wanted, limitMaximum))
@@ -237,9 +236,10 @@ private final class IndexSeekOperator: BatchingOperator {
     }
 
     /// Moves the cursor past the rows that SKIP leaves out, as far as the index can tell which these are.
-    private func skip(_ range: IndexRange, in index: SchemaRuleID, _ cursor: inout IndexCursor) throws(GraphError) {
-        guard let skippedCount, let order = plan.seek.order, let count = try? frame.rowCount(skippedCount, "SKIP")
-        else { return }
+    private func skip(
+        _ number: Evaluator, of range: IndexRange, in index: SchemaRuleID, _ cursor: inout IndexCursor
+    ) throws(GraphError) {
+        guard let order = plan.seek.order, let count = try? frame.rowCount(number, "SKIP") else { return }
         let skipped = try frame.transaction.skip(
             index, range, order: order, count: count, keepsTiesTogether: mayReorderTies
         ) { frame.control.isOver }

@@ -220,9 +220,7 @@ final class TestedPathSearch {
                 if distances[neighbour] != nil || !frontier.isEmpty { mayGoOn = true }
                 continue
             }
-            // Without a condition on the whole path each step leads nearer to the end, so no relationship can come
-            // twice.
-            if !tests.whole.isEmpty, path.contains(relationship) { continue }
+            if path.contains(relationship) { continue }
             if try passes(relationship: relationship) { result.append((neighbour, relationship)) }
         }
         return result

@@ -36,7 +36,7 @@ extension Clause {
     fileprivate var namesAllThatItUses: Bool {
         switch kind {
         case .match, .filter: true
-        case .with(let projection), .return(let projection): !projection.includesAll
+        case .with, .return: !includesAll
         default: false
         }
     }

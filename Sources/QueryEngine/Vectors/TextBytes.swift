@@ -102,22 +102,6 @@ extension UnsafeRawBufferPointer {
         return nil
     }
 
-    /// The number of code points: all bytes but those that begin with the bits 10.
-    @inline(__always) var characterCount: Int {
-        func continuationCount(_ word: UInt64) -> Int {
-            let ones: UInt64 = 0x0101_0101_0101_0101
-            return Int(truncatingIfNeeded: (((word >> 7) & ~(word >> 6) & ones) &* ones) >> 56)
-        }
-        guard count >= 8 else { return reduce(0) { $0 &+ (UTF8.isContinuation($1) ? 0 : 1) } }
-        var (result, offset) = (count, 0)
-        while offset &+ 8 < count {
-            result &-= continuationCount(word(offset))
-            offset &+= 8
-        }
-        // The shift drops the bytes that the loop has seen.
-        return result &- continuationCount(lastWord.littleEndian &>> (8 &* (offset &+ 8 &- count)))
-    }
-
     /// Where the text goes on after so many characters, or its end.
     func offset(ofCharacter number: Int, from start: Int) -> Int {
         var left = number

@@ -95,7 +95,7 @@ extension Vector {
         let (x, numbers) = (a.cells, a.numbers)
         switch function {
         case .size where a.kind == .text:
-            produce(.integer, x.count) { Int64(x.text($0).characterCount) }
+            produce(.integer, x.count) { Int64(x.text($0).codePointCount) }
         case .tolower: guard changeCase(a, toUpper: false) else { return false }
         case .toupper: guard changeCase(a, toUpper: true) else { return false }
         case .abs where a.kind == .float: produce(floats: x.count) { abs(x.float($0)) }

@@ -15,7 +15,7 @@ struct TokenTable: Sendable {
 
     func count(_ kind: TokenKind) -> Int { names[Int(kind.rawValue)].count }
 
-    /// To compare a name with so many others takes less time than to hash it.
+    /// So many names are compared one by one. The dictionary needs an array for each key that it looks up.
     private static let searchedCountMaximum = 16
 
     func token(_ kind: TokenKind, _ name: String) -> TokenID? {

@@ -212,7 +212,7 @@ extension Transaction {
         {
             cursor.lastPositions = positions.take(limit, order)
             run.appendIDs(at: cursor.lastPositions, order: order, to: &ids)
-            (cursor.positions, cursor.isAtEnd) = (positions, positions.isEmpty)
+            cursor.positions = positions
             try requireIntact()
             return !positions.isEmpty
         }

@@ -43,8 +43,8 @@ final class EntityVersion: Sendable {
 /// Nothing is freed before the whole overlay is. That happens when a checkpoint has merged it and the last snapshot
 /// that reads it has ended.
 final class Overlay: @unchecked Sendable {
-    // Safety: only the thread that holds `Store.applying` touches the variables. Everything
-    // that readers reach is immutable or atomic, and published by a releasing store.
+    // Safety: only the thread that holds `Store.applying` touches the variables. Everything that readers reach is
+    // immutable or atomic, and published by a releasing store.
     private var arena = Arena()
     private var versions: [EntityVersion] = []
     private var valueByteCount = 0
