@@ -168,6 +168,19 @@ LOOP(MartletBounds, bounds, (const int64_t *words, ptrdiff_t count), words, coun
     return (MartletBounds){least, greatest};
 }
 
+LOOP(MartletBlockBounds, block_bounds, (const uint64_t *words, ptrdiff_t count), words, count) {
+    uint64_t least = UINT64_MAX, greatest = 0;
+    int64_t least_rest = INT64_MAX, greatest_rest = INT64_MIN;
+    EACH(row) {
+        int64_t rest = (int64_t)(words[row] - (uint64_t)row);
+        least = words[row] < least ? words[row] : least;
+        greatest = words[row] > greatest ? words[row] : greatest;
+        least_rest = rest < least_rest ? rest : least_rest;
+        greatest_rest = rest > greatest_rest ? rest : greatest_rest;
+    }
+    return (MartletBlockBounds){least, greatest, least_rest, greatest_rest};
+}
+
 LOOP(bool, make_floats, (const int64_t *integers, ptrdiff_t count, int64_t *restrict out), integers, count, out) {
     // Floats from 2^52 to 2^53 are one apart, so an integer can be added to the bits of the one in the middle.
     uint64_t middle = UINT64_C(0x4338000000000000), differences = 0;

@@ -74,6 +74,10 @@ import Testing
             a[row] = edge
             let bounds = martlet_bounds(a, count)
             #expect(bounds.least == a.min() && bounds.greatest == a.max() && martlet_sum(a, count) == a.reduce(0, &+))
+            let (words, rests) = (a.map(UInt64.init(bitPattern:)), zip(a, 0...).map { $0 &- $1 })
+            let block = martlet_block_bounds(words, count)
+            #expect(block.least == words.min() && block.greatest == words.max())
+            #expect(block.least_rest == rests.min() && block.greatest_rest == rests.max())
             var fits = false
             let floats = written(count) { fits = martlet_make_floats(a, count, $0) }
             #expect(fits == (edge.magnitude <= 1 << 53))

@@ -68,6 +68,15 @@ typedef struct {
 /// Without words, `least` is the greatest integer and `greatest` the least.
 MartletBounds martlet_bounds(const int64_t *words, ptrdiff_t count);
 
+typedef struct {
+    uint64_t least, greatest;
+    /// Of each word less its place.
+    int64_t least_rest, greatest_rest;
+} MartletBlockBounds;
+
+/// What decides in how many bits the words can be stored.
+MartletBlockBounds martlet_block_bounds(const uint64_t *words, ptrdiff_t count);
+
 /// Writes each integer as a float. Returns false when one is further from 0 than 2^53, so that it might be rounded.
 bool martlet_make_floats(const int64_t *integers, ptrdiff_t count, int64_t *out);
 

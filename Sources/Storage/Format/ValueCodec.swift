@@ -20,16 +20,18 @@ package import GraphModel
 /// | 13 | duration: `Int64` months, days, seconds, `Int32` nanoseconds |
 /// | 14 | point: `UInt32` SRID, two or three `Double` as in 4 |
 package enum ValueCodec {
+    static let integerTag: UInt8 = 3
+    static let floatTag: UInt8 = 4
     static let stringTag: UInt8 = 5
 
     package static func encode(_ value: Value, into writer: inout ByteWriter) {
         switch value {
         case .boolean(let flag): writer.write(UInt8(flag ? 2 : 1))
         case .integer(let number):
-            writer.write(UInt8(3))
+            writer.write(integerTag)
             writer.write(number)
         case .float(let number):
-            writer.write(UInt8(4))
+            writer.write(floatTag)
             writer.write(number.bitPattern)
         case .string(let string):
             writer.write(stringTag)

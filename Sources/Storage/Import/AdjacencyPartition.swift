@@ -5,23 +5,22 @@ internal import GraphModel
 /// pass of the external sort that an import uses: it distributes relationships to partitions. ``SortedAdjacency`` is
 /// the second pass.
 ///
-/// Entries are packed into 32-bit words. The words are in chunks, which are held in memory or written to a temporary
-/// file. An entry has two words:
-/// - The upper bits of the first word are the node's place in the partition, the lower bits the distance from the id of
-///   the relationship before.
-/// - The second word is the node at the other end.
+/// An entry is a word of 64 bits. The words are in chunks, which are held in memory or written to a temporary file.
+/// - The upper half is the node at the other end.
+/// - In the lower half, the upper bits are the node's place in the partition, and the lower bits the distance from the
+///   id of the relationship before.
 ///
-/// The two highest distances are marks. `longMark` says that the real distance follows in two more words. `typeMark`
-/// says that this is no entry: the second word is the type of the entries that follow.
+/// The two highest distances are marks. `longMark` says that the real distance is the next word. `typeMark` says that
+/// this is no entry: the upper half is the type of the entries that follow.
 struct AdjacencyPartition: Sendable {
     enum Chunk: Sendable {
-        case memory(ContiguousArray<UInt32>)
+        case memory(ContiguousArray<UInt64>)
         case spilled(SpillFile.Part)
     }
     private(set) var chunks: [Chunk] = []
     private(set) var entryCount = 0
     private(set) var hasManyTypes = false
-    fileprivate var open: ContiguousArray<UInt32> = []
+    fileprivate var open: ContiguousArray<UInt64> = []
     private var last: UInt64 = 0
     private var type: TokenID?
 
@@ -34,20 +33,13 @@ struct AdjacencyPartition: Sendable {
         if type != self.type {
             hasManyTypes = self.type != nil
             self.type = type
-            open.append(shape.typeMark)
-            open.append(type)
+            open.append(UInt64(type) << 32 | UInt64(shape.typeMark))
         }
         let distance = relationship &- last
         last = relationship
-        if distance < UInt64(shape.longMark) {
-            open.append(place << shape.distanceBits | UInt32(truncatingIfNeeded: distance))
-            open.append(neighbour)
-        } else {
-            open.append(place << shape.distanceBits | shape.longMark)
-            open.append(neighbour)
-            open.append(UInt32(truncatingIfNeeded: distance))
-            open.append(UInt32(truncatingIfNeeded: distance >> 32))
-        }
+        open.append(
+            UInt64(neighbour) << 32 | UInt64(place &<< shape.distanceBits) | min(distance, UInt64(shape.longMark)))
+        if distance >= shape.longMark { open.append(distance) }
         entryCount += 1
         return open.count >= shape.chunkWordCount
     }
@@ -67,7 +59,7 @@ struct AdjacencyPartition: Sendable {
         } else {
             chunks.append(.memory(open))
             open = []
-            open.reserveCapacity(shape.chunkWordCount + 6)
+            open.reserveCapacity(shape.chunkWordCount + 3)
         }
     }
 
@@ -81,11 +73,13 @@ struct AdjacencyPartitions: Sendable {
         /// A partition has `1 << nodeBits` nodes.
         let nodeBits: UInt32
         let chunkWordCount: Int
-        var distanceBits: UInt32 { 32 - nodeBits }
-        var typeMark: UInt32 { 1 << distanceBits - 1 }
-        var longMark: UInt32 { typeMark - 1 }
-        @inline(__always) func partition(_ node: UInt32) -> Int { Int(node >> nodeBits) }
-        @inline(__always) func place(_ node: UInt32) -> UInt32 { node & (1 << nodeBits - 1) }
+        var distanceBits: UInt32 { 32 &- nodeBits }
+        var typeMark: UInt32 { .max &>> nodeBits }
+        var longMark: UInt32 { typeMark &- 1 }
+        @inline(__always) func partition(_ node: UInt32) -> Int { Int(node &>> nodeBits) }
+        @inline(__always) func place(_ node: UInt32) -> UInt32 { node & (1 &<< nodeBits &- 1) }
+        @inline(__always) func place(ofEntry word: UInt64) -> Int { Int((word & 0xFFFF_FFFF) &>> distanceBits) }
+        @inline(__always) func distance(ofEntry word: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: word) & typeMark }
     }
     private static let partitionCountWanted = 512
 
@@ -101,12 +95,12 @@ struct AdjacencyPartitions: Sendable {
         while (nodeCount - 1) >> Int(bits) >= Self.partitionCountWanted { bits += 1 }
         let count = nodeCount == 0 ? 0 : (nodeCount - 1) >> Int(bits) + 1
         // A quarter of the memory is for the chunks that are still open.
-        let wordCount = byteCountMaximum / 4 / max(2 * count, 1) / 4
-        shape = Shape(nodeBits: bits, chunkWordCount: min(max(wordCount, 256), 16384))
+        let wordCount = byteCountMaximum / 4 / max(2 * count, 1) / 8
+        shape = Shape(nodeBits: bits, chunkWordCount: min(max(wordCount, 128), 8192))
         outgoing = ContiguousArray(repeating: AdjacencyPartition(), count: count)
         incoming = outgoing
         self.file = file
-        heldByteCountMaximum = byteCountMaximum - 2 * count * shape.chunkWordCount * 4
+        heldByteCountMaximum = byteCountMaximum - 2 * count * shape.chunkWordCount * 8
     }
 
     var count: Int { outgoing.count }
@@ -122,8 +116,8 @@ struct AdjacencyPartitions: Sendable {
     }
 
     private mutating func endChunk(isIncoming: Bool, _ index: Int) throws(FileError) {
-        let spills = heldByteCount + shape.chunkWordCount * 4 > heldByteCountMaximum
-        if !spills { heldByteCount += shape.chunkWordCount * 4 }
+        let spills = heldByteCount + shape.chunkWordCount * 8 > heldByteCountMaximum
+        if !spills { heldByteCount += shape.chunkWordCount * 8 }
         if isIncoming {
             try incoming[index].endChunk(shape, spillingTo: &file, spills: spills)
         } else {
@@ -157,109 +151,5 @@ struct AdjacencyPartitions: Sendable {
         outgoing = []
         incoming = []
         try file.remove()
-    }
-}
-
-/// Relationships of a partition in one direction, sorted by node, then by type and relationship id. This is the second
-/// pass of the external sort: a counting sort.
-struct SortedAdjacency {
-    /// For each node of the partition the index of its first entry, and at the end the number of all entries.
-    let starts: ContiguousArray<Int>
-    let neighbours: ContiguousArray<UInt32>
-    let relationships: ContiguousArray<UInt64>
-    /// The type of each entry. Empty when all have ``onlyType``.
-    let types: ContiguousArray<TokenID>
-    let onlyType: TokenID
-
-    init(
-        _ partition: consuming AdjacencyPartition, nodeCount: Int, _ shape: AdjacencyPartitions.Shape, _ file: SpillFile
-    ) throws(FileError) {
-        let count = partition.entryCount
-        // Each node's entries are counted two places further on. After the sums are made, `starts[node + 1]` is the
-        // place for the node's next entry. When all entries are in place, `starts[node]` is where the node's entries
-        // begin.
-        var starts = ContiguousArray(repeating: 0, count: nodeCount + 2)
-        var buffer: ContiguousArray<UInt32> = []
-        for chunk in partition.chunks {
-            try Self.withWords(chunk, file, &buffer) { words in
-                var index = 0
-                while index < words.count {
-                    let distance = words[index] & shape.typeMark
-                    if distance != shape.typeMark { starts[Int(words[index] >> shape.distanceBits) + 2] += 1 }
-                    index += distance == shape.longMark ? 4 : 2
-                }
-            }
-        }
-        for node in 1..<starts.count { starts[node] += starts[node - 1] }
-        var neighbours = ContiguousArray<UInt32>(repeating: 0, count: count)
-        var relationships = ContiguousArray<UInt64>(repeating: 0, count: count)
-        var types = ContiguousArray<TokenID>(repeating: 0, count: partition.hasManyTypes ? count : 0)
-        var type: TokenID = 0
-        var relationship: UInt64 = 0
-        for chunk in partition.chunks {
-            try Self.withWords(chunk, file, &buffer) { words in
-                var index = 0
-                while index < words.count {
-                    let word = words[index]
-                    let distance = word & shape.typeMark
-                    if distance == shape.typeMark {
-                        type = words[index + 1]
-                        index += 2
-                        continue
-                    }
-                    let node = Int(word >> shape.distanceBits) + 1
-                    let place = starts[node]
-                    starts[node] = place + 1
-                    neighbours[place] = words[index + 1]
-                    if distance == shape.longMark {
-                        relationship += UInt64(words[index + 2]) | UInt64(words[index + 3]) << 32
-                        index += 4
-                    } else {
-                        relationship += UInt64(distance)
-                        index += 2
-                    }
-                    relationships[place] = relationship
-                    if !types.isEmpty { types[place] = type }
-                }
-            }
-        }
-        self.starts = starts
-        self.neighbours = neighbours
-        self.relationships = relationships
-        self.types = types
-        onlyType = type
-    }
-
-    private static func withWords(
-        _ chunk: AdjacencyPartition.Chunk, _ file: SpillFile, _ buffer: inout ContiguousArray<UInt32>,
-        _ body: (UnsafeBufferPointer<UInt32>) -> Void
-    ) throws(FileError) {
-        switch chunk {
-        case .memory(let words): words.withUnsafeBufferPointer(body)
-        case .spilled(let part):
-            let count = part.byteCount / 4
-            if buffer.count < count { buffer = ContiguousArray(repeating: 0, count: count) }
-            var failure: FileError?
-            buffer.withUnsafeMutableBytes { bytes in
-                do throws(FileError) {
-                    try file.read(part, into: UnsafeMutableRawBufferPointer(rebasing: bytes[..<part.byteCount]))
-                } catch { failure = error }
-            }
-            if let failure { throw failure }
-            buffer.withUnsafeBufferPointer { body(UnsafeBufferPointer(rebasing: $0[..<count])) }
-        }
-    }
-
-    /// Adds a node's entries to a segment that is being built.
-    func add(_ node: Int, to builder: inout AdjacencyBuilder) {
-        let range = starts[node]..<starts[node + 1]
-        if range.isEmpty { return }
-        let first = types.isEmpty ? onlyType : types[range.lowerBound]
-        if types.isEmpty || range.allSatisfy({ types[$0] == first }) {
-            return builder.add(type: first, neighbours: neighbours[range], relationships: relationships[range])
-        }
-        for place in range.sorted(by: { (types[$0], $0) < (types[$1], $1) }) {
-            builder.add(type: types[place], neighbour: UInt64(neighbours[place]), relationship: relationships[place])
-        }
     }
 }

@@ -118,16 +118,11 @@ extension BulkImporter {
             var builder = NodeSegmentBuilder(firstID: UInt64(firstNode + first), expectedCount: count)
             builder.outgoing.reserve(entryCount: outgoing.starts[first + count] - outgoing.starts[first])
             builder.incoming.reserve(entryCount: incoming.starts[first + count] - incoming.starts[first])
-            var node = first
             let rows = try ImportedRows.bytes(part, plan.rowFile)
             do throws(MalformedBytes) {
-                try ImportedRows.forEach(rows) { labelSet, properties in
-                    defer { node += 1 }
-                    guard let labelSet else { return builder.addAbsent() }
-                    builder.addEntity(labels: plan.labelSets[labelSet], properties: properties)
-                    outgoing.add(node, to: &builder.outgoing)
-                    incoming.add(node, to: &builder.incoming)
-                    builder.endNode()
+                try ImportedRows.add(rows, labelSets: plan.labelSets, to: &builder) { slot, builder in
+                    outgoing.add(first + slot, to: &builder.outgoing)
+                    incoming.add(first + slot, to: &builder.incoming)
                 }
             } catch {
                 throw FileError(.io, operation: "read", path: plan.rowFile.path, detail: error.description)

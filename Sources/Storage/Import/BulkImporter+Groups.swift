@@ -13,6 +13,8 @@ struct ImportGroup {
     let properties: [(column: Int, key: TokenID)]
     /// For each column of single numbers their usual form.
     let plainNumbers: [ImportColumn.PlainNumber?]
+    /// For each column whether a field of ASCII is its value as it stands.
+    let arePlainTexts: [Bool]
     /// The first rows. They were read together with the header, which is row 0.
     let first: CSVBatch
 }
@@ -47,7 +49,9 @@ extension BulkImporter {
             return ImportGroup(
                 paths: input.paths, reader: reader, columns: columns,
                 nameless: columns.indices.filter { columns[$0].isNameless }, properties: properties,
-                plainNumbers: columns.map { $0.plainNumber(rules) }, first: first)
+                plainNumbers: columns.map { $0.plainNumber(rules) },
+                arePlainTexts: columns.map { $0.kind == .string && !$0.isArray && !rules.hasOwnNullValues },
+                first: first)
         } catch {
             reader.stop()
             throw error

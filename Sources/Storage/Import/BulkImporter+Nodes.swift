@@ -86,6 +86,13 @@ extension BulkImporter {
                 if let number = group.plainNumbers[column]?.value(field.bytes) {
                     scratch.write(key)
                     ValueCodec.encode(number, into: &scratch)
+                } else if group.arePlainTexts[column], field.isASCII {
+                    let text = column == roles.id ? field.name : field.bytes
+                    // These are the bytes that `append` would write, but no string is made first.
+                    scratch.write(key)
+                    scratch.write(ValueCodec.stringTag)
+                    scratch.write(UInt32(text.count))
+                    scratch.write(raw: text)
                 } else if try !append(field, group.columns[column], key, to: &scratch) {
                     continue
                 }
@@ -144,19 +151,9 @@ extension BulkImporter {
     }
 
     /// Encodes a property. Returns false when the field has no value.
-    @inline(__always)
     private func append(
         _ field: CSVField, _ column: ImportColumn, _ key: TokenID, to writer: inout ByteWriter
     ) throws(BadField) -> Bool {
-        if column.kind == .string, !column.isArray, field.isASCII, !rules.hasOwnNullValues {
-            let text = column.isProperty ? field.bytes : field.name
-            // Writes the same bytes as the general way below, without making a string first.
-            writer.write(key)
-            writer.write(ValueCodec.stringTag)
-            writer.write(UInt32(text.count))
-            writer.write(raw: text)
-            return true
-        }
         guard let value = try column.value(field, arraySeparator: options.arraySeparator, rules) else {
             if !field.name.isEmpty { statistics.nullFieldCount += 1 }
             return false

@@ -1,137 +1,6 @@
 internal import FileSystem
 internal import GraphModel
 
-/// The state of an import while it reads relationships. It is a struct, so that the loop over rows touches no object.
-struct RelationshipStage {
-    var partitions: AdjacencyPartitions
-    let writer: RelationshipSegmentWriter
-    /// A power of two.
-    let rangeLength: Int
-    var builder: RelationshipSegmentBuilder?
-    /// The next id.
-    var count = 0
-    var propertyCount = 0
-    /// Those of the next relationship. One array serves all rows.
-    var properties: [Property] = []
-    /// The type of the latest relationships, and how many of them are not in the counts yet.
-    var type: TokenID = 0
-    var typeCount = 0
-
-    @inline(__always)
-    mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
-        throws(FileError)
-    {
-        if count & (rangeLength - 1) == 0 { try beginRange() }
-        builder?.add(type: type, start: UInt64(start), end: UInt64(end), properties: properties)
-        try partitions.add(type, start, end, UInt64(count))
-        count += 1
-        propertyCount += properties.count
-        if type != self.type { endType(type, &counts) }
-        typeCount += 1
-    }
-
-    /// Leaves out the next id.
-    mutating func addAbsent() throws(FileError) {
-        if count & (rangeLength - 1) == 0 { try beginRange() }
-        builder?.addAbsent()
-        count += 1
-    }
-
-    private mutating func beginRange() throws(FileError) {
-        try endRange()
-        builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength)
-    }
-
-    mutating func endType(_ next: TokenID, _ counts: inout Counts) {
-        if typeCount > 0 { counts.add(typeCount, type: type) }
-        counts.relationships += typeCount
-        type = next
-        typeCount = 0
-    }
-
-    /// Gives the range that is being filled to the thread that writes segments.
-    mutating func endRange() throws(FileError) {
-        guard let full = builder else { return }
-        builder = nil
-        try writer.add(full, range: UInt64((count - 1) / rangeLength))
-    }
-}
-
-/// Writes segments of relationships on its own thread. While one is being written, only one more can wait; then the
-/// importer waits.
-final class RelationshipSegmentWriter: Sendable {
-    private struct State {
-        var waiting: (builder: RelationshipSegmentBuilder, range: UInt64)?
-        var references: [Manifest.SegmentReference] = []
-        var failure: FileError?
-        var isEnding = false
-        var hasEnded = false
-    }
-    private enum Work {
-        case write(RelationshipSegmentBuilder, UInt64)
-        case end
-    }
-    private let state: Monitor<State>
-    private let thread: DedicatedThread
-
-    init(_ directory: String, _ fileSystem: any FileSystem) {
-        let state = Monitor(State())
-        self.state = state
-        thread = DedicatedThread(name: "import-write") {
-            while true {
-                let work: Work? = state.wait { state -> Work? in
-                    if let (builder, range) = state.waiting {
-                        state.waiting = nil
-                        return .write(builder, range)
-                    }
-                    return state.isEnding ? .end : nil
-                }
-                state.signal()
-                guard case .write(let builder, let range) = work else { break }
-                let bytes = builder.finish(transactionID: TransactionID(1))
-                let name = Manifest.segmentName(.relationships, range: range, generation: 1)
-                do throws(FileError) {
-                    try Store.writeNewFile(directory + "/" + name, bytes, fileSystem)
-                    state.withLock {
-                        $0.references.append(.init(range: range, name: name, byteCount: UInt64(bytes.count)))
-                    }
-                } catch {
-                    state.withLock { $0.failure = error }
-                }
-            }
-        }
-    }
-
-    func add(_ builder: RelationshipSegmentBuilder, range: UInt64) throws(FileError) {
-        let failure: FileError?? = state.wait { state -> FileError?? in
-            if let failure = state.failure { return .some(failure) }
-            if state.waiting != nil { return nil }
-            state.waiting = (builder, range)
-            return .some(nil)
-        }
-        state.signal()
-        if let failure = failure ?? nil { throw failure }
-    }
-
-    /// Waits until everything is written, and returns the segments.
-    func finish() throws(FileError) -> [Manifest.SegmentReference] {
-        stop()
-        let (references, failure) = state.withLock { ($0.references, $0.failure) }
-        if let failure { throw failure }
-        return references
-    }
-
-    /// Ends the thread after it has written what is waiting. It may be called more than once.
-    func stop() {
-        let isFirst = state.withLock { state in
-            defer { (state.isEnding, state.hasEnded) = (true, true) }
-            return !state.hasEnded
-        }
-        state.signal()
-        if isFirst { thread.join() }
-    }
-}
-
 extension BulkImporter {
     func makeRelationshipStage() throws(GraphError) -> RelationshipStage {
         // Ids and nodes are in memory already. The partitions get the rest.
@@ -203,33 +72,40 @@ extension BulkImporter {
         var counts = self.counts
         defer { self.counts = counts }
         var types = RelationshipTypeCache()
-        let lookUp = { @Sendable (batch: CSVBatch) in batch.ends((roles.start, starts), (roles.end, ends)) }
+        let lookUp = { @Sendable (batch: CSVBatch) in (batch.nodes(roles.start, starts), batch.nodes(roles.end, ends)) }
         group.reader.prepareBatches { $0.ends = lookUp($0) }
         try forEachBatch(group, stage: "relationships", rowCount: { stage.count }) {
             batch, firstRow throws(GraphError) in
-            var malformed = batch.malformed[...]
-            let nodes = batch.ends.isEmpty ? lookUp(batch) : batch.ends
-            try batch.withBytes { bytes throws(GraphError) in
-                for row in firstRow..<batch.rowCount {
-                    if let next = malformed.first, next.row <= row {
-                        malformed.removeFirst()
-                        if next.row == row { continue }
-                    }
-                    if let problem = try add(
-                        row, of: batch, bytes, group, roles, fileType, nodes[row], &types, &stage, &counts)
-                    {
-                        try bad(group.paths[batch.file], batch.lines[row], problem)
+            var malformed = batch.malformed[...].drop { $0.row < firstRow }
+            var plain = PlainRelationships(batch, nodes: batch.ends ?? lookUp(batch), group)
+            plain.readTypes(roles.type, otherwise: fileType, types)
+            plain.readProperties(group)
+            var row = firstRow
+            while true {
+                let run = plain.run(from: row)
+                do throws(FileError) { try stage.add(run, of: plain, &counts) } catch { throw GraphError(error) }
+                row = run.upperBound
+                if row == batch.rowCount { return }
+                if malformed.first?.row == row {
+                    malformed.removeFirst()
+                } else {
+                    let nodes = (plain.nodes.starts[row], plain.nodes.ends[row])
+                    try batch.withBytes { bytes throws(GraphError) in
+                        let problem = try add(
+                            row, of: batch, bytes, group, roles, fileType, nodes, &types, &stage, &counts)
+                        if let problem { try bad(group.paths[batch.file], batch.lines[row], problem) }
                     }
                 }
+                row += 1
             }
         }
     }
 
-    /// Adds the relationship of a row. Returns the reason when the row must be left out.
+    /// Adds the relationship of a row that is not plain. Returns the reason when the row must be left out.
     @inline(__always)
     private func add(
         _ row: Int, of batch: CSVBatch, _ bytes: UnsafeBufferPointer<UInt8>, _ group: ImportGroup,
-        _ roles: RelationshipColumns, _ fileType: TokenID?, _ nodes: (start: UInt32?, end: UInt32?),
+        _ roles: RelationshipColumns, _ fileType: TokenID?, _ nodes: (start: UInt32, end: UInt32),
         _ types: inout RelationshipTypeCache, _ stage: inout RelationshipStage, _ counts: inout Counts
     ) throws(GraphError) -> String? {
         let fieldCount = batch.fieldCount(row)
@@ -239,8 +115,9 @@ extension BulkImporter {
         if let problem = batch.surplus(row, bytes, columnCount: group.columns.count, nameless: group.nameless) {
             return problem
         }
-        guard let start = nodes.start, let end = nodes.end else {
-            let (name, column) = nodes.start == nil ? (":START_ID", roles.start) : (":END_ID", roles.end)
+        let (start, end) = nodes
+        if max(start, end) == ImportIDMap.noNode {
+            let (name, column) = start == ImportIDMap.noNode ? (":START_ID", roles.start) : (":END_ID", roles.end)
             return
                 "no node has the \(name) \"\(String(decoding: batch.field(row, column, bytes).name, as: UTF8.self))\""
         }
@@ -248,13 +125,13 @@ extension BulkImporter {
         if let column = roles.type {
             let field = batch.field(row, column, bytes).name
             if !field.isEmpty {
-                if !types.isLast(field) {
+                type = types.token(field)
+                if type == nil {
                     guard let name = String(validating: field, as: UTF8.self) else {
                         return "the type is not valid UTF-8"
                     }
-                    types.set(field, token(.relationshipType, name))
+                    type = types.add(field, token(.relationshipType, name))
                 }
-                type = types.token
             }
         }
         guard let type else { return "the :TYPE field is empty" }
@@ -288,31 +165,16 @@ extension BulkImporter {
 }
 
 extension CSVBatch {
-    /// The nodes that two columns name. In a short loop of their own, the look-ups wait for memory at the same time.
-    fileprivate func ends(
-        _ start: (column: Int, ids: ImportIDMap), _ end: (column: Int, ids: ImportIDMap)
-    ) -> ContiguousArray<(start: UInt32?, end: UInt32?)> {
-        ContiguousArray(unsafeUninitializedCapacity: rowCount) { nodes, count in
+    /// The nodes that a column names. In a short loop of their own, the look-ups wait for memory at the same time.
+    fileprivate func nodes(_ column: Int, _ ids: ImportIDMap) -> ContiguousArray<UInt32> {
+        var nodes: ContiguousArray<UInt32> = []
+        nodes.overwrite(count: rowCount) { nodes in
             withBytes { bytes in
-                for row in 0..<rowCount {
-                    let names = (field(row, start.column, bytes).name, field(row, end.column, bytes).name)
-                    nodes.initializeElement(at: row, to: (start.ids.find(names.0), end.ids.find(names.1)))
+                for row in nodes.indices {
+                    nodes[row] = ids.find(field(row, column, bytes), in: bytes) ?? ImportIDMap.noNode
                 }
             }
-            count = rowCount
         }
-    }
-}
-
-/// Remembers the type of the row before, because rows of one type are often next to each other.
-private struct RelationshipTypeCache {
-    private var name: [UInt8] = []
-    private(set) var token: TokenID = 0
-
-    func isLast(_ name: UnsafeBufferPointer<UInt8>) -> Bool { name.elementsEqual(self.name) }
-
-    mutating func set(_ name: UnsafeBufferPointer<UInt8>, _ token: TokenID) {
-        self.name = Array(name)
-        self.token = token
+        return nodes
     }
 }

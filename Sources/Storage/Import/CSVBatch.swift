@@ -13,8 +13,11 @@ struct CSVBatch: Sendable {
     var malformed: [Malformed] = []
     /// How many bytes of all files of the stage had been read when this batch was made.
     var consumedByteCount: UInt64 = 0
-    /// In a file of relationships, the nodes that each row names; empty until they have been looked up.
-    var ends: ContiguousArray<(start: UInt32?, end: UInt32?)> = []
+    /// In a file of relationships, the nodes that each row names; nil until they have been looked up.
+    var ends: Ends?
+
+    /// ``ImportIDMap/noNode`` stands where no node has the id.
+    typealias Ends = (starts: ContiguousArray<UInt32>, ends: ContiguousArray<UInt32>)
 
     struct Malformed: Sendable {
         let row: Int

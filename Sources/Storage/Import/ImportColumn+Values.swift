@@ -24,6 +24,16 @@ extension ImportColumn {
         func value(_ bytes: UnsafeBufferPointer<UInt8>) -> Value? {
             self == .integer ? Int64(ascii: bytes).map(Value.integer) : shortDecimal(bytes).map(Value.float)
         }
+
+        /// The same as the word that a segment stores.
+        ///
+        /// - Parameter block: the bytes that the field is a part of.
+        @inline(__always)
+        func word(_ bytes: UnsafeBufferPointer<UInt8>, in block: UnsafeBufferPointer<UInt8>) -> UInt64? {
+            let short = ShortNumber(bytes, in: block)
+            if self == .decimal { return (short?.decimal ?? shortDecimal(bytes))?.bitPattern }
+            return (short?.integer ?? Int64(ascii: bytes)).map(ColumnSetBuilder.Column.word)
+        }
     }
 
     func plainNumber(_ rules: ImportValueRules) -> PlainNumber? {

@@ -11,7 +11,8 @@ struct ImportIDMap: Sendable {
     /// far above the number of ids so far.
     private var dense: ContiguousArray<UInt32> = []
     private(set) var count = 0
-    private static let noNode = UInt32.max
+    /// No node of an import has this id.
+    static let noNode = UInt32.max
 
     private struct Slot {
         var low: UInt64
@@ -48,7 +49,15 @@ struct ImportIDMap: Sendable {
         return true
     }
 
+    /// - Parameter block: the bytes that the field is a part of.
     @inline(__always)
+    func find(_ field: CSVField, in block: UnsafeBufferPointer<UInt8>) -> UInt32? {
+        if let number = ShortNumber(field.bytes, in: block)?.integer, field.bytes[0] != UInt8(ascii: "0") {
+            return find(number)
+        }
+        return find(field.name)
+    }
+
     func find(_ id: UnsafeBufferPointer<UInt8>) -> UInt32? {
         if let number = Self.canonical(id) { return find(number) }
         return slots.isEmpty ? nil : find(key(id))

@@ -81,20 +81,45 @@ struct ImportedRows: Sendable {
         }
     }
 
-    /// Decodes a part and calls `body` for each of its ids; with nil for one without a node.
-    static func forEach(
-        _ bytes: [UInt8], _ body: (_ labelSet: Int?, _ properties: [Property]) -> Void
+    /// Adds the ids of a part to a segment.
+    ///
+    /// - Parameter addRelationships: is called for each node, with its slot.
+    static func add(
+        _ bytes: [UInt8], labelSets: [[TokenID]], to builder: inout NodeSegmentBuilder,
+        addRelationships: (Int, inout NodeSegmentBuilder) -> Void
     ) throws(MalformedBytes) {
         var reader = ByteReader(bytes)
-        var properties: [Property] = []
         while !reader.isAtEnd {
-            let labelSet: UInt32 = try reader.read()
-            let count = try reader.readCount(minimumByteCountOfElement: 5)
-            properties.removeAll(keepingCapacity: true)
-            for _ in 0..<count {
-                properties.append(Property(key: try reader.read(), value: try ValueCodec.decode(&reader)))
+            let (labelSet, count): (UInt32, UInt32) = (try reader.read(), try reader.read())
+            if labelSet == .max {
+                builder.addAbsent()
+                continue
             }
-            body(labelSet == .max ? nil : Int(labelSet), properties)
+            let slot = builder.slotCount
+            for _ in 0..<count { try addProperty(&reader, of: bytes, slot: slot, to: &builder.columns) }
+            builder.addEntity(labels: labelSets[Int(labelSet)], properties: [])
+            addRelationships(slot, &builder)
+            builder.endNode()
+        }
+    }
+
+    /// Numbers and strings go to their columns without becoming values.
+    private static func addProperty(
+        _ reader: inout ByteReader, of bytes: [UInt8], slot: Int, to columns: inout ColumnSetBuilder
+    ) throws(MalformedBytes) {
+        let key: TokenID = try reader.read()
+        switch reader.isAtEnd ? nil : bytes[reader.offset] {
+        case ValueCodec.integerTag:
+            let (_, number): (UInt8, Int64) = (try reader.read(), try reader.read())
+            columns.fill(key, .integer) { $0.add(slot: slot, word: ColumnSetBuilder.Column.word(number)) }
+        case ValueCodec.floatTag:
+            let (_, bits): (UInt8, UInt64) = (try reader.read(), try reader.read())
+            columns.fill(key, .float) { $0.add(slot: slot, word: bits) }
+        case ValueCodec.stringTag:
+            let (_, count): (UInt8, UInt32) = (try reader.read(), try reader.read())
+            let text = try reader.readRaw(Int(count))
+            columns.fill(key, .string) { $0.add(slot: slot, bytes: text) }
+        default: columns.add(slot: slot, key, try ValueCodec.decode(&reader))
         }
     }
 }

@@ -40,7 +40,7 @@ struct AdjacencyBuilder {
     /// Adds at least one relationship, all of one type.
     mutating func add(type: TokenID, neighbours others: ArraySlice<UInt32>, relationships: ArraySlice<UInt64>) {
         open(type)
-        neighbours.append(contentsOf: others.lazy.map(UInt64.init))
+        neighbours.append(widening: others)
         relationshipIDs.append(contentsOf: relationships)
     }
 
@@ -75,7 +75,7 @@ struct AdjacencyBuilder {
     func finish(into assembler: inout SegmentAssembler, isIncoming: Bool) {
         let tag = isIncoming ? Adjacency.Tag.incoming : 0
         assembler.add(Adjacency.Tag.entryStarts + tag, words: entryStarts)
-        let isWide = (neighbours.max() ?? 0) > UInt64(UInt32.max)
+        let isWide = neighbours.reduce(0, |) > UInt64(UInt32.max)
         if isWide {
             assembler.add(Adjacency.Tag.neighbours + tag, width: 8, Self.bytes(neighbours, as: UInt64.self))
         } else {

@@ -173,24 +173,34 @@ struct BlockIntegers {
     }
 
     static func encode(_ values: some RandomAccessCollection<UInt64>) -> [UInt8] {
+        values.withContiguousStorageIfAvailable(encode(contiguous:))
+            ?? Array(values).withUnsafeBufferPointer(encode(contiguous:))
+    }
+
+    private static func encode(contiguous values: UnsafeBufferPointer<UInt64>) -> [UInt8] {
         if values.isEmpty { return [] }
-        let blockCount = blockCount(values.count)
-        var directory = [UInt8](repeating: 0, count: blockCount * entryByteCount)
-        var bits: [UInt8] = []
-        var rest = values[...]
-        for block in 0..<blockCount {
-            let part = rest.prefix(blockLength)
-            rest = rest.dropFirst(blockLength)
+        let blocks = stride(from: 0, to: values.count, by: blockLength).map { start in
+            let part = UnsafeBufferPointer(rebasing: values[start...].prefix(blockLength))
             let shape = Shape(part)
-            directory.withUnsafeMutableBytes { bytes in
+            return (values: part, shape: shape, byteCount: (part.count * shape.width + 7) / 8)
+        }
+        let directoryByteCount = blocks.count * entryByteCount
+        var result = [UInt8](
+            repeating: 0, count: blocks.reduce(directoryByteCount + paddingByteCount) { $0 + $1.byteCount })
+        result.withUnsafeMutableBytes { bytes in
+            var offset = 0
+            for (block, (values, shape, byteCount)) in blocks.enumerated() {
                 bytes.storeBytes(of: shape.base.littleEndian, toByteOffset: block * 16, as: UInt64.self)
-                bytes.storeBytes(of: UInt32(bits.count).littleEndian, toByteOffset: block * 16 + 8, as: UInt32.self)
+                bytes.storeBytes(of: UInt32(offset).littleEndian, toByteOffset: block * 16 + 8, as: UInt32.self)
                 bytes[block * 16 + 12] = UInt8(shape.width)
                 bytes[block * 16 + 13] = UInt8(shape.slope)
+                if shape.width > 0 {
+                    pack(values, shape, into: .init(rebasing: bytes[(directoryByteCount + offset)...]))
+                }
+                offset += byteCount
             }
-            if shape.width > 0 { append(part, shape, to: &bits) }
         }
-        return directory + bits + [UInt8](repeating: 0, count: paddingByteCount)
+        return result
     }
 
     /// The form in which a block is stored.
@@ -199,22 +209,12 @@ struct BlockIntegers {
         let slope: UInt64
         let width: Int
 
-        init(_ values: some RandomAccessCollection<UInt64>) {
-            var least = UInt64.max
-            var most: UInt64 = 0
-            var leastRest = Int64.max
-            var mostRest = Int64.min
-            var place: Int64 = 0
-            for value in values {
-                least = min(least, value)
-                most = max(most, value)
-                let rest = Int64(bitPattern: value) &- place
-                leastRest = min(leastRest, rest)
-                mostRest = max(mostRest, rest)
-                place += 1
-            }
-            let flat = Self.bitCount(most - least)
-            let (spread, overflow) = mostRest.subtractingReportingOverflow(leastRest)
+        init(_ values: UnsafeBufferPointer<UInt64>) {
+            guard let words = values.baseAddress else { preconditionFailure("a block has values") }
+            let bounds = martlet_block_bounds(words, values.count)
+            let (least, leastRest) = (bounds.least, bounds.least_rest)
+            let flat = Self.bitCount(bounds.greatest - least)
+            let (spread, overflow) = bounds.greatest_rest.subtractingReportingOverflow(leastRest)
             let climbing = overflow ? 64 : Self.bitCount(UInt64(spread))
             if climbing < flat {
                 (base, slope, width) = (UInt64(bitPattern: leastRest), 1, climbing)
@@ -229,19 +229,17 @@ struct BlockIntegers {
         }
     }
 
-    private static func append(_ values: some Collection<UInt64>, _ shape: Shape, to bits: inout [UInt8]) {
-        var bit = bits.count * 8
+    /// - Parameter bytes: eight more than the bits take.
+    private static func pack(
+        _ values: UnsafeBufferPointer<UInt64>, _ shape: Shape, into bytes: UnsafeMutableRawBufferPointer
+    ) {
+        var (word, start, bit) = (0 as UInt64, shape.base, 0)
         // Each value is stored as a whole word, together with the bits before it in its first byte.
-        bits += repeatElement(0, count: (values.count * shape.width + 7) / 8 + paddingByteCount)
-        bits.withUnsafeMutableBytes { bytes in
-            var (word, start) = (0 as UInt64, shape.base)
-            for value in values {
-                word |= (value &- start) &<< (bit & 7)
-                bytes.storeBytes(of: word.littleEndian, toByteOffset: bit >> 3, as: UInt64.self)
-                word >>= (bit & 7 + shape.width) & ~7
-                (bit, start) = (bit + shape.width, start &+ shape.slope)
-            }
+        for value in values {
+            word |= (value &- start) &<< (bit & 7)
+            bytes.storeBytes(of: word.littleEndian, toByteOffset: bit >> 3, as: UInt64.self)
+            word = shape.width == 64 ? 0 : word &>> ((bit & 7 &+ shape.width) & ~7)
+            (bit, start) = (bit &+ shape.width, start &+ shape.slope)
         }
-        bits.removeLast(paddingByteCount)
     }
 }

@@ -3,37 +3,57 @@ internal import GraphModel
 
 /// Collects properties, in the order of slots, and writes them as a ``ColumnSet``.
 struct ColumnSetBuilder {
-    private struct Builder {
-        let key: TokenID
-        let kind: ColumnKind
+    /// The values of one kind that a property has. They must come in the order of slots.
+    struct Column {
+        fileprivate let key: TokenID
+        fileprivate let kind: ColumnKind
         /// Empty while every slot so far has a value.
         private var listedSlots: [UInt64] = []
-        var numbers: [UInt64] = []
-        var blob: [UInt8] = []
+        fileprivate var numbers: [UInt64] = []
+        fileprivate var blob: [UInt8] = []
 
-        init(key: TokenID, kind: ColumnKind) { (self.key, self.kind) = (key, kind) }
+        fileprivate init(key: TokenID, kind: ColumnKind) { (self.key, self.kind) = (key, kind) }
 
         /// The slots with a value.
-        var slots: [UInt64] { listedSlots.isEmpty ? Array(0..<UInt64(numbers.count)) : listedSlots }
+        fileprivate var slots: [UInt64] { listedSlots.isEmpty ? Array(0..<UInt64(numbers.count)) : listedSlots }
 
+        /// The word that is stored for an integer.
+        static func word(_ number: Int64) -> UInt64 { UInt64(bitPattern: number) ^ (1 << 63) }
+
+        /// Adds a boolean or a number, as the word that is stored for it.
         @inline(__always)
-        mutating func add(slot: Int, _ value: Value) {
+        mutating func add(slot: Int, word: UInt64) {
             if slot != numbers.count {
                 if listedSlots.isEmpty { listedSlots = slots }
                 listedSlots.append(UInt64(slot))
             }
+            numbers.append(word)
+        }
+
+        /// The same for slots that follow each other.
+        mutating func add(firstSlot: Int, words: ArraySlice<UInt64>) {
+            if firstSlot == numbers.count { return numbers.append(contentsOf: words) }
+            for (slot, word) in zip(firstSlot..., words) { add(slot: slot, word: word) }
+        }
+
+        /// Adds the UTF-8 of a string, or an encoded value.
+        @inline(__always)
+        mutating func add(slot: Int, bytes: some Collection<UInt8>) {
+            add(slot: slot, word: UInt64(blob.count))
+            blob.append(contentsOf: bytes)
+        }
+
+        @inline(__always)
+        fileprivate mutating func add(slot: Int, _ value: Value) {
             switch value {
-            case .boolean(let flag): numbers.append(flag ? 1 : 0)
-            case .integer(let number): numbers.append(UInt64(bitPattern: number) ^ (1 << 63))
-            case .float(let number): numbers.append(number.bitPattern)
-            case .string(let string):
-                numbers.append(UInt64(blob.count))
-                blob.append(contentsOf: string.text.utf8)
+            case .boolean(let flag): add(slot: slot, word: flag ? 1 : 0)
+            case .integer(let number): add(slot: slot, word: Self.word(number))
+            case .float(let number): add(slot: slot, word: number.bitPattern)
+            case .string(let string): add(slot: slot, bytes: string.text.utf8)
             default:
-                numbers.append(UInt64(blob.count))
                 var writer = ByteWriter()
                 ValueCodec.encode(value, into: &writer)
-                blob.append(contentsOf: writer.bytes)
+                add(slot: slot, bytes: writer.bytes)
             }
         }
     }
@@ -41,12 +61,22 @@ struct ColumnSetBuilder {
         let key: TokenID
         let kind: ColumnKind
     }
-    private var builders: [Builder] = []
+    private var builders: [Column] = []
     private var indexes: [ColumnKey: Int] = [:]
     /// The column that the next property probably belongs to. Most entities have the same properties in the same order.
     private var expected = 0
 
-    init() {}
+    private let expectedCount: Int
+
+    /// - Parameter expectedCount: how many slots there will probably be.
+    init(expectedCount: Int) { self.expectedCount = expectedCount }
+
+    /// Lets `body` add any number of values of one kind to a property.
+    @inline(__always)
+    mutating func fill(_ key: TokenID, _ kind: ColumnKind, _ body: (inout Column) -> Void) {
+        if expected == builders.count { expected = 0 }
+        body(&builders[index(key, kind)])
+    }
 
     mutating func add(slot: Int, _ properties: [Property]) {
         expected = 0
@@ -76,7 +106,9 @@ struct ColumnSetBuilder {
         } else {
             index = builders.count
             indexes[columnKey] = index
-            builders.append(Builder(key: key, kind: kind))
+            builders.append(Column(key: key, kind: kind))
+            // Most entities have the first properties. A store may have thousands of rare ones.
+            if index < 8 { builders[index].numbers.reserveCapacity(expectedCount) }
         }
         expected = index + 1
         return index
@@ -85,7 +117,9 @@ struct ColumnSetBuilder {
     func finish(into assembler: inout SegmentAssembler) {
         let slotCount = assembler.slotCount
         var directory = ByteWriter()
-        let ordered = builders.sorted { ($0.key, $0.kind.rawValue) < ($1.key, $1.kind.rawValue) }
+        let ordered = builders.filter { !$0.numbers.isEmpty }.sorted {
+            ($0.key, $0.kind.rawValue) < ($1.key, $1.kind.rawValue)
+        }
         directory.write(UInt32(ordered.count))
         // The directory comes first. It is read when the segment is opened, and is then often part of the file's first
         // bytes, which are read anyway.
@@ -94,7 +128,8 @@ struct ColumnSetBuilder {
             let isDense = builder.numbers.count * 2 >= slotCount
             let tag = ColumnSet.firstColumnTag + UInt32(index) * ColumnSet.sectionsPerColumn
             let hasEnds = builder.kind == .string || builder.kind == .encoded
-            let repeated = builder.kind == .string ? Repeated(builder.numbers, builder.blob) : nil
+            let repeated =
+                builder.kind == .string ? builder.blob.withUnsafeBytes { Repeated(builder.numbers, $0) } : nil
             let numbers = repeated?.numbers ?? builder.numbers
             let end = repeated == nil && hasEnds ? UInt64(builder.blob.count) : nil
             if numbers.count == slotCount {
@@ -148,13 +183,21 @@ private struct Repeated {
     private(set) var starts: [UInt64] = []
     private(set) var blob: [UInt8] = []
 
-    init?(_ begins: [UInt64], _ bytes: [UInt8]) {
+    /// An array would hash its bytes one by one.
+    private struct Text: Hashable {
+        let bytes: UnsafeRawBufferPointer
+
+        func hash(into hasher: inout Hasher) { hasher.combine(bytes: bytes) }
+        static func == (a: Text, b: Text) -> Bool { a.bytes.count == b.bytes.count && a.bytes.elementsEqual(b.bytes) }
+    }
+
+    init?(_ begins: [UInt64], _ bytes: UnsafeRawBufferPointer) {
         guard begins.count >= 16 else { return nil }
-        var known: [ArraySlice<UInt8>: UInt64] = [:]
+        var known: [Text: UInt64] = [:]
         numbers.reserveCapacity(begins.count)
         for (index, begin) in begins.enumerated() {
             let end = index + 1 < begins.count ? begins[index + 1] : UInt64(bytes.count)
-            let text = bytes[Int(begin)..<Int(end)]
+            let text = Text(bytes: UnsafeRawBufferPointer(rebasing: bytes[Int(begin)..<Int(end)]))
             if let number = known[text] {
                 numbers.append(number)
                 continue
@@ -165,7 +208,7 @@ private struct Repeated {
             known[text] = number
             numbers.append(number)
             starts.append(UInt64(blob.count))
-            blob.append(contentsOf: text)
+            blob.append(contentsOf: text.bytes)
         }
         guard known.count * 4 <= begins.count else { return nil }
         starts.append(UInt64(blob.count))

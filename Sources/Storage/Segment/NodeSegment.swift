@@ -134,13 +134,14 @@ struct NodeSegmentBuilder {
     /// The relationships of the nodes added so far. The caller adds them here, and then calls ``endNode()``.
     var outgoing: AdjacencyBuilder
     var incoming: AdjacencyBuilder
-    private var columns = ColumnSetBuilder()
+    var columns: ColumnSetBuilder
     /// The most ids that a segment may have, as a power of two. There can be as many label sets as nodes, and their
     /// numbers have 16 bits.
     static let rangeBitsMaximum: UInt8 = 15
 
     init(firstID: UInt64, expectedCount: Int) {
         self.firstID = firstID
+        columns = ColumnSetBuilder(expectedCount: expectedCount)
         labelSetOfNode.reserveCapacity(expectedCount)
         outgoing = AdjacencyBuilder(slotCount: expectedCount)
         incoming = AdjacencyBuilder(slotCount: expectedCount)
@@ -163,7 +164,9 @@ struct NodeSegmentBuilder {
     /// Adds a node with its labels and properties in the next slot. Its relationships must follow.
     mutating func addEntity(labels: [TokenID], properties: [Property]) {
         columns.add(slot: labelSetOfNode.count, properties)
-        if let number = labelSetNumbers[labels] {
+        if let last = labelSetOfNode.last, last > 0, labelSets[Int(last) - 1] == labels {
+            labelSetOfNode.append(last)
+        } else if let number = labelSetNumbers[labels] {
             labelSetOfNode.append(number)
         } else {
             labelSets.append(labels)

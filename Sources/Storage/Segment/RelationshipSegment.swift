@@ -86,13 +86,14 @@ final class RelationshipSegment: @unchecked Sendable {
 /// stored.
 struct RelationshipSegmentBuilder {
     private let firstID: UInt64
-    private var types: [UInt64] = []
-    private var starts: [UInt64] = []
-    private var ends: [UInt64] = []
-    private var columns = ColumnSetBuilder()
+    private var types: ContiguousArray<UInt64> = []
+    private var starts: ContiguousArray<UInt64> = []
+    private var ends: ContiguousArray<UInt64> = []
+    var columns: ColumnSetBuilder
 
     init(firstID: UInt64, expectedCount: Int) {
         self.firstID = firstID
+        columns = ColumnSetBuilder(expectedCount: expectedCount)
         types.reserveCapacity(expectedCount)
         starts.reserveCapacity(expectedCount)
         ends.reserveCapacity(expectedCount)
@@ -113,6 +114,13 @@ struct RelationshipSegmentBuilder {
         types.append(UInt64(type) + 1)
         starts.append(start)
         ends.append(end)
+    }
+
+    /// Adds relationships in the next slots. The caller adds their properties to ``columns``.
+    mutating func add(types: ArraySlice<TokenID>, starts: ArraySlice<UInt32>, ends: ArraySlice<UInt32>) {
+        self.types.append(widening: types, adding: 1)
+        self.starts.append(widening: starts)
+        self.ends.append(widening: ends)
     }
 
     consuming func finish(transactionID: TransactionID) -> [UInt8] {

@@ -27,4 +27,13 @@ extension ContiguousArray<UInt64> {
             $0.baseAddress?.advanced(by: start).withMemoryRebound(to: Int64.self, capacity: moreCount, body)
         }
     }
+
+    /// Appends narrower integers, each plus `addend`.
+    mutating func append(widening numbers: ArraySlice<UInt32>, adding addend: Int64 = 0) {
+        numbers.withUnsafeBufferPointer { numbers in
+            append(count: numbers.count) { words in
+                for index in numbers.indices { words[index] = Int64(numbers[index]) &+ addend }
+            }
+        }
+    }
 }

@@ -1,0 +1,155 @@
+internal import FileSystem
+internal import GraphModel
+
+/// The state of an import while it reads relationships. It is a struct, so that the loop over rows touches no object.
+struct RelationshipStage {
+    var partitions: AdjacencyPartitions
+    let writer: RelationshipSegmentWriter
+    /// A power of two.
+    let rangeLength: Int
+    var builder: RelationshipSegmentBuilder?
+    /// The next id.
+    var count = 0
+    var propertyCount = 0
+    /// Those of the next relationship. One array serves all rows.
+    var properties: [Property] = []
+    /// The type of the latest relationships, and how many of them are not in the counts yet.
+    var type: TokenID = 0
+    var typeCount = 0
+
+    @inline(__always)
+    mutating func add(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
+        throws(FileError)
+    {
+        if count & (rangeLength - 1) == 0 { try beginRange() }
+        builder?.add(type: type, start: UInt64(start), end: UInt64(end), properties: properties)
+        propertyCount += properties.count
+        try link(type, start, end, &counts)
+    }
+
+    /// Adds the relationships of some rows, all of which must be plain.
+    mutating func add(_ rows: Range<Int>, of plain: PlainRelationships, _ counts: inout Counts) throws(FileError) {
+        var rest = rows
+        while !rest.isEmpty {
+            let slot = count & (rangeLength - 1)
+            if slot == 0 { try beginRange() }
+            let part = rest.prefix(rangeLength - slot)
+            builder?.add(types: plain.types[part], starts: plain.nodes.starts[part], ends: plain.nodes.ends[part])
+            builder?.columns.add(part, of: plain, firstSlot: slot, counting: &propertyCount)
+            for row in part { try link(plain.types[row], plain.nodes.starts[row], plain.nodes.ends[row], &counts) }
+            rest = part.upperBound..<rest.upperBound
+        }
+    }
+
+    /// Gives a relationship its id, and its place in the adjacency and in the counts.
+    @inline(__always)
+    private mutating func link(_ type: TokenID, _ start: UInt32, _ end: UInt32, _ counts: inout Counts)
+        throws(FileError)
+    {
+        try partitions.add(type, start, end, UInt64(count))
+        count += 1
+        if type != self.type { endType(type, &counts) }
+        typeCount += 1
+    }
+
+    /// Leaves out the next id.
+    mutating func addAbsent() throws(FileError) {
+        if count & (rangeLength - 1) == 0 { try beginRange() }
+        builder?.addAbsent()
+        count += 1
+    }
+
+    private mutating func beginRange() throws(FileError) {
+        try endRange()
+        builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength)
+    }
+
+    mutating func endType(_ next: TokenID, _ counts: inout Counts) {
+        if typeCount > 0 { counts.add(typeCount, type: type) }
+        counts.relationships += typeCount
+        type = next
+        typeCount = 0
+    }
+
+    /// Gives the range that is being filled to the thread that writes segments.
+    mutating func endRange() throws(FileError) {
+        guard let full = builder else { return }
+        builder = nil
+        try writer.add(full, range: UInt64((count - 1) / rangeLength))
+    }
+}
+
+/// Writes segments of relationships on its own thread. While one is being written, only one more can wait; then the
+/// importer waits.
+final class RelationshipSegmentWriter: Sendable {
+    private struct State {
+        var waiting: (builder: RelationshipSegmentBuilder, range: UInt64)?
+        var references: [Manifest.SegmentReference] = []
+        var failure: FileError?
+        var isEnding = false
+        var hasEnded = false
+    }
+    private enum Work {
+        case write(RelationshipSegmentBuilder, UInt64)
+        case end
+    }
+    private let state: Monitor<State>
+    private let thread: DedicatedThread
+
+    init(_ directory: String, _ fileSystem: any FileSystem) {
+        let state = Monitor(State())
+        self.state = state
+        thread = DedicatedThread(name: "import-write") {
+            while true {
+                let work: Work? = state.wait { state -> Work? in
+                    if let (builder, range) = state.waiting {
+                        state.waiting = nil
+                        return .write(builder, range)
+                    }
+                    return state.isEnding ? .end : nil
+                }
+                state.signal()
+                guard case .write(let builder, let range) = work else { break }
+                let bytes = builder.finish(transactionID: TransactionID(1))
+                let name = Manifest.segmentName(.relationships, range: range, generation: 1)
+                do throws(FileError) {
+                    try Store.writeNewFile(directory + "/" + name, bytes, fileSystem)
+                    state.withLock {
+                        $0.references.append(.init(range: range, name: name, byteCount: UInt64(bytes.count)))
+                    }
+                } catch {
+                    state.withLock { $0.failure = error }
+                }
+            }
+        }
+    }
+
+    func add(_ builder: RelationshipSegmentBuilder, range: UInt64) throws(FileError) {
+        let failure: FileError?? = state.wait { state -> FileError?? in
+            if let failure = state.failure { return .some(failure) }
+            if state.waiting != nil { return nil }
+            state.waiting = (builder, range)
+            return .some(nil)
+        }
+        state.signal()
+        if let failure = failure ?? nil { throw failure }
+    }
+
+    /// Waits until everything is written, and returns the segments.
+    func finish() throws(FileError) -> [Manifest.SegmentReference] {
+        stop()
+        let (references, failure) = state.withLock { ($0.references, $0.failure) }
+        if let failure { throw failure }
+        return references
+    }
+
+    /// Ends the thread after it has written what is waiting. It may be called more than once.
+    func stop() {
+        let isFirst = state.withLock { state in
+            defer { (state.isEnding, state.hasEnded) = (true, true) }
+            return !state.hasEnded
+        }
+        state.signal()
+        if isFirst { thread.join() }
+    }
+}
