@@ -47,6 +47,14 @@ func canRead(_ bytes: UnsafeRawBufferPointer) -> Bool {
     return errno == EFAULT ? false : canReadEachPage(bytes)
 }
 
+/// Asks the system to give memory that has not been used yet in huge pages. It may refuse, and the content stays the same.
+package func preferHugePages(_ start: UnsafeRawPointer, byteCount: Int) {
+    let before = (pageByteCount - Int(bitPattern: start) % pageByteCount) % pageByteCount
+    guard byteCount - before >= pageByteCount else { return }
+    let length = (byteCount - before) / pageByteCount * pageByteCount
+    _ = madvise(UnsafeMutableRawPointer(mutating: start + before), length, MADV_HUGEPAGE)
+}
+
 private let pageByteCount = Int(sysconf(Int32(_SC_PAGESIZE)))
 
 /// The same test on any Linux: it writes one byte of each page to a pipe, for many pages at a time.

@@ -72,6 +72,55 @@ import Testing
                 == expected.sorted())
     }
 
+    /// The groups fill several batches, and share the strings of both keys.
+    @Test(arguments: [false, true])
+    func manyGroupsKeepTheirKeys(isCheckpointed: Bool) throws {
+        let graph = try Graph()
+        for range in ["0, 2999", "3000, 5999"] {
+            try graph.run("UNWIND range(\(range)) AS k CREATE (:P {k: k, s: 's' + (k % 50), t: 't' + (k % 59)})")
+        }
+        if isCheckpointed { try graph.store.checkpoint() }
+        let groups = Dictionary(grouping: 0..<6000) { "\($0 % 50) \($0 % 59)" }
+        let grouping = "MATCH (p:P) WITH p.s AS s, p.t AS t, sum(p.k) AS n "
+        #expect(
+            try graph.sorted(grouping + "RETURN substring(s, 1) + ' ' + substring(t, 1) + ' ' + toString(n) AS x")
+                == groups.map { Value.string("\($0) \($1.reduce(0, +))").text }.sorted())
+        #expect(try graph.sorted(grouping + "WITH t, count(*) AS c RETURN c, count(*)") == ["50 | 59"])
+        #expect(
+            try graph.lines("MATCH (p:P) WITH DISTINCT p.s AS s, p.t AS t RETURN count(*), count(s)") == ["2950 | 2950"]
+        )
+        #expect(try graph.lines(grouping + "RETURN n SKIP 2000 LIMIT 1") == ["\(2000 + 4950)"])
+    }
+
+    /// Each batch of the second scan repeats a value in the place of the one before, and the filter removes some.
+    @Test func aRepeatedValueReplacesTheOneBefore() throws {
+        let graph = try Graph("UNWIND range(0, 2047) AS k CREATE (:P {k: k})")
+        let query = """
+            UNWIND [1, 2.5, 'x', 7, null, 9] AS m MATCH (p:P) WHERE p.k % 3 > 0
+            WITH CASE WHEN p.k < 1024 THEN m ELSE p.k * 0 END AS v ORDER BY v RETURN toString(v) AS s, count(*) ORDER BY s
+            """
+        #expect(
+            try graph.lines(query).map { $0.split(separator: " | ")[1] } == ["4098"] + Array(repeating: "682", count: 6)
+        )
+    }
+
+    @Test func theLeastAndGreatestTextsOfGroupsMayShareTheirBeginnings() throws {
+        let texts = ["", "a", "a\u{0}", "abcdefg", "abcdefgh", "abcdefgha", "abcdefghb", "abcdefgi", "b", "é", "éé"]
+        let graph = try Graph("CREATE ()")
+        let text = { (row: Int) in texts[(row * row + row / 7) % texts.count] }
+        try graph.run(
+            "UNWIND range(0, 699) AS k CREATE (:P {g: k % 100, t: $t[k]})",
+            ["t": .list((0..<700).map { .string(text($0)) })])
+        let rows = try graph.run("MATCH (p:P) RETURN p.g AS g, min(p.t), max(p.t) ORDER BY g").rows
+        for (group, row) in rows.enumerated() {
+            let own = stride(from: group, to: 700, by: 100).map(text).sorted {
+                $0.utf8.lexicographicallyPrecedes($1.utf8)
+            }
+            #expect(row == [.integer(Int64(group)), .string(own[0]), .string(own[6])])
+        }
+        #expect(rows.count == 100)
+    }
+
     @Test func valuesThatAreNotReadTakeNoMemory() throws {
         let graph = try Graph()
         let query = "UNWIND range(1, 200000) AS x RETURN x % 2 AS k, count(*), collect(x)"

@@ -93,7 +93,7 @@ import Testing
     private static let endings = [
         "WHERE ¿ RETURN id(r)", "RETURN №, ¶ AS t, ¿ AS c", "RETURN ¶, ¿, count(*), sum(n.i), avg(r.f), collect(n.k)",
         "RETURN №, min(№), max(¶), count(DISTINCT ¶)", "RETURN DISTINCT №, ¶",
-        "RETURN n.m, count(¿), collect(DISTINCT №)",
+        "RETURN n.m, count(¿), collect(DISTINCT №)", "WITH ¶ AS t, n, № AS x, count(*) AS c RETURN x, c",
         "RETURN id(r), ¶ ORDER BY № DESC, id(r) SKIP 2 LIMIT 9", "RETURN id(r) ORDER BY ¶, №, id(r)",
         "RETURN id(r) ORDER BY ¶ DESC, id(r) LIMIT 3", "RETURN id(r) ORDER BY ¶, № DESC, ¿ LIMIT 7",
         "RETURN a.k % 3, collect(¶), sum(n.i), sum(n.f), avg(n.k), min(n.f)",

@@ -31,6 +31,10 @@ final class Batch {
     var runs: Runs?
     /// A column that a projection need not compute if it has all rows, because an index has filled it.
     var indexedColumn: Int?
+    /// A column that repeats one number in many rows. When it is cleared its values go to `spent`, where the next ones
+    /// replace them: that costs less than to remove numbers.
+    private var repeatingColumn: Int?
+    private var spent: ContiguousArray<Value> = []
 
     init(slotCount: Int) { columns = ContiguousArray(repeating: Column(), count: slotCount) }
 
@@ -58,6 +62,10 @@ final class Batch {
             if slot.isID {
                 columns[slot.index].ids.removeAll(keepingCapacity: true)
             } else {
+                if slot.index == repeatingColumn {
+                    swap(&columns[slot.index].values, &spent)
+                    repeatingColumn = nil
+                }
                 columns[slot.index].values.removeAll(keepingCapacity: true)
             }
         }
@@ -65,6 +73,7 @@ final class Batch {
 
     /// Removes all values, and frees the memory of columns that have grown unusually long.
     func trim() {
+        if spent.capacity > 0 { spent = [] }
         for index in 0..<columns.count {
             if columns[index].ids.capacity > Self.keptCapacity { columns[index].ids = [] }
             if columns[index].values.capacity > Self.keptCapacity {
@@ -91,6 +100,10 @@ final class Batch {
                 let value = other.columns[slot.index].values[row]
                 if count == 1 {
                     columns[slot.index].values.append(value)
+                } else if count >= 256, value.isNumber, columns[slot.index].values.isEmpty {
+                    swap(&columns[slot.index].values, &spent)
+                    columns[slot.index].values.replace(with: value, count: count)
+                    repeatingColumn = slot.index
                 } else {
                     columns[slot.index].values.append(value, count: count)
                 }
@@ -165,8 +178,10 @@ final class Batch {
     func append(all other: Batch, _ slots: [Slot]) {
         for slot in slots {
             if slot.isID {
+                columns[slot.index].ids.makeRoom(for: other.rowCount)
                 columns[slot.index].ids.append(contentsOf: other.columns[slot.index].ids)
             } else {
+                columns[slot.index].values.makeRoom(for: other.rowCount)
                 columns[slot.index].values.append(contentsOf: other.columns[slot.index].values)
             }
         }
@@ -199,71 +214,5 @@ final class Batch {
             }
         }
         rowCount = range.count
-    }
-}
-
-extension ContiguousArray {
-    /// Appends an element for each number below `count`. A lazy map would cost two calls for each.
-    @inline(__always)
-    mutating func append(count: Int, _ element: (Int) -> Element) {
-        #if compiler(>=6.3)
-        append(addingCapacity: count) {
-            $0.withUnsafeMutableBufferPointer { elements, madeCount in
-                for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
-                madeCount = count
-            }
-        }
-        #else
-        guard isEmpty, count >= 256 else {
-            for index in 0..<count { append(element(index)) }
-            return
-        }
-        // New memory costs less than so many appends.
-        self = ContiguousArray(unsafeUninitializedCapacity: Swift.max(count, capacity)) { elements, made in
-            for index in 0..<count { elements.initializeElement(at: index, to: element(index)) }
-            made = count
-        }
-        #endif
-    }
-
-    /// Keeps only the selected elements. The selection must be in ascending order.
-    mutating func keep(_ selection: ContiguousArray<Int>) {
-        precondition(selection.last ?? -1 < count, "a column lacks rows")
-        withUnsafeMutableBufferPointer { elements in
-            // A value is moved. A copy would have to ask whether it holds a reference.
-            for (target, source) in selection.enumerated() {
-                if Element.self == Value.self {
-                    elements.swapAt(target, source)
-                } else {
-                    elements[target] = elements[source]
-                }
-            }
-        }
-        removeLast(count - selection.count)
-    }
-}
-
-extension ContiguousArray<UInt64> {
-    /// False only when no id is `noID`, which has all bits. Without an early end the loop uses vector instructions.
-    var mayHaveNoID: Bool { reduce(0, |) == noID }
-
-    /// Appends an id for each number below `count`, without a test of the array for each.
-    @inline(__always)
-    fileprivate mutating func appendIDs(count: Int, _ id: (Int) -> UInt64) {
-        let start = self.count
-        overwrite(count: start + count) { ids in
-            for index in 0..<count { ids[start &+ index] = id(index) }
-        }
-    }
-}
-
-extension ContiguousArray<Value> {
-    /// Numbers have loops of their own, in which nothing asks each copy whether it holds a reference.
-    mutating func append(_ value: Value, count: Int) {
-        switch value {
-        case .integer(let integer): append(count: count) { _ in .integer(integer) }
-        case .float(let float): append(count: count) { _ in .float(float) }
-        default: self += repeatElement(value, count: count)
-        }
     }
 }

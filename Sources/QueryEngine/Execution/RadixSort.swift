@@ -1,3 +1,5 @@
+internal import Storage
+
 /// Sorts rows by ranks, digit by digit, in a time that is proportional to their number. Equal rows keep their order.
 struct RadixSort {
     /// The ranks of one key. `Int128.min` and `.max` stand for null, and count as the neighbours of the other ranks.
@@ -41,7 +43,7 @@ struct RadixSort {
     ///
     /// - Parameter isOver: called now and then. Once it returns true, the method returns, and the order is meaningless.
     func order(first count: Int, isOver: () -> Bool) -> ContiguousArray<Int> {
-        let memory = UnsafeMutableBufferPointer<Entry>.allocate(capacity: 2 * rowCount)
+        let memory = UnsafeMutableBufferPointer<Entry>.allocateLarge(capacity: 2 * rowCount)
         defer { memory.deallocate() }
         var (entries, spare) = (memory.extracting(..<rowCount), memory.extracting(rowCount...))
         for row in 0..<rowCount { entries[row] = (0, row) }

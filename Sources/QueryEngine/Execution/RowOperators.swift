@@ -60,8 +60,6 @@ private final class ProjectOperator: Operator {
             var values: ContiguousArray<Value> = []
             swap(&values, &batch.columns[item.target].values)
             defer { swap(&values, &batch.columns[item.target].values) }
-            values.removeAll(keepingCapacity: true)
-            values.reserveCapacity(batch.rowCount)
             // Each row needs a value anyway, so a vector is worth it only for more rows than elsewhere.
             let areFew = batch.rowCount / 2 < frame.vectorRowCountMinimum
             if areFew, batch.rowCount > 2, case .nodeProperty(let nodes, let name) = item.shape {
@@ -69,9 +67,11 @@ private final class ProjectOperator: Operator {
             }
             let vector = areFew ? nil : vectors.evaluate(item.vector, frame)
             if let vector, vector.kind != .text {
-                vector.append(to: &values)
+                vector.write(to: &values)
                 continue
             }
+            values.removeAll(keepingCapacity: true)
+            values.reserveCapacity(batch.rowCount)
             let (evaluate, listByteCount) = (item.evaluate, frame.makeLists(item.lists))
             defer { frame.dropLists(item.lists, listByteCount) }
             var texts = SharedTexts()

@@ -33,6 +33,13 @@ struct SharedScanPlan: OperatorPlan {
     var isReusable: Bool { between.allSatisfy(\.isReusable) }
 
     func make(_ frame: Frame, next: Operator) -> Operator { SharedScanOperator(frame, next: next, self) }
+
+    /// A helper's groups are absorbed by their keys, so they keep all of them.
+    fileprivate var forHelpers: Self {
+        guard var aggregation = gathering as? AggregatePlan else { return self }
+        aggregation.unread = []
+        return Self(scan: scan, between: between, gathering: aggregation, helpAfterNanoseconds: helpAfterNanoseconds)
+    }
 }
 
 /// Passes rows on, but not their end.
@@ -146,7 +153,7 @@ private final class Morsels: Sendable {
     init(_ ids: Range<UInt64>, count: Int, _ plan: SharedScanPlan, _ frame: Frame) {
         let length = ids.count / count + 1
         ranges = stride(from: ids.lowerBound, to: ids.upperBound, by: length).map { $0..<$0 + UInt64(length) }
-        self.plan = plan
+        self.plan = plan.forHelpers
         control = frame.control.forHelpers()
         let frames = ranges.map { _ in
             frame.transaction.sibling().map { transaction in

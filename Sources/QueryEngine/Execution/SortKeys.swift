@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Storage
 
 /// The keys by which rows are sorted. A key that has only integers is kept as plain `Int64`s.
 struct SortKeys {
@@ -74,12 +75,13 @@ struct SortKeys {
                 if appendIntegers(batch.columns[slot.index].values) { return }
                 becomeValues()
             }
-            for row in 0..<batch.rowCount { values.append(batch.value(slot, row)) }
+            values.append(count: batch.rowCount) { batch.value(slot, $0) }
         }
 
         private mutating func appendIntegers(_ column: ContiguousArray<Value>) -> Bool {
             let before = integers.count
             let mask = mask
+            integers.makeRoom(for: column.count)
             for value in column {
                 guard case .integer(let integer) = value else {
                     integers.removeLast(integers.count - before)
@@ -158,7 +160,7 @@ struct SortKeys {
         let wanted = min(wanted ?? rowCount, rowCount)
         if wanted == 0 { return [] }
         // Key after key. The rows have the first rank with them, and look the others up only where that is the same.
-        let ranks = UnsafeMutableBufferPointer<Int128>.allocate(capacity: rowCount * keys.count)
+        let ranks = UnsafeMutableBufferPointer<Int128>.allocateLarge(capacity: rowCount * keys.count)
         defer { ranks.deallocate() }
         ranks.initialize(repeating: 0)
         let inexact = keys.indices.first { index in

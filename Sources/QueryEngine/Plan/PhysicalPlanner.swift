@@ -103,7 +103,13 @@ struct PhysicalPlanner {
             return [sort]
         case .distinct(let slots):
             let keys = slots.compactMap(key)
-            return keys.count == slots.count ? [DistinctPlan(keys: keys, slots: Self.sorted(inputs)), projection] : nil
+            guard keys.count == slots.count else { return nil }
+            // A key has been computed without an error by then, so it need not become a value that nothing reads.
+            let last = (projection.parts.last ?? []).filter { after.contains($0.slot) || !slots.contains($0.slot) }
+            return [
+                DistinctPlan(keys: keys, slots: Self.sorted(inputs)),
+                ProjectPlan(parts: projection.parts.dropLast() + [last]),
+            ]
         default: return nil
         }
     }
@@ -202,7 +208,9 @@ struct PhysicalPlanner {
             return UnwindRangePlan(bounds: bounds.map(\.evaluate), slot: slot, carried: carried)
         case .project(let items): return ProjectPlan(parts: [items])
         case .aggregate(let keys, let aggregates):
-            return AggregatePlan(keys: keys, aggregates: aggregates, isGraphSteady: context.rewordsReading)
+            return AggregatePlan(
+                keys: keys, aggregates: aggregates, isGraphSteady: context.rewordsReading,
+                unread: keys.map(\.slot).filter { !after.contains($0) })
         case .aggregateEach(let inner, let aggregates, let row):
             let read = Step.aggregate(keys: [], aggregates: aggregates).reads
             var subplan = subplan(inner, Self.sorted(read) + [row])

@@ -81,18 +81,22 @@ struct IntegerTable {
     }
 
     private mutating func grow(including key: Int64) {
-        let hashed = entries.filter { $0.number >= 0 }
+        let hashed = entries
         let limit = Int64(max(256, 16 * count, lookUpCount))
-        let highest = hashed.reduce(key < limit ? key : -1) { $1.key < limit ? max($0, $1.key) : $0 }
+        let highest = hashed.reduce(key < limit ? key : -1) { max($0, $1.number >= 0 && $1.key < limit ? $1.key : -1) }
+        var left = hashedCount
         if highest >= direct.count {
-            direct.append(contentsOf: repeatElement(-1, count: max(256, Int(highest + highest / 2)) - direct.count))
+            direct.extend(with: -1, count: max(256, Int(highest + highest / 2)) - direct.count)
+            left = hashed.count { $0.number >= 0 && ($0.key < 0 || $0.key >= direct.count) }
         }
-        let left = hashed.count { $0.key < 0 || $0.key >= direct.count }
-        // The emptier the table, the more searches end at their first entry, as the processor guesses.
-        shift = UInt64(max(32, 4 * left, min(32 * left, lookUpCount / 16, 1 << 12 - 1)).leadingZeroBitCount)
-        entries = ContiguousArray(repeating: (0, -1), count: 1 << (64 - Int(shift)))
+        // The emptier the table, the more searches end at their first entry, as the processor guesses. But a large one
+        // only doubles, because the first use of its memory costs more than that saves.
+        shift = UInt64(
+            max(32, (left < 1 << 16 ? 4 : 3) * left, min(32 * left, lookUpCount / 16, 1 << 12 - 1)).leadingZeroBitCount)
+        entries = []
+        entries.extend(with: (0, -1), count: 1 << (64 - Int(shift)))
         hashedCount = 0
-        for (key, number) in hashed { put(key, number) }
+        for (key, number) in hashed where number >= 0 { put(key, number) }
     }
 
     /// Keeps the memory of a small table.
@@ -195,6 +199,7 @@ struct TextTable {
         if next >= 0 {
             entries[place] = Entry(hash: hash, index: Int32(truncatingIfNeeded: texts.count))
             texts.append((bytes.count, text.count, next))
+            bytes.makeRoom(for: text.count)
             bytes.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
         }
         return next
@@ -203,7 +208,9 @@ struct TextTable {
     @inline(never)
     private mutating func grow() {
         let old = entries
-        entries = ContiguousArray(repeating: Entry(), count: max(64, old.count * 4))
+        entries = []
+        entries.extend(with: Entry(), count: max(64, old.count * 4))
+        texts.makeRoom(for: entries.count / 2 - texts.count)
         for entry in old where entry.index >= 0 {
             var place = Int(entry.hash) & (entries.count - 1)
             while entries[place].index >= 0 { place = (place + 1) & (entries.count - 1) }

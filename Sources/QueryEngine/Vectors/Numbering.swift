@@ -107,6 +107,29 @@ struct ValueNumbering {
         }
     }
 
+    /// Rows often share their strings: UNWIND and expansions repeat them, and so do the keys of groups. While the values
+    /// exist, such a string is known by its address.
+    mutating func number(values: ContiguousArray<Value>, into numbers: UnsafeMutableBufferPointer<Int>) {
+        let capacity = numbers.count < 256 ? 1 : 512
+        withUnsafeTemporaryAllocation(of: (address: UInt, row: Int32).self, capacity: capacity) { known in
+            known.initialize(repeating: (0, 0))
+            for row in numbers.indices {
+                switch values[row] {
+                case .integer(let integer): numbers[row] = number(integer)
+                case .string(let string):
+                    let address = UInt(bitPattern: ObjectIdentifier(string))
+                    let place = Int((address &* 0x9E37_79B9_7F4A_7C15) >> 55) & (capacity &- 1)
+                    if known[place].address == address {
+                        numbers[row] = numbers[Int(known[place].row)]
+                    } else {
+                        (numbers[row], known[place]) = (number(values[row]), (address, Int32(truncatingIfNeeded: row)))
+                    }
+                default: numbers[row] = number(values[row])
+                }
+            }
+        }
+    }
+
     /// Rows that have the same text often have it at the same address, too.
     private mutating func number(texts cells: Vector.Cells, into numbers: UnsafeMutableBufferPointer<Int>) {
         withUnsafeTemporaryAllocation(of: Int32.self, capacity: cells.count < 256 ? 256 : 4096) { earlierRows in
@@ -199,7 +222,7 @@ struct ValueNumbering {
         count = runs.pairs.count
         if end == numbers.count { return end }
         for (number, pair) in runs.pairs.enumerated() {
-            integers.insert(Int64(Self.key(Int(pair.0), Int(pair.1))), number)
+            integers.insert(Int64(Self.key(pair >> 32, pair & 0xFFFF_FFFF)), number)
         }
         runs.removeAll()
         hasRunsEnded = true

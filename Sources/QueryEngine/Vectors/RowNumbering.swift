@@ -11,6 +11,15 @@ struct RowNumbering {
         case values(ContiguousArray<Value>)
         /// The rows were numbered by codes or all at once, and their values are computed when somebody asks.
         case codes(Evaluator)
+
+        /// Whether it may have to make a new string for each row that somebody asks for.
+        var makesStrings: Bool {
+            switch self {
+            case .vector(let vector): vector.kind == .text
+            case .codes: true
+            case .slot, .values: false
+            }
+        }
     }
 
     /// The number of each row.
@@ -23,7 +32,9 @@ struct RowNumbering {
     private var sources: ContiguousArray<Source> = []
     /// For each key but the first, the number that each row has for it alone.
     private var others: ContiguousArray<ContiguousArray<Int>>
-    /// For the same keys, the strings that ``newValues(ofKey:_:)`` has made, by these numbers.
+    /// The same for the first of several keys, if that makes strings.
+    private var firsts: ContiguousArray<Int> = []
+    /// For each key, the strings that ``appendNewValues(ofKey:to:_:)`` has made, by these numbers.
     private var strings: ContiguousArray<ContiguousArray<StringValue?>>
     /// Has the pairs of groups and one key instead of the last table, until `hasBitsEnded`.
     private var bits = PairBits()
@@ -34,7 +45,7 @@ struct RowNumbering {
         tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1))
         memories = ContiguousArray(repeating: CodeMemory(), count: keyCount)
         others = ContiguousArray(repeating: [], count: max(0, keyCount - 1))
-        strings = ContiguousArray(repeating: [], count: others.count)
+        strings = ContiguousArray(repeating: [], count: keyCount > 1 ? keyCount : 0)
     }
 
     var count: Int { tables[tables.count - 1].count }
@@ -59,6 +70,10 @@ struct RowNumbering {
             let index = groups == nil ? place : place + 1
             if index == 0 {
                 sources.append(try Self.number(key, &tables[0], &memories[0], frame, &vectors, into: &numbers))
+                if keys.count > 1, sources[0].makesStrings {
+                    firsts.removeAll(keepingCapacity: true)
+                    firsts += numbers
+                }
             } else {
                 sources.append(
                     try Self.number(
@@ -121,20 +136,7 @@ struct RowNumbering {
                         table.number(integers: ids.assumingMemoryBound(to: Int64.self), into: numbers)
                     }
                 }
-                for row in numbers.indices {
-                    if case .integer(let integer) = column.values[row] {
-                        numbers[row] = table.number(integer)
-                        continue
-                    }
-                    // UNWIND and expansions repeat a row's values.
-                    if row > 0, case .string(let text) = column.values[row],
-                        case .string(let earlier) = column.values[row - 1], text === earlier
-                    {
-                        numbers[row] = numbers[row - 1]
-                        continue
-                    }
-                    numbers[row] = table.number(column.values[row])
-                }
+                table.number(values: column.values, into: numbers)
             }
             return .slot(slot)
         }
@@ -180,22 +182,34 @@ struct RowNumbering {
         }
     }
 
-    /// The same for all of ``newRows``. Combinations share the strings of a later key that has far fewer values.
-    mutating func newValues(ofKey key: Int, _ frame: Frame) -> [Value] {
-        let index = index(ofKey: key)
-        guard index > 0, tables[2 * index - 1].count * 4 < max(count, bits.count) else {
-            if case .vector(let vector) = sources[key] { return newRows.map { vector.value($0) } }
-            return newRows.map { value(ofKey: key, $0, frame) }
+    /// Appends the same for all of ``newRows``. Combinations share the strings of a key that has far fewer values.
+    mutating func appendNewValues(ofKey key: Int, to values: inout ContiguousArray<Value>, _ frame: Frame) {
+        let (index, rows) = (index(ofKey: key), newRows)
+        let valueCount = tables[max(0, 2 * index - 1)].count
+        guard sources[key].makesStrings, valueCount * 4 < max(count, bits.count) else {
+            guard case .vector(let vector) = sources[key] else {
+                return values.append(count: rows.count) { value(ofKey: key, rows[$0], frame) }
+            }
+            let (cells, kind) = (vector.cells, vector.kind)
+            return values.append(count: rows.count) { cells.value(rows[$0], kind) }
         }
-        var known = exchange(&strings[index - 1], with: [])
-        defer { strings[index - 1] = known }
-        known += repeatElement(nil, count: tables[2 * index - 1].count - known.count)
-        return newRows.map { [numbers = others[index - 1]] row in
-            if let string = known[numbers[row]] { return .string(string) }
-            let value = value(ofKey: key, row, frame)
-            if case .string(let string) = value { known[numbers[row]] = string }
+        var known = exchange(&strings[index], with: [])
+        defer { strings[index] = known }
+        known += repeatElement(nil, count: valueCount - known.count)
+        let numbers = index == 0 ? firsts : others[index - 1]
+        values.append(count: rows.count) { place in
+            if let string = known[numbers[rows[place]]] { return .string(string) }
+            let value = value(ofKey: key, rows[place], frame)
+            if case .string(let string) = value { known[numbers[rows[place]]] = string }
             return value
         }
+    }
+
+    /// The same in an array of their own.
+    mutating func newValues(ofKey key: Int, _ frame: Frame) -> ContiguousArray<Value> {
+        var values: ContiguousArray<Value> = []
+        appendNewValues(ofKey: key, to: &values, frame)
+        return values
     }
 
     /// Whether `=` is true for all values with the same number, unless they are null.
@@ -227,7 +241,7 @@ struct RowNumbering {
         if !sources.isEmpty { sources.removeAll(keepingCapacity: true) }
         for index in strings.indices where !strings[index].isEmpty { strings[index] = [] }
         if numbers.capacity > 1 << 12 {
-            (numbers, newRows, others) = ([], [], ContiguousArray(repeating: [], count: others.count))
+            (numbers, newRows, firsts, others) = ([], [], [], ContiguousArray(repeating: [], count: others.count))
         }
         if bits.byteCount > 0 || hasBitsEnded { bits.removeAll() }
         (heldByteCount, hasBitsEnded) = (0, false)

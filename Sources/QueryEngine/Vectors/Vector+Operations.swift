@@ -190,12 +190,13 @@ extension Vector {
 
     // MARK: Results
 
-    func append(to values: inout ContiguousArray<Value>) {
+    /// Replaces the values by those of all rows.
+    func write(to values: inout ContiguousArray<Value>) {
         let cells = cells
         switch kind {
-        case .integer where !hasNulls: values.append(count: cells.count) { .integer(cells.words[$0]) }
-        case .float where !hasNulls: values.append(count: cells.count) { .float(cells.float($0)) }
-        default: values.append(count: cells.count, value)
+        case .integer where !hasNulls: values.replace(count: cells.count) { .integer(cells.words[$0]) }
+        case .float where !hasNulls: values.replace(count: cells.count) { .float(cells.float($0)) }
+        default: values.replace(count: cells.count, value)
         }
     }
 

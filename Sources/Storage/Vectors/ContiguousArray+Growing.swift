@@ -2,6 +2,7 @@ extension ContiguousArray where Element: FixedWidthInteger {
     /// Appends so many elements. The caller must write each before it reads it.
     @inlinable @inline(__always)
     package mutating func grow(by count: Int) {
+        makeRoom(for: count)
         #if compiler(>=6.3)
         append(addingCapacity: count) { $0.withUnsafeMutableBufferPointer { _, madeCount in madeCount = count } }
         #else

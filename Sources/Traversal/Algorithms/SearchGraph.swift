@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Storage
 
 /// The nodes that a search has met, and the edges by which each of them is reached best. Nodes are known by their
 /// places in a ``SlotTable``. The edges to one node form a list within one array.
@@ -33,6 +34,7 @@ struct SearchGraph: Sendable {
 
     /// Adds another way to a node that is as good as the known ones.
     mutating func addEdge(to slot: Int, by relationship: UInt64, from previous: Int) {
+        edges.makeRoom(for: 1)
         edges.append(Edge(relationship: relationship, previous: previous, next: firstEdges[slot]))
         firstEdges[slot] = edges.count - 1
     }

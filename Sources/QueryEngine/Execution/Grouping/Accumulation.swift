@@ -54,7 +54,7 @@ extension Accumulation {
 
     func add(total: Int64, count: Int) -> Bool { false }
 
-    func fill(_ states: inout States, to count: Int) { states += repeatElement(self, count: count - states.count) }
+    func fill(_ states: inout States, to count: Int) { states.extend(with: self, count: count - states.count) }
 
     static func add(_ value: Value, _ group: Int, to states: inout States) throws(GraphError) {
         switch value {

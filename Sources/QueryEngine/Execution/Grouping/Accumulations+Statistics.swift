@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Storage
 
 /// `stDev` and `stDevP`, by Welford's method. It needs a single pass and loses no precision by subtracting large sums.
 struct Deviation: Accumulation {
@@ -43,8 +44,16 @@ struct Percentile: Accumulation {
 
     private var name: String { interpolates ? "percentileCont" : "percentileDisc" }
 
-    mutating func add(integer: Int64) { integers.append(integer) }
-    mutating func add(float: Double) { floats.append(float.orderedBits) }
+    mutating func add(integer: Int64) {
+        integers.makeRoom(for: 1)
+        integers.append(integer)
+    }
+
+    mutating func add(float: Double) {
+        floats.makeRoom(for: 1)
+        floats.append(float.orderedBits)
+    }
+
     func add(_ value: Value) throws(GraphError) { throw Function.wrong(name, "numbers", value) }
 
     mutating func absorb(_ other: Percentile) {

@@ -221,6 +221,8 @@ struct Extreme: Accumulation {
     let wantsLarger: Bool
     let unit: TextUnit
     var best = Value.null
+    /// The beginning of `best`, if that is a text and these bytes decide its order.
+    var head: UInt64?
 
     @inline(__always) mutating func add(integer: Int64) {
         if case .integer(let known) = best, wantsLarger ? integer <= known : integer >= known { return }
@@ -233,7 +235,8 @@ struct Extreme: Accumulation {
     }
 
     mutating func add(_ value: Value) {
-        if best.isNull || value.order(best, by: unit).signum() == (wantsLarger ? 1 : -1) { best = value }
+        guard best.isNull || value.order(best, by: unit).signum() == (wantsLarger ? 1 : -1) else { return }
+        (best, head) = (value, nil)
     }
 
     mutating func add(_ numbers: Vector.Numbers) {
@@ -248,10 +251,16 @@ struct Extreme: Accumulation {
         }
     }
 
-    mutating func add(text: UnsafeRawBufferPointer) {
+    @inline(__always) mutating func add(text: UnsafeRawBufferPointer) {
+        if let head, wantsLarger ? text.head < head : text.head > head { return }
+        compare(text: text)
+    }
+
+    private mutating func compare(text: UnsafeRawBufferPointer) {
         if unit == .codePoint, case .string(let known) = best {
             var bytes = known.text
-            let order = bytes.withUTF8 { text.order(UnsafeRawBufferPointer($0)) }
+            let order: Int
+            (order, head) = bytes.withUTF8 { (text.order(UnsafeRawBufferPointer($0)), UnsafeRawBufferPointer($0).head) }
             if wantsLarger ? order <= 0 : order >= 0 { return }
         }
         add(.string(String(decoding: text, as: UTF8.self)))

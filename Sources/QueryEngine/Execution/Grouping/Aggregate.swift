@@ -7,6 +7,8 @@ struct AggregatePlan: OperatorPlan {
     let aggregates: [Step.Aggregate]
     /// Whether a key has the same value each time that it is computed for a node.
     var isGraphSteady = false
+    /// The slots of keys that nothing reads afterwards. Groups do not keep their values.
+    var unread: [Slot] = []
 
     func make(_ frame: Frame, next: Operator) -> Operator { AggregateOperator(frame, next: next, self) }
 
@@ -30,8 +32,8 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     private let keyParts: [Compiled]
     private let aggregators: [(aggregator: Aggregator, slot: Slot)]
     private var numbering: RowNumbering
-    /// A row for each group, with the keys of its first row.
-    private let groups: Batch
+    /// The keys of each group's first row, in the batches that will be passed on.
+    private var groups: [Batch]
     private var vectors = VectorEvaluator()
     private let plan: AggregatePlan
     private var total = RowTotal()
@@ -46,14 +48,22 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         aggregators = plan.aggregates.map { (Aggregator.make($0, isGrouped: !plan.keys.isEmpty, frame), $0.slot) }
         numbering = RowNumbering(keyCount: keyParts.count)
         nodeGroups = plan.isGraphSteady ? NodeGroups(keyParts) : nil
-        groups = Batch(slotCount: keys.isEmpty ? 0 : frame.slotCount)
+        groups = [Batch(slotCount: keys.isEmpty ? 0 : frame.slotCount)]
         super.init(frame, next: next, carried: plan.keys.map(\.slot), produced: plan.aggregates.map(\.slot))
-        grow(to: keys.isEmpty ? 1 : 0)
+        begin()
     }
 
-    private func grow(to count: Int) {
-        groups.rowCount = count
-        for (aggregator, _) in aggregators { aggregator.grow(to: count) }
+    /// Without keys there is one group from the start.
+    private func begin() {
+        groups[0].rowCount = keys.isEmpty ? 1 : 0
+        for (aggregator, _) in aggregators { aggregator.grow(to: groups[0].rowCount) }
+    }
+
+    /// A batch that has room for the keys of so many more groups.
+    private func room(for count: Int) -> Batch {
+        if let last = groups.last, last.rowCount == 0 || last.rowCount + count <= frame.batchRowCount { return last }
+        groups.append(Batch(slotCount: frame.slotCount))
+        return groups[groups.count - 1]
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
@@ -87,25 +97,28 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         try numbering.number(parts, frame, &vectors)
         if numbering.newRows.isEmpty { return numbering.numbers }
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
+        let (groups, rows) = (room(for: numbering.newRows.count), numbering.newRows)
         var part = 0
         for (key, slot) in zip(keys, carried) {
+            defer { part += key.isKeyOfParts ? key.keyParts.count : 1 }
+            if plan.unread.contains(slot) { continue }
             if case .slot(let source) = key.shape, source.isID, slot.isID {
                 let ids = batch.columns[source.index].ids
-                for row in numbering.newRows { groups.columns[slot.index].ids.append(ids[row]) }
+                groups.columns[slot.index].ids.appendIDs(count: rows.count) { ids[rows[$0]] }
             } else if slot.isID {
                 groups.columns[slot.index].ids += numbering.newValues(ofKey: part, frame).lazy.map(\.entityID)
             } else if key.isKeyOfParts {
-                for row in numbering.newRows {
+                for row in rows {
                     let value = try key.evaluate(frame, row)
                     try frame.hold(value.byteCount)
                     groups.columns[slot.index].values.append(value)
                 }
             } else {
-                groups.columns[slot.index].values += numbering.newValues(ofKey: part, frame)
+                numbering.appendNewValues(ofKey: part, to: &groups.columns[slot.index].values, frame)
             }
-            part += key.isKeyOfParts ? key.keyParts.count : 1
         }
-        grow(to: numbering.count)
+        groups.rowCount += rows.count
+        for (aggregator, _) in aggregators { aggregator.grow(to: numbering.count) }
         return numbering.numbers
     }
 
@@ -113,22 +126,18 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         guard let other = other as? AggregateOperator else { return }
         try total.add(other.total.count)
         let stored = zip(keys, carried).map { $0.stored(in: $1) }
-        let numbers = try group(other.groups, by: stored, stored.flatMap(\.keyParts)) ?? [0]
+        var numbers: ContiguousArray<Int> = []
+        for batch in other.groups { numbers += try group(batch, by: stored, stored.flatMap(\.keyParts)) ?? [0] }
         for (own, theirs) in zip(aggregators, other.aggregators) {
             try own.aggregator.absorb(theirs.aggregator, numbers, frame)
         }
     }
 
     override func finish() throws(GraphError) {
-        for start in stride(from: 0, to: groups.rowCount, by: frame.batchRowCount) {
-            let part = start..<min(start + frame.batchRowCount, groups.rowCount)
-            for slot in carried {
-                if slot.isID {
-                    output.columns[slot.index].ids.append(contentsOf: groups.columns[slot.index].ids[part])
-                } else {
-                    output.columns[slot.index].values.append(contentsOf: groups.columns[slot.index].values[part])
-                }
-            }
+        var part = 0..<0
+        for batch in groups where batch.rowCount > 0 {
+            part = part.upperBound..<part.upperBound + batch.rowCount
+            for slot in carried { swap(&output.columns[slot.index], &batch.columns[slot.index]) }
             for (aggregator, slot) in aggregators {
                 try aggregator.appendResults(part, to: &output.columns[slot.index].values)
             }
@@ -144,10 +153,11 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         nodeGroups?.reset()
         numbering.removeAll()
         vectors.reset()
-        groups.clear(carried)
-        groups.trim()
+        if groups.count > 1 { groups = [groups[0]] }
+        groups[0].clear(carried)
+        groups[0].trim()
         for (aggregator, _) in aggregators { aggregator.reset() }
-        grow(to: keys.isEmpty ? 1 : 0)
+        begin()
         super.reset()
     }
 }

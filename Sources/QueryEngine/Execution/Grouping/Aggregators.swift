@@ -168,7 +168,7 @@ private final class Counter: Aggregator {
         seen = RowNumbering(for: aggregate, isGrouped)
     }
 
-    override func grow(to count: Int) { counts.append(contentsOf: repeatElement(0, count: count - counts.count)) }
+    override func grow(to count: Int) { counts.extend(with: 0, count: count - counts.count) }
 
     override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
         let rows = 0..<frame.batch.rowCount
@@ -215,7 +215,7 @@ private final class Counter: Aggregator {
     }
 
     override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) {
-        for count in counts[groups] { values.append(.integer(Int64(count))) }
+        values.append(count: groups.count) { .integer(Int64(counts[groups.lowerBound + $0])) }
     }
 
     override func reset() {

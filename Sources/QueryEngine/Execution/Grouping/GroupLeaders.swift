@@ -110,8 +110,6 @@ extension Vector.Cells {
             let number = kind == .integer ? Double(words[row]) : float(row)
             return (number == 0 ? 0 : number).orderedBits
         }
-        var first: UInt64 = 0
-        withUnsafeMutableBytes(of: &first) { $0.copyMemory(from: .init(rebasing: text(row).prefix(8))) }
-        return Int64(first.bigEndian >> 1)
+        return Int64(text(row).head >> 1)
     }
 }
