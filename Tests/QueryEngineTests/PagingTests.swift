@@ -68,6 +68,10 @@ import Testing
         arguments: [
             ("(a:P)-[:R]->(b) RETURN a.t, b.k ORDER BY a.t, b.k", true),
             ("(a:P)-[:R]->(b:P) RETURN a.t ORDER BY a.t DESC", true),
+            ("(a:P)-[:R]->(b:P) RETURN b.t, b.k, a.k ORDER BY b.t, b.k, a.k", true),
+            ("(a:P)<-[r:R]-(b:P) RETURN b.k, id(r), a.k ORDER BY b.k DESC, id(r)", true),
+            ("(a:P)-[r:R]-(b:P) RETURN b.k, id(r), a.k ORDER BY b.k, id(r)", true),
+            ("(a:P)-[:R]->(b:P) RETURN b.g, a.k ORDER BY b.g, a.k", false),
             ("(a:P)-[r:R]-(b) WHERE a.i > 3 RETURN a.i, a.k, b.k ORDER BY a.i, a.k, b.k DESC", true),
             ("(a:P)-[:R]->()-[:R]->(c) WHERE a.k > 9 AND c.g = 'x' RETURN a.k, c.k ORDER BY a.k DESC, c.k", true),
             ("(a:P) RETURN DISTINCT a.t ORDER BY a.t", true),

@@ -9,7 +9,10 @@ extension Planner {
     func takeOrderFromIndex() {
         if context.rewords, options.usesIndexes, !context.isWrite, !context.commitsParts {
             sortForExtreme()
+            let written = steps
+            let isTurned = beginAtSortedEnd()
             scanIndexInsteadOfLabel()
+            if isTurned, case .nodesByLabel = steps[0] { steps = written }
         }
         guard case .indexSeek(var seek)? = steps.first, seek.slot.holding == .node, seek.keys.count == 1 else { return }
         switch seek.probe {

@@ -125,6 +125,39 @@ extension Planner {
             start.fromLabel.map({ Plan.Assumption.allNodesHave(label: $0).holds(in: transaction) }) ?? true,
             relationshipCount(old.types) >= transaction.nodeCount()
         else { return }
+        turn(start)
+    }
+
+    /// Turns the expansion round where the first few of its rows are wanted, by a property of the node at its end. Then an
+    /// index may find that node. Returns whether it has changed the plan.
+    func beginAtSortedEnd() -> Bool {
+        guard options.forcedStart == nil, let start = FirstExpansion(steps, context.references),
+            start.toLabels.count == 1, !start.expansion.goesByStartNodes
+        else { return false }
+        var properties: Set<Slot> = []
+        for step in steps[start.end...] {
+            if case .project(let items) = step {
+                for item in items {
+                    if case .nodeProperty(start.expansion.to, _) = item.expression.shape {
+                        properties.insert(item.slot)
+                    }
+                }
+                continue
+            }
+            // With a rare label at the beginning, the search would go through most of the index.
+            let count = start.fromLabel.map { transaction.token(.label, $0).map(transaction.nodeCount(label:)) ?? 0 }
+            guard case .sort(let keys, _, .some) = step, let first = keys.first, properties.contains(first.slot),
+                count.map({ 4 * $0 >= transaction.nodeCount() }) ?? true
+            else { return false }
+            turn(start)
+            return true
+        }
+        return false
+    }
+
+    /// Begins at the other end, which must not have several labels.
+    private func turn(_ start: FirstExpansion) {
+        let old = start.expansion
         let turned = Step.Expansion(
             from: old.to, to: old.from, relationship: old.relationship, direction: old.direction.reversed,
             types: old.types, isInto: false, unique: old.unique, length: nil, isReversed: !old.isReversed)
