@@ -138,9 +138,12 @@ def tables(results):
         "",
         "### `martlet import`",
         "",
-        "| rows/s | CSV, MB/s | store, MB |",
-        "|---|---|---|",
-        f"| {cell(results, 'import')} | {cell(results, 'import bytes')} | {cell(results, 'import store')} |",
+        "| relationships | rows/s | CSV, MB/s | store, MB |",
+        "|---|---|---|---|",
+        *(
+            f"| {text} | {cell(results, name)} | {cell(results, name + ' bytes')} | {cell(results, name + ' store')} |"
+            for name, text in (("import", "without properties"), ("import with properties", "with two numbers each"))
+        ),
         "",
         runs(results, "import"),
     ]
