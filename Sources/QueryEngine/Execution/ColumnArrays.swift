@@ -7,6 +7,8 @@ extension ContiguousArray {
     /// Appends an element for each number below `count`. A lazy map would cost two calls for each.
     @inline(__always)
     mutating func append(count: Int, _ element: (Int) -> Element) {
+        // As in `grow(by:)`, the empty array must not be written.
+        if count == 0 { return }
         makeRoom(for: count)
         #if compiler(>=6.3)
         append(addingCapacity: count) {

@@ -2,6 +2,8 @@ extension ContiguousArray where Element: FixedWidthInteger {
     /// Appends so many elements. The caller must write each before it reads it.
     @inlinable @inline(__always)
     package mutating func grow(by count: Int) {
+        // `append(addingCapacity: 0)` would write the count of the empty array that all threads share.
+        if count == 0 { return }
         makeRoom(for: count)
         #if compiler(>=6.3)
         append(addingCapacity: count) { $0.withUnsafeMutableBufferPointer { _, madeCount in madeCount = count } }
