@@ -132,7 +132,7 @@ extension Planner {
     /// index may find that node. Returns whether it has changed the plan.
     func beginAtSortedEnd() -> Bool {
         guard options.forcedStart == nil, let start = FirstExpansion(steps, context.references),
-            start.toLabels.count == 1, !start.expansion.goesByStartNodes
+            start.toLabels.count == 1
         else { return false }
         var properties: Set<Slot> = []
         for step in steps[start.end...] {

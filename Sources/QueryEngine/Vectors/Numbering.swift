@@ -111,7 +111,7 @@ struct ValueNumbering {
     /// exist, such a string is known by its address.
     mutating func number(values: ContiguousArray<Value>, into numbers: UnsafeMutableBufferPointer<Int>) {
         let capacity = numbers.count < 256 ? 1 : 512
-        withUnsafeTemporaryAllocation(of: (address: UInt, row: Int32).self, capacity: capacity) { known in
+        withUnsafeTemporaryAllocation(of: (address: UInt, number: Int32).self, capacity: capacity) { known in
             known.initialize(repeating: (0, 0))
             for row in numbers.indices {
                 switch values[row] {
@@ -119,11 +119,10 @@ struct ValueNumbering {
                 case .string(let string):
                     let address = UInt(bitPattern: ObjectIdentifier(string))
                     let place = Int((address &* 0x9E37_79B9_7F4A_7C15) >> 55) & (capacity &- 1)
-                    if known[place].address == address {
-                        numbers[row] = numbers[Int(known[place].row)]
-                    } else {
-                        (numbers[row], known[place]) = (number(values[row]), (address, Int32(truncatingIfNeeded: row)))
+                    if known[place].address != address {
+                        known[place] = (address, Int32(truncatingIfNeeded: number(values[row])))
                     }
+                    numbers[row] = Int(known[place].number)
                 default: numbers[row] = number(values[row])
                 }
             }

@@ -51,12 +51,6 @@ extension UnsafeRawBufferPointer {
         }
     }
 
-    /// The first eight bytes as a number. Where those of two texts differ, they have the order of the texts.
-    @inline(__always)
-    var head: UInt64 {
-        count >= 8 ? word(0).bigEndian : reduce(0) { $0 << 8 | UInt64($1) } &<< (64 &- 8 &* count)
-    }
-
     /// Negative, 0 or positive. The order of UTF-8 bytes is that of code points.
     func order(_ other: Self) -> Int {
         let common = Swift.min(count, other.count)

@@ -130,7 +130,9 @@ extension BulkImporter {
                     guard let name = String(validating: field, as: UTF8.self) else {
                         return "the type is not valid UTF-8"
                     }
-                    type = types.add(field, token(.relationshipType, name))
+                    let new = token(.relationshipType, name)
+                    types.add(field, new)
+                    type = new
                 }
             }
         }

@@ -58,7 +58,7 @@ struct ImportIDMap: Sendable {
         return find(field.name)
     }
 
-    func find(_ id: UnsafeBufferPointer<UInt8>) -> UInt32? {
+    private func find(_ id: UnsafeBufferPointer<UInt8>) -> UInt32? {
         if let number = Self.canonical(id) { return find(number) }
         return slots.isEmpty ? nil : find(key(id))
     }

@@ -128,10 +128,8 @@ struct RelationshipTypeCache {
         return nil
     }
 
-    /// Returns the token.
-    mutating func add(_ name: UnsafeBufferPointer<UInt8>, _ token: TokenID) -> TokenID {
+    mutating func add(_ name: UnsafeBufferPointer<UInt8>, _ token: TokenID) {
         if entries.count == 16 { entries.removeLast() }
         entries.insert((Array(name), token), at: 0)
-        return token
     }
 }

@@ -165,8 +165,8 @@ package enum IndexKey {
     // MARK: Comparing and hashing
 
     /// The first eight bytes of a key as a number with the same order. A shorter key is filled up with zeros.
-    @inline(__always)
-    static func head(_ key: UnsafeRawBufferPointer) -> UInt64 {
+    @inlinable @inline(__always)
+    package static func head(_ key: UnsafeRawBufferPointer) -> UInt64 {
         if key.count >= 8 { return UInt64(bigEndian: key.loadUnaligned(as: UInt64.self)) }
         var result: UInt64 = 0
         for byte in key { result = result << 8 | UInt64(byte) }

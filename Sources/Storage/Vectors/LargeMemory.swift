@@ -1,6 +1,6 @@
 internal import FileSystem
 
-// Memory for a whole graph's rows. The first use of each small page costs a fault, and such faults took up to half of the
+// Memory for a whole graph's rows. The first use of each small page costs a fault, and such faults can take half of the
 // time of a large sort or grouping.
 
 @usableFromInline
@@ -24,6 +24,7 @@ extension ContiguousArray {
     @inlinable @inline(never)
     mutating func enlarge(to wanted: Int) {
         let byteCount = wanted * MemoryLayout<Element>.stride
+        // An array that has elements grows to four times its size, so it becomes large that much earlier.
         guard byteCount >= LargeMemory.byteCountMinimum / (isEmpty ? 1 : 4) else { return }
         // The old elements are copied before the system hears of the memory, so that should be rare. Room that is never
         // used takes no memory.

@@ -252,15 +252,17 @@ struct Extreme: Accumulation {
     }
 
     @inline(__always) mutating func add(text: UnsafeRawBufferPointer) {
-        if let head, wantsLarger ? text.head < head : text.head > head { return }
+        if let head, wantsLarger ? IndexKey.head(text) < head : IndexKey.head(text) > head { return }
         compare(text: text)
     }
 
     private mutating func compare(text: UnsafeRawBufferPointer) {
         if unit == .codePoint, case .string(let known) = best {
             var bytes = known.text
-            let order: Int
-            (order, head) = bytes.withUTF8 { (text.order(UnsafeRawBufferPointer($0)), UnsafeRawBufferPointer($0).head) }
+            let order = bytes.withUTF8 { utf8 in
+                head = IndexKey.head(UnsafeRawBufferPointer(utf8))
+                return text.order(UnsafeRawBufferPointer(utf8))
+            }
             if wantsLarger ? order <= 0 : order >= 0 { return }
         }
         add(.string(String(decoding: text, as: UTF8.self)))

@@ -97,27 +97,27 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         try numbering.number(parts, frame, &vectors)
         if numbering.newRows.isEmpty { return numbering.numbers }
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
-        let (groups, rows) = (room(for: numbering.newRows.count), numbering.newRows)
+        let (target, rows) = (room(for: numbering.newRows.count), numbering.newRows)
         var part = 0
         for (key, slot) in zip(keys, carried) {
             defer { part += key.isKeyOfParts ? key.keyParts.count : 1 }
             if plan.unread.contains(slot) { continue }
             if case .slot(let source) = key.shape, source.isID, slot.isID {
                 let ids = batch.columns[source.index].ids
-                groups.columns[slot.index].ids.appendIDs(count: rows.count) { ids[rows[$0]] }
+                target.columns[slot.index].ids.appendIDs(count: rows.count) { ids[rows[$0]] }
             } else if slot.isID {
-                groups.columns[slot.index].ids += numbering.newValues(ofKey: part, frame).lazy.map(\.entityID)
+                target.columns[slot.index].ids += numbering.newValues(ofKey: part, frame).lazy.map(\.entityID)
             } else if key.isKeyOfParts {
                 for row in rows {
                     let value = try key.evaluate(frame, row)
                     try frame.hold(value.byteCount)
-                    groups.columns[slot.index].values.append(value)
+                    target.columns[slot.index].values.append(value)
                 }
             } else {
-                numbering.appendNewValues(ofKey: part, to: &groups.columns[slot.index].values, frame)
+                numbering.appendNewValues(ofKey: part, to: &target.columns[slot.index].values, frame)
             }
         }
-        groups.rowCount += rows.count
+        target.rowCount += rows.count
         for (aggregator, _) in aggregators { aggregator.grow(to: numbering.count) }
         return numbering.numbers
     }

@@ -110,6 +110,6 @@ extension Vector.Cells {
             let number = kind == .integer ? Double(words[row]) : float(row)
             return (number == 0 ? 0 : number).orderedBits
         }
-        return Int64(text(row).head >> 1)
+        return Int64(IndexKey.head(text(row)) >> 1)
     }
 }
