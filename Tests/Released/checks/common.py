@@ -62,8 +62,9 @@ class Release:
 
 
 def environment():
-    """Without what would change a server's configuration."""
-    return {name: value for name, value in os.environ.items() if not name.startswith("MARTLET_")}
+    """Without what would change a server's configuration, and with credentials for the checks' own object store."""
+    kept = {name: value for name, value in os.environ.items() if not name.startswith(("MARTLET_", "AWS_"))}
+    return kept | {"AWS_ACCESS_KEY_ID": "released", "AWS_SECRET_ACCESS_KEY": "released"}
 
 
 def run(program, *words, code=0):
@@ -118,6 +119,15 @@ class Server:
     @property
     def backup_address(self):
         return self._logged(r"backup service listens address=(\S+)")
+
+    @property
+    def bolt_address(self):
+        return self._logged(r"Bolt listens address=(\S+)")
+
+    def is_checkpointed(self):
+        metrics = self.get("/metrics").body.decode()
+        values = dict(re.findall(r"^martlet_(applied|checkpointed)_transaction (\d+)$", metrics, re.M))
+        return values["applied"] == values["checkpointed"]
 
     def get(self, path):
         answer = self.client.request("GET", path)

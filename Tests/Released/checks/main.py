@@ -14,7 +14,7 @@ from faults import network
 from faults.client import Broken, Unreachable
 from faults.cluster import NotInTime
 
-from . import balanced, exports, interfaces, library, record, selftest, stores, upgrade
+from . import accounts, balanced, bolt, bucket, exports, interfaces, library, record, selftest, stores, upgrade
 from .common import HERE, ROOT, Failed, LeftOut, Release
 
 CHECKS = {
@@ -35,15 +35,21 @@ CHECKS = {
 
 
 # A check for each file of such a name.
-OF_FILES = {"store-": stores.store, "backup-": stores.backup}
+OF_FILES = {
+    ("store-", ".tar.xz"): stores.store,
+    ("backup-", ".tar.xz"): stores.backup,
+    (accounts.NAME, ".tar.xz"): accounts.check,
+    (bucket.NAME, ".tar.xz"): bucket.check,
+    (bolt.NAME, ".json"): bolt.check,
+}
 
 
 def _checks(release):
     """By name, what is done with a release."""
     found = dict(CHECKS)
-    for start, check in OF_FILES.items():
-        for file in release.files(start, ".tar.xz"):
-            found[file[: -len(".tar.xz")].replace("-", " ")] = functools.partial(check, file=file)
+    for (start, end), check in OF_FILES.items():
+        for file in release.files(start, end):
+            found[file[: -len(end)].replace("-", " ")] = functools.partial(check, file=file)
     return found
 
 
@@ -123,7 +129,7 @@ def main(text):
     )
     parser.add_argument("--loopback", action="store_true", help="no namespaces even where they are possible")
     parser.add_argument("--record", metavar="DIR", help="makes the directory of a new release of this program")
-    parser.add_argument("checks", nargs="*", metavar="CHECK", help="a word of: store; backup; " + "; ".join(CHECKS))
+    parser.add_argument("checks", nargs="*", metavar="CHECK", help="a word of: store; backup; users; bucket; bolt; " + "; ".join(CHECKS))
     options = parser.parse_args()
     if not os.access(options.program, os.X_OK):
         sys.exit(f"{options.program} is not there; build it, or name another with --program")

@@ -1,5 +1,6 @@
 """Makes the directory of a new release: what its program writes and offers, for the questions of an earlier one."""
 
+import json
 import lzma
 import os
 import re
@@ -9,7 +10,7 @@ import tarfile
 from faults.checks import settle
 from faults.cluster import Cluster, wait_until
 
-from . import exports, interfaces, library
+from . import accounts, bolt, bucket, exports, interfaces, library
 from .common import Failed, Server, ask, run
 from .stores import SETTINGS
 
@@ -26,6 +27,7 @@ def record(case, to):
         shutil.copy(case.release.path(name), to)
     _interfaces(case, to)
     _stores(case, to)
+    _services(case, to)
     _cluster(case, to)
     _library(case, to)
     # As it is installed: its symbols are of no use here, and most of it.
@@ -82,7 +84,7 @@ def _stores(case, to):
     _pack(to, store, "store-after-stop")
     _exports(case, to, store)
     with Server(case.program, store, *SETTINGS, EARLY) as server:
-        wait_until("a checkpoint has everything", lambda: _is_merged(server))
+        wait_until("a checkpoint has everything", server.is_checkpointed)
     server = Server(case.program, store, *SETTINGS)
     backup = os.path.join(case.directory, "backup-after-checkpoint")
     _backup(case, server, "-full", backup)
@@ -99,11 +101,10 @@ def _backup(case, server, kind, to):
     run(case.program, "backup", kind, "-from", "single://" + server.backup_address, "-to", to)
 
 
-def _is_merged(server):
-    values = dict(
-        re.findall(r"^martlet_(applied|checkpointed)_transaction (\d+)$", server.get("/metrics").body.decode(), re.M)
-    )
-    return values["applied"] == values["checkpointed"]
+def _services(case, to):
+    _pack(to, accounts.record(case))
+    _pack(to, bucket.record(case))
+    _write(to, bolt.NAME, json.dumps(bolt.responses(case), indent=1, ensure_ascii=False) + "\n")
 
 
 def _exports(case, to, store):
