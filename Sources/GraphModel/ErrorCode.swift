@@ -23,6 +23,10 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     public var isTransient: Bool { name.hasPrefix("Neo.TransientError.") }
     public var description: String { name }
 
+    private static func schemaConflict(_ title: String) -> ErrorCode {
+        ErrorCode("Neo.ClientError.Schema.\(title)", httpStatus: 409, legacyException: "ConstraintViolationException")
+    }
+
     // Statements
     public static let syntaxError = ErrorCode(
         "Neo.ClientError.Statement.SyntaxError", httpStatus: 400, legacyException: "SyntaxException")
@@ -55,6 +59,17 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     public static let schemaRuleExists = ErrorCode(
         "Neo.ClientError.Schema.EquivalentSchemaRuleAlreadyExists", httpStatus: 409,
         legacyException: "ConstraintViolationException")
+    public static let indexExists = schemaConflict("IndexAlreadyExists")
+    public static let indexNameExists = schemaConflict("IndexWithNameAlreadyExists")
+    public static let constraintExists = schemaConflict("ConstraintAlreadyExists")
+    public static let constraintNameExists = schemaConflict("ConstraintWithNameAlreadyExists")
+    public static let indexDropFailed = ErrorCode(
+        "Neo.DatabaseError.Schema.IndexDropFailed", httpStatus: 404, legacyException: "NotFoundException")
+    public static let constraintDropFailed = ErrorCode(
+        "Neo.DatabaseError.Schema.ConstraintDropFailed", httpStatus: 404, legacyException: "NotFoundException")
+    public static let unsupportedAdministration = ErrorCode(
+        "Neo.ClientError.Statement.UnsupportedAdministrationCommand", httpStatus: 400,
+        legacyException: "SyntaxException")
     /// What was there before breaks a new constraint.
     public static let constraintCreationFailed = ErrorCode(
         "Neo.DatabaseError.Schema.ConstraintCreationFailed", httpStatus: 409,
@@ -78,6 +93,10 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
         legacyException: "TransactionOutOfMemoryException")
     public static let executionLimit = ErrorCode(
         "Neo.ClientError.Transaction.TransactionTimedOut", httpStatus: 400, legacyException: "GuardTimeoutException")
+    /// The same when a Bolt client has set the limit.
+    public static let clientExecutionLimit = ErrorCode(
+        "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration", httpStatus: 400,
+        legacyException: "GuardTimeoutException")
     public static let readOnly = ErrorCode(
         "Neo.ClientError.General.ForbiddenOnReadOnlyDatabase", httpStatus: 403,
         legacyException: "ReadOnlyDatabaseException")

@@ -36,6 +36,20 @@ public enum Value: Sendable {
         }
     }
 
+    /// The value as a property holds it; nil when none can. In a list with floats, integers become floats.
+    package var asProperty: Value? {
+        if isStorable { return self }
+        guard case .list(let list) = self else { return nil }
+        let floats = list.elements.compactMap { element -> Value? in
+            switch element {
+            case .integer(let number): .float(Double(number))
+            case .float: element
+            default: nil
+            }
+        }
+        return floats.count == list.elements.count ? .list(floats) : nil
+    }
+
     /// The name of the value's kind in error messages.
     public var kindName: String {
         switch self {

@@ -2,15 +2,20 @@ extension Temporal: CustomStringConvertible {
     /// ISO 8601, extended form: `2024-02-29`, `12:30:00.5`, `12:30+01:00`, `2024-02-29T12:30`,
     /// `2024-02-29T12:30+01:00[Europe/Berlin]`, `P1Y2M3DT4H5M6.5S`. Seconds that are 0 are left out. A year has four
     /// digits; one that needs more, or lies before year 0, has a sign. The text reads back as the same value.
-    public var description: String {
+    public var description: String { text(omitsZeroSeconds: true) }
+
+    /// Cypher's `toString` always writes the seconds.
+    package func text(omitsZeroSeconds: Bool) -> String {
         switch self {
         case .date(let days): return Self.text(days: days)
-        case .localTime(let nanoseconds): return Self.text(nanosecondsOfDay: nanoseconds)
+        case .localTime(let nanoseconds): return Self.text(nanosecondsOfDay: nanoseconds, omitsZeroSeconds)
         case .time(let nanoseconds, let offset):
-            return Self.text(nanosecondsOfDay: nanoseconds) + Self.text(offset: offset)
-        case .localDateTime(let seconds, let nanoseconds): return Self.text(seconds: seconds, nanoseconds)
+            return Self.text(nanosecondsOfDay: nanoseconds, omitsZeroSeconds) + Self.text(offset: offset)
+        case .localDateTime(let seconds, let nanoseconds):
+            return Self.text(seconds: seconds, nanoseconds, omitsZeroSeconds)
         case .dateTime(let seconds, let nanoseconds, let offset, let zone):
-            return Self.text(seconds: seconds + Int64(offset), nanoseconds) + Self.text(offset: offset)
+            return Self.text(seconds: seconds + Int64(offset), nanoseconds, omitsZeroSeconds)
+                + Self.text(offset: offset)
                 + (zone.map { "[\($0)]" } ?? "")
         case .duration(let months, let days, let seconds, let nanoseconds):
             return Self.text(months, days, seconds, nanoseconds)
@@ -28,10 +33,10 @@ extension Temporal: CustomStringConvertible {
         return "\(sign)\(padded(year.magnitude, 4))-\(padded(month, 2))-\(padded(day, 2))"
     }
 
-    private static func text(nanosecondsOfDay nanoseconds: Int64) -> String {
+    private static func text(nanosecondsOfDay nanoseconds: Int64, _ omitsZeroSeconds: Bool) -> String {
         let seconds = nanoseconds / 1_000_000_000
         let minutes = "\(padded(seconds / 3600, 2)):\(padded(seconds / 60 % 60, 2))"
-        if nanoseconds % 60_000_000_000 == 0 { return minutes }
+        if omitsZeroSeconds, nanoseconds % 60_000_000_000 == 0 { return minutes }
         return "\(minutes):\(padded(seconds % 60, 2))" + fraction(nanoseconds % 1_000_000_000)
     }
 
@@ -42,10 +47,10 @@ extension Temporal: CustomStringConvertible {
         return "." + digits
     }
 
-    private static func text(seconds: Int64, _ nanoseconds: Int32) -> String {
+    private static func text(seconds: Int64, _ nanoseconds: Int32, _ omitsZeroSeconds: Bool) -> String {
         let days = seconds >= 0 ? seconds / 86400 : (seconds - 86399) / 86400
         return text(days: days) + "T"
-            + text(nanosecondsOfDay: (seconds - days * 86400) * 1_000_000_000 + Int64(nanoseconds))
+            + text(nanosecondsOfDay: (seconds - days * 86400) * 1_000_000_000 + Int64(nanoseconds), omitsZeroSeconds)
     }
 
     private static func text(offset: Int32) -> String {

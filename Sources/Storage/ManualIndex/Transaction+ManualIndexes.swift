@@ -158,7 +158,7 @@ extension Transaction {
         try requireExists(made)
         try add(made.number, to: index, key, value)
         let hash = ManualIndexKey.value(key, value).withUnsafeBytes { IndexKey.hash($0) }
-        writes?.manualClaims.append(.init(rule: index.id, keyHash: hash))
+        writes?.claims.append(.init(rule: index.id, keyHash: hash))
         return (nil, made)
     }
 

@@ -90,7 +90,7 @@ extension Transaction {
             if keys.contains(key) { throw GraphError(.argumentError, "property key \"\(name)\" is given twice") }
             keys.append(key)
         }
-        let name = givenName ?? ([kind.word, tokenName] + keyNames).joined(separator: "_")
+        let name = givenName ?? unusedRuleName(kind.generatedName(tokenName, keyNames))
         if name.isEmpty { throw GraphError(.argumentError, "the name of an index or constraint cannot be empty") }
         var schema = writes?.schema ?? view.schema.schema
         let rule = SchemaRule(
@@ -113,9 +113,24 @@ extension Transaction {
         writes?.schema = schema
         try record(command)
     }
+
+    /// Different rules may have the same generated name, as those on `(a, b)` and on `a_b` do. Later ones get a number.
+    private func unusedRuleName(_ stem: String) -> String {
+        var (name, number) = (stem, 1)
+        while let other = schemaRule(named: name), other.state != .failed {
+            number += 1
+            name = "\(stem)_\(number)"
+        }
+        return name
+    }
 }
 
 extension SchemaRule.Kind {
+    /// How the name of a rule begins that was given none.
+    package func generatedName(_ labelOrType: String, _ keys: [String]) -> String {
+        ([word, labelOrType] + keys).joined(separator: "_")
+    }
+
     var word: String {
         switch self {
         case .index: "index"

@@ -20,6 +20,38 @@ extension Sequencer {
             }
             try check(command, writeSet, epoch, &indexes)
         }
+        guard writeSet.base < position.transactionID else { return }
+        var merged: [UInt64: MergeBinding] = [:]
+        for claim in writeSet.claims {
+            if let entity = claim.touchedEntity { try requireUnchanged(entity, writeSet) }
+            if let binding = claim.mergeBinding { merged[claim.keyHash] = binding }
+        }
+        if !merged.isEmpty { try requireStillMissing(merged, writeSet) }
+    }
+
+    /// Throws when another transaction may have created the pattern of a merged relationship.
+    private func requireStillMissing(_ merged: [UInt64: MergeBinding], _ writeSet: WriteSet) throws(GraphError) {
+        func isAttached(_ node: UInt64) -> Bool { recent.find(node, isNode: true)?.attached ?? .zero > writeSet.base }
+        // The other transaction may have introduced the same names.
+        let known = writeSet.newNames.map { tokens.token($0.kind, $0.name) }
+        func final(_: TokenKind, _ token: TokenID) -> TokenID {
+            token & Command.provisionalBit == 0 ? token : known[Int(token & ~Command.provisionalBit)] ?? token
+        }
+        let commands = known.isEmpty ? writeSet.commands : writeSet.commands.map { $0.mapTokens(final) }
+        var patterns = MergedPatterns()
+        for new in CreatedRelationship.all(in: commands, withAddedLabels: false) {
+            guard let binding = merged[new.id], !binding.contains(.start) || isAttached(new.start),
+                !binding.contains(.end) || isAttached(new.end)
+            else { continue }
+            patterns.add(new, binding)
+        }
+        guard !patterns.isEmpty, let winner = recentRelationships.lastCreator(of: patterns, after: writeSet.base) else {
+            return
+        }
+        throw GraphError(
+            .conflict,
+            "a relationship that this transaction merges may have been created by \(winner) after it began at \(writeSet.base): run it again",
+            conflictingTransaction: winner)
     }
 
     /// Throws when the changes since the snapshot are not remembered, or the snapshot is of another log.

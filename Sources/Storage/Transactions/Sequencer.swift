@@ -11,6 +11,8 @@ public import GraphModel
 /// | --- | --- |
 /// | change of a node's or relationship's properties or labels | change or deletion of the same entity |
 /// | new relationship | deletion of one of its nodes |
+/// | merged relationship | creation of one that matches its pattern: see ``RecentRelationships`` |
+/// | write without effect | change or deletion of the same entity. It counts as a change itself |
 /// | deletion of a node | any change of it, any new relationship at it |
 /// | deletion of a relationship | change or deletion of it |
 /// | claim of a unique key | claim of the same key |
@@ -34,6 +36,7 @@ public struct Sequencer: Sendable {
     public private(set) var nextNodeID: UInt64
     public private(set) var nextRelationshipID: UInt64
     var recent = RecentChanges()
+    var recentRelationships = RecentRelationships()
     /// For each key that is claimed in the index of a uniqueness constraint the transaction that claimed it last.
     var claims: [WriteSet.Claim: TransactionID] = [:]
     private var requests: OrderedRequests
@@ -183,6 +186,7 @@ public struct Sequencer: Sendable {
         // Nodes that this transaction creates cannot be in another write set yet, so they are not remembered.
         var created = IDMap<Void>()
         var touchedCount = 0
+        var attaches = false
         for (number, command) in writeSet.commands.enumerated() {
             if number + 8 < writeSet.commands.count { prefetch(writeSet.commands[number + 8], indexIsOfNodes: true) }
             if command.changesSchema {
@@ -191,16 +195,29 @@ public struct Sequencer: Sendable {
                 if command.bringsConstraintIntoForce { constraintChange = transaction }
                 if case .setCaptureMode = command { captureChange = transaction }
             }
+            let touchedBefore = touchedCount
             remember(command, transaction, &created, &touchedCount)
+            if case .createRelationship = command, touchedCount > touchedBefore { attaches = true }
+        }
+        if attaches {
+            let commands = numbers.isEmpty ? writeSet.commands : writeSet.commands.map(final)
+            recentRelationships.record(transaction, commands, byteCount: writeSetBytes.count)
         }
         let record = LogEntryHeader.encode(
             kind: .transaction, epoch: epoch, following: position, wallClockMilliseconds: wallClockMilliseconds,
             commitPoint: commitPoint, commandCount: commandCount, commands: writer.bytes[...])
         position = record.position
         if let id = writeSet.requestID { requests.record(id, transaction) }
-        for claim in writeSet.claims { claims[claim] = transaction }
-        history.append((transaction, touchedCount + writeSet.claims.count))
-        historyKeyCount += touchedCount + writeSet.claims.count
+        for claim in writeSet.claims where claim.mergeBinding == nil {
+            if let entity = claim.touchedEntity {
+                recent.record(entity.id, isNode: entity.isNode, .changed, transaction)
+            } else {
+                claims[claim] = transaction
+            }
+            touchedCount += 1
+        }
+        history.append((transaction, touchedCount))
+        historyKeyCount += touchedCount
         forget()
         return (record, numbers.isEmpty && writeSet.requestID == nil ? writeSet.commands : nil)
     }

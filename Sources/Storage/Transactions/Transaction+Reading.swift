@@ -35,6 +35,7 @@ extension Transaction {
     }
 
     public func hasLabel(_ label: TokenID, _ id: NodeID) -> Bool {
+        if id.rawValue >= VirtualEntities.idMinimum { return labels(of: id).contains(label) }
         if !isReadOnly, let has = writes?.nodes.read(id.rawValue, { $0.labels.contains(label) }) { return has }
         return view.hasLabel(label, id.rawValue, at: at)
     }

@@ -65,6 +65,30 @@ extension Transaction {
         return virtual.add(type: type, from: start, to: end, virtualProperties(properties))
     }
 
+    /// A property of a virtual entity by its name, which the store may not know; nil for other values.
+    package func virtualProperty(_ key: String, of entity: Value) -> Value? {
+        let properties: [(key: TokenID, value: Value)]? =
+            switch entity {
+            case .node(let id): virtualNode(id)?.properties
+            case .relationship(let id): virtualRelationship(id)?.properties
+            default: nil
+            }
+        return properties?.first { codeUnitsEqual(name(.propertyKey, $0.key), key) }?.value
+    }
+
+    /// Throws `.entityNotFound` for a virtual entity, and for any other id that the store has never given out. Operators
+    /// size their bitmaps by the ids that they meet.
+    package func requireAllocated(_ id: UInt64, isNode: Bool) throws(GraphError) {
+        if id < (isNode ? state.nextNodeID : state.nextRelationshipID) { return }
+        if (isNode ? writes?.nodes.place(of: id) : writes?.relationships.place(of: id)) != nil { return }
+        let entity = "\(isNode ? "Node" : "Relationship") \(Int64(bitPattern: id))"
+        throw GraphError(
+            .entityNotFound,
+            id < VirtualEntities.idMinimum
+                ? "\(entity) not found"
+                : "\(entity) is virtual, not part of the graph: read its labels, type and properties instead")
+    }
+
     private func virtualToken(_ kind: TokenKind, _ name: String) -> TokenID {
         token(kind, name) ?? virtual.token(name)
     }

@@ -1,14 +1,15 @@
 public import GraphModel
 
 extension Transaction {
-    private func requireStorable(_ value: Value, _ key: String) throws(GraphError) {
+    private func storable(_ value: Value, _ key: String) throws(GraphError) -> Value {
         if key.isEmpty { throw GraphError(.argumentError, "a property key cannot be empty") }
-        guard value.isStorable else {
+        guard let stored = value.asProperty else {
             throw GraphError(
                 .typeError,
                 "property \"\(key)\" cannot hold a value of type \(value.kindName): allowed are booleans, numbers, strings, byte arrays, dates and times, points, and lists of one of these kinds"
             )
         }
+        return stored
     }
 
     /// The number of a label, type or key. A name that is new to the store gets a provisional number. Throws when the
@@ -33,7 +34,7 @@ extension Transaction {
         var result: [Property] = []
         result.reserveCapacity(properties.count)
         for (key, value) in properties where !value.isNull {
-            try requireStorable(value, key)
+            let value = try storable(value, key)
             result.append(Property(key: try number(.propertyKey, key), value: value))
         }
         return result.settled()
@@ -120,20 +121,21 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofNode id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
+        let value = value.isNull ? value : try storable(value, key)
         let stored = value.stored
-        if let stored { try requireStorable(stored, key) }
         let follows = followsProperties
         let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofNode: id) } : nil
-        if stored == nil && old == nil { return }
+        if stored == nil && old == nil { return try touch(.node(id)) }
         let token = try number(.propertyKey, key)
         if !follows, writes?.nodes.has(value, token, at: place) ?? false { return }
         try change(token, from: old, to: value, ofNode: id, at: place)
     }
 
-    /// Removes a property. Returns false, and locks nothing, when the node exists without it.
+    /// Removes a property. Returns false when the node exists without it.
     package func removeProperty(_ key: String, ofNode id: NodeID) throws(GraphError) -> Bool {
         guard let token = token(.propertyKey, key), let old = property(token, ofNode: id) else {
             if !nodeExists(id) { _ = try nodeDraft(id) }
+            try touch(.node(id))
             return false
         }
         try change(token, from: old, to: .null, ofNode: id, at: try nodeDraft(id))
@@ -163,7 +165,7 @@ extension Transaction {
     public func addLabel(_ label: String, to id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
         let token = try number(.label, label)
-        guard !hasLabel(token, id) else { return }
+        guard !hasLabel(token, id) else { return try touch(.node(id)) }
         try record(.addLabel(id.rawValue, token))
         writes?.nodes[at: place].labels.append(token)
         writes?.recordChange(of: token, id.rawValue, by: 1)
@@ -171,7 +173,7 @@ extension Transaction {
 
     public func removeLabel(_ label: String, from id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
-        guard let token = token(.label, label), hasLabel(token, id) else { return }
+        guard let token = token(.label, label), hasLabel(token, id) else { return try touch(.node(id)) }
         try record(.removeLabel(id.rawValue, token))
         writes?.nodes[at: place].labels.removeAll { $0 == token }
         writes?.recordChange(of: token, id.rawValue, by: -1)
@@ -238,11 +240,11 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofRelationship id: RelationshipID) throws(GraphError) {
         let place = try relationshipDraft(id)
+        let value = value.isNull ? value : try storable(value, key)
         let stored = value.stored
-        if let stored { try requireStorable(stored, key) }
         let follows = followsProperties
         let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofRelationship: id) } : nil
-        if stored == nil && old == nil { return }
+        if stored == nil && old == nil { return try touch(.relationship(id)) }
         let token = try number(.propertyKey, key)
         if !follows, writes?.relationships.has(value, token, at: place) ?? false { return }
         try record(.setRelationshipProperty(id.rawValue, key: token, value: stored))

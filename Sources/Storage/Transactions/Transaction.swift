@@ -115,14 +115,15 @@ public final class Transaction {
             if count > 0 {
                 throw GraphError(
                     .constraintViolation,
-                    "Node \(id) cannot be deleted, it still has \(count) relationship(s): delete them first")
+                    "Node \(id) cannot be deleted, it still has \(count) relationship(s): delete them first, or use DETACH DELETE"
+                )
             }
         }
         try checkExistence()
         let claims = try uniquenessClaims()
         var writeSet = WriteSet(
             base: state.position, idEpoch: writes.idEpoch, newNames: writes.newNames, commands: writes.commands,
-            claims: claims + writes.manualClaims, requestID: options.requestID
+            claims: claims + writes.claims, requestID: options.requestID
         )
         if captureMode != .off { try capture(&writeSet) }
         isClosed = true

@@ -72,8 +72,10 @@ struct Writes {
     var lastFilling: IndexFilling?
     /// The schema with this transaction's changes; nil when it has not changed the schema.
     var schema: Schema?
-    /// Pairs that must stay unique in named indexes.
-    var manualClaims: [WriteSet.Claim] = []
+    /// The entities at which a write had no effect.
+    var touched: Set<EntityID> = []
+    /// Pairs that must stay unique in named indexes, and what `Transaction+Dependencies.swift` adds.
+    var claims: [WriteSet.Claim] = []
 
     mutating func recordCreation(ofNode id: UInt64) {
         createdNodes.append(id)
