@@ -149,12 +149,14 @@ extension Clause {
         }
         switch kind {
         case .start(let items):
+            names.formUnion(items.map(\.variable))
             for item in items { if case .ids(let ids) = item.source { add([ids]) } }
         case .match(let parts, _), .create(let parts), .createUnique(let parts): add(parts)
         case .filter(let condition): add([condition])
         case .with(let projection), .return(let projection):
             add(projection.items.map(\.expression) + projection.order.map(\.expression))
-        case .unwind(let list, _): add([list])
+            names.formUnion(projection.items.map(\.name))
+        case .unwind(let list, let variable): names.formUnion(list.variables.union([variable]))
         case .merge(let part, let onCreate, let onMatch):
             add([part])
             add(onCreate + onMatch)
@@ -163,7 +165,9 @@ extension Clause {
         case .forEach(_, let list, let clauses):
             add([list])
             for clause in clauses { clause.collectNames(into: &names) }
-        case .call(let call): add(call.arguments ?? [])
+        case .call(let call):
+            add(call.arguments ?? [])
+            names.formUnion(call.yields?.map(\.variable) ?? [])
         case .subquery(let body, let imports), .inTransactions(let body, let imports, _):
             names.formUnion(body.mentionedNames)
             names.formUnion(imports ?? [])

@@ -70,4 +70,6 @@ public struct SchemaCommand: Sendable {
 
     public let action: Action
     public let offset: Int
+    /// Whether it is written with ON in place of FOR. Programs that do so know one code for all rules that exist.
+    package var hasLegacySyntax = false
 }

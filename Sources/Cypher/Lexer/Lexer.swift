@@ -39,14 +39,29 @@ struct Lexer {
     }
     static func isDigit(_ byte: UInt8) -> Bool { byte >= 48 && byte <= 57 }
 
-    private func isWordPart(_ byte: UInt8) -> Bool { Self.isWordStart(byte) || Self.isDigit(byte) }
+    /// Whether the next byte continues a word.
+    private var isAtWordPart: Bool {
+        let byte = peek()
+        return byte < 0x80 ? Self.isWordStart(byte) || Self.isDigit(byte) : wideSpaceByteCount == 0
+    }
+
+    /// The length of the white space character beyond ASCII that comes next; 0 for anything else.
+    private var wideSpaceByteCount: Int {
+        switch (peek(), peek(1), peek(2)) {
+        case (0xC2, 0x85, _), (0xC2, 0xA0, _): 2
+        case (0xE1, 0x9A, 0x80), (0xE2, 0x80, 0x80...0x8A), (0xE2, 0x80, 0xA8...0xA9), (0xE2, 0x80, 0xAF),
+            (0xE2, 0x81, 0x9F), (0xE3, 0x80, 0x80):
+            3
+        default: 0
+        }
+    }
 
     private mutating func skipSpace() throws(GraphError) {
         while index < bytes.count {
             switch bytes[index] {
             case 9, 10, 11, 12, 13, 28, 29, 30, 31, 32: index += 1
             case UInt8(ascii: "/") where peek(1) == UInt8(ascii: "/"):
-                while index < bytes.count, bytes[index] != 10 { index += 1 }
+                while index < bytes.count, bytes[index] != 10, bytes[index] != 13 { index += 1 }
             case UInt8(ascii: "/") where peek(1) == UInt8(ascii: "*"):
                 let start = index
                 index += 2
@@ -57,7 +72,7 @@ struct Lexer {
                     throw .syntax("this comment is never closed with */", at: start, in: source)
                 }
                 index += 2
-            case 0xC2 where peek(1) == 0xA0: index += 2
+            case 0xC2... where wideSpaceByteCount > 0: index += wideSpaceByteCount
             default: return
             }
         }
@@ -71,7 +86,7 @@ struct Lexer {
         if Self.isWordStart(byte) {
             if byte >= 0x80 { try requireLetter() }
             index += 1
-            while index < bytes.count, isWordPart(bytes[index]) || bytes[index] == UInt8(ascii: "$") { index += 1 }
+            while isAtWordPart || peek() == UInt8(ascii: "$") { index += 1 }
             return Token(
                 kind: .word, keyword: KeywordTable.shared.keyword(bytes, start, index), start: start, end: index)
         }
@@ -143,7 +158,7 @@ struct Lexer {
         var kind = Token.Kind.integer
         if bytes[index] == UInt8(ascii: "0"), peek(1) | 0x20 == UInt8(ascii: "x") || peek(1) == UInt8(ascii: "o") {
             index += 2
-            while index < bytes.count, isWordPart(bytes[index]) { index += 1 }
+            while isAtWordPart { index += 1 }
             return Token(kind: .integer, keyword: .none, start: start, end: index)
         }
         while Self.isDigit(peek()) { index += 1 }
@@ -160,8 +175,8 @@ struct Lexer {
                 while Self.isDigit(peek()) { index += 1 }
             }
         }
-        if index < bytes.count, Self.isWordStart(bytes[index]) {
-            while index < bytes.count, isWordPart(bytes[index]) { index += 1 }
+        if isAtWordPart {
+            while isAtWordPart { index += 1 }
             let text = String(decoding: bytes[start..<index], as: UTF8.self)
             throw .syntax(
                 "\(text) is no number; a name that begins with a digit is written in back-quotes", at: start, in: source

@@ -211,7 +211,7 @@ extension Parser {
     // MARK: WITH, RETURN
 
     mutating func projection(needsAliases: Bool) throws(GraphError) -> Projection {
-        let isDistinct = accept(.distinct)
+        let isDistinct = acceptPrefix(.distinct)
         var includesAll = false
         var items: [Projection.Item] = []
         repeat {
@@ -221,6 +221,13 @@ extension Parser {
             }
             items.append(try projectionItem(needsAlias: needsAliases))
         } while accept(.comma)
+        // A map projection is named after its variable, unless another column has that name.
+        for (index, item) in items.enumerated() where !item.hasAlias {
+            guard let name = item.expression.projectedVariable,
+                needsAliases || !includesAll && items.count(where: { $0.mayBeNamed(name) }) == 1
+            else { continue }
+            items[index] = .init(expression: item.expression, name: name, hasAlias: false)
+        }
         return try ordered(isDistinct: isDistinct, includesAll: includesAll, items: items)
     }
 
@@ -248,12 +255,14 @@ extension Parser {
         let start = current.start
         let item = try expression()
         if accept(.as) {
-            return .init(expression: item, name: try symbolicName("an alias"), hasAlias: true)
+            return .init(expression: item, name: try alias("an alias"), hasAlias: true)
         }
         if case .variable(let name) = item.kind, source[start] != UInt8(ascii: "(") {
             return .init(expression: item, name: name, hasAlias: false)
         }
-        if needsAlias { throw fail("an expression in WITH needs a name: add AS name", at: start) }
+        if needsAlias, item.projectedVariable == nil {
+            throw fail("an expression in WITH needs a name: add AS name", at: start)
+        }
         var name = text(from: start)
         if dialect == .cypher18 { name.removeAll { $0 == "`" } }
         return .init(expression: item, name: name, hasAlias: false)
@@ -301,7 +310,7 @@ extension Parser {
         if accept(.star) { return [] }
         return try list { parser throws(GraphError) in
             let offset = parser.current.start
-            let field = try parser.symbolicName("a field of the procedure")
+            let field = try parser.alias("a field of the procedure")
             let variable = parser.accept(.as) ? try parser.name("a variable") : field
             return ProcedureCall.Yield(field: field, variable: variable, offset: offset)
         }
@@ -312,5 +321,18 @@ extension Parser {
         let body = try nested { parser throws(GraphError) in try parser.queryBody(isSubquery: true) }
         try expect(.closeBrace)
         return body
+    }
+}
+
+extension Expression {
+    /// The variable of a map projection; nil for other expressions.
+    fileprivate var projectedVariable: String? {
+        if case .mapProjection(let subject, _) = kind, case .variable(let name) = subject.kind { name } else { nil }
+    }
+}
+
+extension Projection.Item {
+    fileprivate func mayBeNamed(_ other: String) -> Bool {
+        name == other || !hasAlias && expression.projectedVariable == other
     }
 }

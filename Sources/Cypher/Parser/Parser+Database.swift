@@ -1,6 +1,19 @@
 internal import GraphModel
 
 extension Parser {
+    /// Throws for a command that manages databases, with the code of Neo4j's Community Edition.
+    func refuseDatabaseCommand() throws(GraphError) {
+        guard isNext(.create) || isNext(.drop) || isNext(.start) || isWord("STOP") else { return }
+        var count = isNext(.or, 1) && isWord("REPLACE", 2) ? 3 : 1
+        if isWord("COMPOSITE", count) { count += 1 }
+        guard isNext(.database, count) || isWord("ALIAS", count), isName(count + 1) || isNext(.dollar, count + 1) else {
+            return
+        }
+        throw .syntax(
+            "Unsupported administration command: a server has one database; start another server for a second one",
+            at: current.start, in: sourceWithoutStrings, code: .unsupportedAdministration)
+    }
+
     /// Parses `ALTER DATABASE name SET OPTION txLogEnrichment mode`, or `… REMOVE OPTION txLogEnrichment`, as a call of
     /// the procedure behind it; nil when another statement begins here.
     mutating func alterDatabase() throws(GraphError) -> QueryBody? {

@@ -56,7 +56,7 @@ extension Parser {
     }
 
     private mutating func negation() throws(GraphError) -> Expression {
-        guard isNext(.not) else { return try comparison() }
+        guard isPrefix(.not) else { return try comparison() }
         let offset = current.start
         position += 1
         return try nested { parser throws(GraphError) in try parser.bounded(.not(try parser.negation()), at: offset) }

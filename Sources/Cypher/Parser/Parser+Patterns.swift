@@ -84,7 +84,9 @@ extension Parser {
         if second.kind == .openParenthesis { return true }
         if second.keyword == .shortestpath || second.keyword == .allshortestpaths { return isNext(.openParenthesis, 2) }
         let third = ahead(2)
-        if dialect == .cypher9 { return isName(1) && [.equal, .minus, .less].contains(third.kind) }
+        if dialect == .cypher9 {
+            return isName(1) && !isNext(.where, 1) && [.equal, .minus, .less].contains(third.kind)
+        }
         return second.kind == .word || second.kind == .quotedName ? third.kind == .minus || third.kind == .less : false
     }
 
@@ -147,7 +149,7 @@ extension Parser {
             return PatternNode(variable: nil, labels: [], properties: nil, expression: expression, offset: offset)
         }
         position += 1
-        let variable = isName() ? try name("a variable") : nil
+        let variable = try elementVariable()
         let labels = try nodeLabels()
         let properties = isNext(.openBrace) || isNext(.dollar) ? try primary() : nil
         conditions += try innerCondition()
@@ -184,7 +186,7 @@ extension Parser {
         var properties: Expression?
         var ownConditions: [Expression] = []
         if accept(.openBracket) {
-            if isName() { variable = try name("a variable") }
+            variable = try elementVariable()
             if dialect == .cypher9, isNext(.question) {
                 throw fail("an optional relationship [?] is written OPTIONAL MATCH")
             }

@@ -62,7 +62,10 @@ extension Parser {
         case .null:
             position += 1
             return Expression(.literal(.null), at: offset)
-        case .case where dialect == .cypher9:
+        // A map projection, although the word may begin a subquery.
+        case _ where isNext(.openBrace, 1) && (isNext(.dot, 2) || isNext(.colon, 3) && isName(2)) && !isPrefix(.case):
+            break
+        case .case where dialect == .cypher9 && isPrefix(.case):
             return try nested { parser throws(GraphError) in try parser.conditional() }
         case .exists where isNext(.openBrace, 1): return try subquery(.exists)
         case .count where isNext(.openBrace, 1) && dialect == .cypher9: return try subquery(.count)
@@ -76,7 +79,7 @@ extension Parser {
         default: break
         }
         if let function = try functionName() { return try call(function, offset) }
-        return Expression(.variable(try name("an expression")), at: offset)
+        return Expression(.variable(try variable()), at: offset)
     }
 
     /// The name of a function in lower case, if `f(` or `namespace.f(` comes next. The name and the parenthesis are
@@ -112,8 +115,8 @@ extension Parser {
             try expect(.closeParenthesis)
             return Expression(.countAll, at: offset)
         }
-        let isDistinct = accept(.distinct)
-        if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = accept(.all) }
+        let isDistinct = acceptPrefix(.distinct)
+        if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = acceptPrefix(.all) }
         var arguments: [Expression] = []
         if !isNext(.closeParenthesis) {
             arguments = try list { parser throws(GraphError) in try parser.expression() }
@@ -154,7 +157,7 @@ extension Parser {
     private mutating func conditional() throws(GraphError) -> Expression {
         let offset = current.start
         position += 1
-        let subject = isNext(.when) ? nil : try expression()
+        let subject = isPrefix(.when) ? nil : try expression()
         var branches: [Expression.Branch] = []
         while accept(.when) {
             let condition = try expression()

@@ -27,7 +27,8 @@ extension Parser {
         if isIndex, accept(.on) {
             let (label, keys) = try oldTarget()
             return SchemaCommand(
-                action: .create(name: nil, .index, on: .label(label), keys: keys, ifNotExists: false), offset: offset)
+                action: .create(name: nil, .index, on: .label(label), keys: keys, ifNotExists: false), offset: offset,
+                hasLegacySyntax: true)
         }
         let name = isNext(.for) || isNext(.on) || isNext(.if) && isNext(.not, 1) ? nil : try symbolicName("a name")
         var ifNotExists = false
@@ -36,6 +37,7 @@ extension Parser {
             try expect(.exists)
             ifNotExists = true
         }
+        let hasLegacySyntax = isNext(.on)
         let action =
             isIndex
             ? SchemaCommand.Action.create(
@@ -44,7 +46,7 @@ extension Parser {
         if isNext(.word), text(current).lowercased() == "options" {
             throw fail("OPTIONS are not supported")
         }
-        return SchemaCommand(action: action, offset: offset)
+        return SchemaCommand(action: action, offset: offset, hasLegacySyntax: hasLegacySyntax)
     }
 
     /// `FOR (n:Label)` or `FOR ()-[r:TYPE]-()`.

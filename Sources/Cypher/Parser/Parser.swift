@@ -17,6 +17,8 @@ public struct Parser {
     /// as often as the one around it.
     var noPatternAt: Set<Int> = []
     var noComprehensionAt: Set<Int> = []
+    /// The keywords that the query has declared as variables, as it spells them.
+    var declaredKeywords: Set<String> = []
     var dialect: Dialect
     static let depthMaximum = 200
     static let expressionDepthMaximum = 250
@@ -90,39 +92,6 @@ public struct Parser {
         guard accept(keyword) else { throw expected(keyword.text) }
     }
 
-    /// Whether a keyword cannot be the name of a variable unless it is in back-quotes.
-    static func isReserved(_ keyword: Keyword, _ dialect: Dialect) -> Bool {
-        switch keyword {
-        case .none: false
-        case .start: dialect == .cypher18
-        case .create, .set, .delete, .foreach, .match, .where, .with, .return, .skip, .limit, .order, .by, .asc,
-            .ascending, .desc, .descending, .and, .or, .xor, .not, .in, .is, .null, .true, .false:
-            true
-        case .union, .unwind, .merge, .optional, .case, .when, .then, .else, .detach, .remove, .distinct:
-            dialect == .cypher9
-        default: false
-        }
-    }
-
-    func isName(_ count: Int = 0) -> Bool {
-        let token = ahead(count)
-        return token.kind == .quotedName || (token.kind == .word && !Self.isReserved(token.keyword, dialect))
-    }
-
-    /// Parses the name of a variable.
-    mutating func name(_ what: String) throws(GraphError) -> String {
-        guard isName() else { throw expected(what) }
-        defer { position += 1 }
-        return Literals.name(current, source)
-    }
-
-    /// Parses a label, a type or a key. These may be keywords.
-    mutating func symbolicName(_ what: String) throws(GraphError) -> String {
-        guard current.kind == .quotedName || current.kind == .word else { throw expected(what) }
-        defer { position += 1 }
-        return Literals.name(current, source)
-    }
-
     /// Runs `body` one level deeper. Throws when the query is nested too deeply.
     mutating func nested<R>(_ body: (inout Parser) throws(GraphError) -> R) throws(GraphError) -> R {
         depth += 1
@@ -155,6 +124,7 @@ public struct Parser {
         if mode != .run { try prefix() }
         let statement: Query.Statement
         var shown = source
+        try refuseDatabaseCommand()
         if let body = try alterDatabase() {
             statement = .query(body)
         } else if let command = try accountCommand() {
