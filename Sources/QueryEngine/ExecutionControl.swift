@@ -161,9 +161,9 @@ package struct StatementInstant: Sendable {
         self.nanoseconds = nanoseconds
     }
 
-    /// The time of the machine's clock.
+    /// The time of the machine's clock, in whole milliseconds as in Neo4j: .NET cannot hold nanoseconds.
     static var current: StatementInstant {
         let (seconds, nanoseconds) = wallClockInstant()
-        return StatementInstant(seconds: seconds, nanoseconds: nanoseconds)
+        return StatementInstant(seconds: seconds, nanoseconds: nanoseconds - nanoseconds % 1_000_000)
     }
 }

@@ -209,6 +209,22 @@ import Testing
         }
     }
 
+    @Test(arguments: ["{who: a, to: n} AS m RETURN m.to", "[r, n] AS m RETURN m[1], m[0]"])
+    func threadsAgreeOnGroupsOfEntitiesFromAMap(ending: String) throws {
+        let graph = try Self.makeGraph(isChanged: false)
+        var options = QueryEngine.Options()
+        (options.helpAfterNanoseconds, options.batchRowCount) = (0, 40)
+        let helpers = Helpers()
+        defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
+        let query = "MATCH (a:P) OPTIONAL MATCH (a)-[r]->(n:Q) WITH \(ending), count(*)"
+        let transaction = graph.store.beginRead()
+        let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
+        for _ in 0..<4 {
+            let shared = try Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers))
+            #expect(try shared.sorted == graph.plainLines(query).sorted())
+        }
+    }
+
     /// `[x][0]` makes the whole list or map for each row.
     @Test(arguments: [
         "RETURN § AS k, count(*)", "RETURN a.s, § AS k, n.b, sum(n.i)", "WITH § AS k RETURN k, count(k)",

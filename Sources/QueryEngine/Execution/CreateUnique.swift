@@ -156,6 +156,9 @@ private final class CreateUniqueOperator: Operator {
 
     private func make(_ index: Int, _ row: Int) throws(GraphError) {
         let link = pattern.links[index]
+        let (start, end) = link.direction == .incoming ? (link.to, link.from) : (link.from, link.to)
+        let binding = MergeBinding(
+            start: nodes[start] != noID, end: nodes[end] != noID, undirected: link.direction == .both)
         for end in [link.from, link.to] where nodes[end] == noID {
             let node = pattern.nodes[end]
             let properties = try entries(node.properties, row)
@@ -165,11 +168,10 @@ private final class CreateUniqueOperator: Operator {
             frame.statistics.propertiesSet += properties.count { !$0.value.isNull }
         }
         let properties = try entries(link.properties, row)
-        let isReversed = link.direction == .incoming
-        links[index] = try frame.transaction.createRelationship(
-            type: link.type, from: NodeID(nodes[isReversed ? link.to : link.from]),
-            to: NodeID(nodes[isReversed ? link.from : link.to]), properties: properties
-        ).rawValue
+        let id = try frame.transaction.createRelationship(
+            type: link.type, from: NodeID(nodes[start]), to: NodeID(nodes[end]), properties: properties)
+        frame.transaction.noteMerged(id, binding)
+        links[index] = id.rawValue
         frame.statistics.relationshipsCreated += 1
         frame.statistics.propertiesSet += properties.count { !$0.value.isNull }
     }

@@ -5,7 +5,8 @@ internal import Storage
 ///
 /// Indexes order strings by UTF-16 units. The two orders differ only for characters from U+E000 on. A bound without
 /// such characters is right in both. Any other bound is cut before its first such character: the index then returns all
-/// strings that begin with this part and may belong to the range.
+/// strings that begin with this part and may belong to the range. A list that no property can hold has no key, so such a
+/// bound is widened to all lists.
 struct IndexBounds {
     private(set) var lower: IndexRange.Bound?
     private(set) var upper: IndexRange.Bound?
@@ -25,7 +26,7 @@ struct IndexBounds {
             // In the order of indexes, U+10000 is the first of these characters.
             lower = IndexRange.Bound(.string(start + "\u{10000}"), isIncluded: true)
         case .list(let list):
-            guard list.hasHighCharacters else { return }
+            guard list.hasHighCharacters || !value.isStorable else { return }
             lower = Self.firstList
         default: return
         }
@@ -40,7 +41,7 @@ struct IndexBounds {
             // Without any bound the range would not be limited to strings.
             if upper == nil && lower == nil { lower = IndexRange.Bound(.string(""), isIncluded: true) }
         case .list(let list):
-            guard list.hasHighCharacters else { return }
+            guard list.hasHighCharacters || !value.isStorable else { return }
             upper = nil
             if lower == nil { lower = Self.firstList }
         default: return
@@ -77,5 +78,16 @@ extension String {
         // U+D7FF is followed by the surrogates, which are the UTF-16 units of characters from U+10000 on.
         scalars.append(Unicode.Scalar(last.value + 1) ?? "\u{10000}")
         return String(scalars)
+    }
+}
+
+extension Value {
+    /// Whether it is a point or a duration. For these, `<=` and `>=` hold only between equal values.
+    var isUnordered: Bool {
+        switch self {
+        case .point: true
+        case .temporal(let temporal): temporal.content.sort == .duration
+        default: false
+        }
     }
 }

@@ -185,6 +185,11 @@ private final class IndexSeekOperator: BatchingOperator {
         case .range(let lower, let upper):
             let from = try bound(lower, row, &isExact)
             let to = try bound(upper, row, &isExact)
+            if let value = (from ?? to)?.value, value.isUnordered {
+                found.removeAll(keepingCapacity: true)
+                try frame.transaction.seek(index, equals: leading + [value], into: &found)
+                return try emit(false, batch, row)
+            }
             let bounds = IndexBounds(from, to)
             isExact = isExact && bounds.isExact
             return try walk(.between(bounds.lower, bounds.upper, after: leading), isExact, batch, row)

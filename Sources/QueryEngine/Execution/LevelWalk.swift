@@ -161,7 +161,7 @@ final class LevelWalk {
         doubtful.append(contentsOf: neighbours)
         for node in doubtful where !next.nodes.contains(NodeID(node)) {
             var used: [UInt64] = []
-            if try hasWay(to: node, index, &used) { next.nodes.insert(NodeID(node)) }
+            if try hasWay(to: node, index, backTo: index, &used) { next.nodes.insert(NodeID(node)) }
         }
     }
 
@@ -206,9 +206,11 @@ final class LevelWalk {
         next.ends.append(next.nodes.count)
     }
 
-    /// Whether hop `index` can lead to a node by a path that uses no relationship twice. `used` has the relationships
-    /// of later hops.
-    private func hasWay(to node: UInt64, _ index: Int, _ used: inout [UInt64]) throws(GraphError) -> Bool {
+    /// Whether hop `index` can lead to a node by a path on which comparable hops differ. `used` has the relationships
+    /// of later hops, the last one first, and `first` is the earliest hop that one of these is compared with.
+    private func hasWay(
+        to node: UInt64, _ index: Int, backTo first: Int, _ used: inout [UInt64]
+    ) throws(GraphError) -> Bool {
         stepCount += 1
         if stepCount & 0xFF == 0 { try frame.checkControl() }
         let hop = plan.hops[index]
@@ -217,21 +219,21 @@ final class LevelWalk {
         frame.transaction.expand(
             NodeID(node), hop.direction.reversed, types: resolved[index], neighbours: &neighbours,
             relationships: &relationships)
-        let level = levels[index]
+        let (level, first) = (levels[index], min(first, hop.patternStart))
+        let taken = used.indices.filter { plan.hops[index + used.count - $0].comparable.contains(index) }.map {
+            used[$0]
+        }
         for (place, neighbour) in neighbours.enumerated() {
-            guard level.nodes.contains(NodeID(neighbour)), !used.contains(relationships[place]) else { continue }
-            if index == patternStart(of: used.count, from: index) { return true }
+            guard level.nodes.contains(NodeID(neighbour)), !taken.contains(relationships[place]) else { continue }
+            // No hop from here on is compared with an earlier one, so any path to the neighbour will do.
+            if index == first { return true }
             used.append(relationships[place])
-            let isFound = try hasWay(to: neighbour, index - 1, &used)
+            let isFound = try hasWay(to: neighbour, index - 1, backTo: first, &used)
             used.removeLast()
             if isFound { return true }
         }
         return false
     }
-
-    /// The first hop of the pattern to which the hop belongs that is being decided. That hop is `count` hops after
-    /// `index`.
-    private func patternStart(of count: Int, from index: Int) -> Int { plan.hops[index + count].patternStart }
 
     // MARK: Conditions on nodes
 

@@ -6,6 +6,9 @@ internal import Storage
 struct MergePlan: OperatorPlan {
     let match: Subplan
     let creations: [Step.Creation]
+    /// One for each creation; nil for a node.
+    let bindings: [MergeBinding?]
+    let path: (slot: Slot, shape: Step.PathShape)?
     let onCreate: [Assignment]
     let onMatch: [Assignment]
     let produced: [Slot]
@@ -66,12 +69,14 @@ private final class MergeOperator: BatchingOperator {
         row.clear(produced)
         row.append(index, of: batch, carried)
         row.rowCount = 1
-        for creation in plan.creations {
+        for (creation, binding) in zip(plan.creations, plan.bindings) {
             frame.batch = batch
             let properties = try evaluate(creation, index, batch)
             let id = try frame.create(creation, properties, row, 0, typeRow: index)
             row.columns[creation.slot.index].ids.append(id)
+            if let binding { frame.transaction.noteMerged(RelationshipID(id), binding) }
         }
+        if let (slot, shape) = plan.path { row.columns[slot.index].values.append(shape.path(row, 0, frame)) }
         output.append(0, of: row, carried)
         output.append(0, of: row, produced)
         output.rowCount += 1

@@ -25,6 +25,7 @@ private final class CallOperator: BatchingOperator {
             frame.batch = batch
             var given: [Value] = []
             for argument in plan.arguments { given.append(try argument(frame, row)) }
+            for case .node(let id) in given { try frame.transaction.requireAllocated(id.rawValue, isNode: true) }
             let arguments = Arguments(plan.procedure, given)
             var wantsMore = true
             switch plan.procedure.body {

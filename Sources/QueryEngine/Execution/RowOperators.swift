@@ -145,6 +145,7 @@ private final class EntityOperator: Operator {
                     "a pattern needs a \(wanted == .node ? "node" : "relationship"), not a value of type \(value.kindName)"
                 )
             }
+            if id != noID { try frame.transaction.requireAllocated(id, isNode: plan.to.holding == .node) }
             batch.columns[plan.to.index].ids.append(id)
         }
         return try pass(batch)
@@ -169,15 +170,19 @@ private final class PathOperator: Operator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         batch.columns[plan.slot.index].values.removeAll(keepingCapacity: true)
-        for row in 0..<batch.rowCount { batch.columns[plan.slot.index].values.append(path(batch, row)) }
+        for row in 0..<batch.rowCount {
+            batch.columns[plan.slot.index].values.append(plan.shape.path(batch, row, frame))
+        }
         return try pass(batch)
     }
+}
 
+extension Step.PathShape {
     /// null when any part of the path is null.
-    private func path(_ batch: Batch, _ row: Int) -> Value {
-        let first = batch.columns[plan.shape.nodes[0].index].ids[row]
+    func path(_ batch: Batch, _ row: Int, _ frame: Frame) -> Value {
+        let first = batch.columns[self.nodes[0].index].ids[row]
         if first == noID { return .null }
-        let capacity = plan.shape.relationships.reduce(0) { count, slot in
+        let capacity = self.relationships.reduce(0) { count, slot in
             guard !slot.isID, case .list(let list) = batch.columns[slot.index].values[row] else { return count + 1 }
             return count + list.elements.count
         }
@@ -185,10 +190,10 @@ private final class PathOperator: Operator {
         nodes.reserveCapacity(capacity + 1)
         relationships.reserveCapacity(capacity)
         nodes.append(NodeID(first))
-        for (index, slot) in plan.shape.relationships.enumerated() {
+        for (index, slot) in self.relationships.enumerated() {
             if slot.isID {
                 let relationship = batch.columns[slot.index].ids[row]
-                let node = batch.columns[plan.shape.nodes[index + 1].index].ids[row]
+                let node = batch.columns[self.nodes[index + 1].index].ids[row]
                 if relationship == noID || node == noID { return .null }
                 relationships.append(RelationshipID(relationship))
                 nodes.append(NodeID(node))

@@ -119,8 +119,7 @@ private final class IDSeekOperator: BatchingOperator {
             }
             number = id
         case _ where plan.mode.takesEntities:
-            // A virtual entity has a negative id, and no MATCH finds it.
-            guard value.kindName == what, Int64(bitPattern: value.entityID) >= 0 else { return nil }
+            guard value.kindName == what else { return nil }
             number = value.entityID
         case .integer(let integer):
             guard integer >= 0 else {
@@ -141,7 +140,8 @@ private final class IDSeekOperator: BatchingOperator {
             isNode
             ? frame.transaction.nodeExists(NodeID(number))
             : frame.transaction.relationship(RelationshipID(number)) != nil
-        if exists { return number }
+        // A virtual entity has a negative id, and no MATCH finds it.
+        if exists, Int64(bitPattern: number) >= 0 { return number }
         if plan.isSeek { return nil }
         throw GraphError(.entityNotFound, "\(what) with id \(number) not found")
     }

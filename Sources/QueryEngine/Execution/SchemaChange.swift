@@ -23,14 +23,18 @@ private final class SchemaChangeOperator: Operator {
         case .create(let name, let rule, let target, let keys, let ifNotExists):
             do throws(GraphError) {
                 try changes.create(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
-            } catch {
-                guard ifNotExists, error.code == .schemaRuleExists else { throw error }
+            } catch  where error.code == .schemaRuleExists {
+                guard let code = changes.refusal(rule, on: target, keys, name: name, ifNotExists: ifNotExists) else {
+                    return true
+                }
+                throw command.hasLegacySyntax ? error : GraphError(code, error.message)
             }
         case .drop(let name, let ifExists, let isConstraint):
             guard let rule = frame.transaction.schemaRule(named: name), (rule.kind == .index) != isConstraint else {
                 if ifExists { return true }
                 throw GraphError(
-                    .schemaRuleNotFound, "there is no \(isConstraint ? "constraint" : "index") with the name `\(name)`")
+                    isConstraint ? .constraintDropFailed : .indexDropFailed,
+                    "there is no \(isConstraint ? "constraint" : "index") with the name `\(name)`")
             }
             try changes.drop(rule)
         case .dropRule(let rule, let target, let keys): try changes.drop(rule, on: target, keys)
@@ -55,6 +59,26 @@ struct SchemaChanges {
         case .key: guard try createKey(target, keys, name, ifNotExists: ifNotExists) else { return }
         }
         if rule == .index { frame.statistics.indexesAdded += 1 } else { frame.statistics.constraintsAdded += 1 }
+    }
+
+    /// Neo4j's code for a rule that another one is in the way of; nil when IF NOT EXISTS accepts that other one. It accepts
+    /// only an index in place of an index, and only a constraint in place of a constraint.
+    fileprivate func refusal(
+        _ rule: SchemaCommand.Rule, on target: SchemaCommand.Target, _ keys: [String], name: String?, ifNotExists: Bool
+    ) -> ErrorCode? {
+        let kind = rule.storedKind
+        let namesake = name.flatMap(frame.transaction.schemaRule(named:))
+        let kinds: [SchemaRule.Kind] = kind == .existence ? [.existence] : [.index, .uniqueness]
+        let covering = kinds.lazy.compactMap { find($0, target, keys, inForce: true) }.first
+        let others = [namesake, covering].compactMap(\.self)
+        if ifNotExists, others.contains(where: { $0.kind != (kind == .index ? .existence : .index) }) { return nil }
+        if let covering, covering.kind == kind,
+            name == nil ? covering.name.hasPrefix(kind.generatedName(target.name, keys)) : namesake?.id == covering.id
+        {
+            return .schemaRuleExists
+        }
+        if let namesake { return namesake.kind == .index ? .indexNameExists : .constraintNameExists }
+        return covering?.kind == .index ? .indexExists : .constraintExists
     }
 
     /// Makes the two rules of a key (``Constraint``), as far as they are missing. Returns whether any was.
@@ -119,13 +143,7 @@ struct SchemaChanges {
     func drop(
         _ rule: SchemaCommand.Rule, on target: SchemaCommand.Target, _ keys: [String]
     ) throws(GraphError) {
-        let kind: SchemaRule.Kind =
-            switch rule {
-            case .index: .index
-            case .unique, .key: .uniqueness
-            case .exists: .existence
-            }
-        guard let found = find(kind, target, keys) else {
+        guard let found = find(rule.storedKind, target, keys) else {
             throw GraphError(
                 .schemaRuleNotFound,
                 "there is no \(rule == .index ? "index" : "constraint") on :\(target.name)(\(keys.joined(separator: ", ")))"
@@ -149,6 +167,16 @@ struct SchemaChanges {
         return transaction.schemaRules.first { rule in
             rule.kind == kind && (rule.entity == .node) == isNode && rule.token == token && rule.keys == numbers
                 && !(inForce && rule.state == .failed)
+        }
+    }
+}
+
+extension SchemaCommand.Rule {
+    fileprivate var storedKind: SchemaRule.Kind {
+        switch self {
+        case .index: .index
+        case .unique, .key: .uniqueness
+        case .exists: .existence
         }
     }
 }

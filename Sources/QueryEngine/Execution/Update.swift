@@ -105,7 +105,9 @@ extension Frame {
                 return
             }
         case .relationship(let id):
-            if value.isNull, property(key, of: id) == nil, transaction.relationship(id) != nil { return }
+            if value.isNull, property(key, of: id) == nil, transaction.relationship(id) != nil {
+                return try transaction.touch(.relationship(id))
+            }
             try transaction.setProperty(key, to: value, ofRelationship: id)
         default:
             throw GraphError(
@@ -123,7 +125,8 @@ extension Frame {
         if entity.isNull { return }
         let wanted = try map(source)
         switch entity {
-        case .node, .relationship: break
+        case .node(let id): if wanted.isEmpty { try transaction.touch(.node(id)) }
+        case .relationship(let id): if wanted.isEmpty { try transaction.touch(.relationship(id)) }
         default:
             throw GraphError(
                 .typeError,

@@ -80,7 +80,15 @@ extension Compiled {
     /// The content of a slot that holds values of this expression, with the same ``keyParts``.
     func stored(in slot: Slot) -> Compiled {
         var whole = Compiled.reading(slot)
-        guard isKeyOfParts, let composite else { return whole }
+        guard isKeyOfParts, let composite else {
+            // Entities must be numbered in the same way, whether this slot has them as ids or as values.
+            let readsIDs = if case .slot(let source) = shape { source.isID } else { false }
+            if readsIDs != slot.isID {
+                let key: Evaluator = { frame, row in frame.batch.value(slot, row).asKey(self) }
+                whole.composite = Composite(parts: [Compiled(evaluate: key, slots: [slot], text: "")], keys: nil)
+            }
+            return whole
+        }
         let parts = composite.parts.indices.map { index in
             let evaluate: Evaluator = { frame, row in
                 switch frame.batch.value(slot, row) {

@@ -9,7 +9,7 @@ enum Converting {
         case .integer(let number): String(number)
         case .float(let number): text(number)
         case .boolean(let flag): flag ? "true" : "false"
-        case .temporal(let temporal): temporal.description
+        case .temporal(let temporal): temporal.content.text(omitsZeroSeconds: false)
         case .point(let point): text(point)
         default: ""
         }
@@ -75,7 +75,7 @@ enum Converting {
         case .string(let text):
             let trimmed = trim(text.text, start: true, end: true)
             if let number = Int64(trimmed) { return .integer(number) }
-            return number(trimmed).flatMap { exact($0.rounded(.towardZero)) }.map { .integer($0) } ?? .null
+            return integerPart(trimmed).map { .integer($0) } ?? .null
         case .boolean(let flag): return .integer(flag ? 1 : 0)
         default: throw GraphError(.typeError, "toInteger() takes a number or a string, not \(value.kindName)")
         }
@@ -94,6 +94,18 @@ enum Converting {
     private static func number(_ text: String) -> Double? {
         guard !text.isEmpty, text.utf8.allSatisfy({ "+-.0123456789eE".utf8.contains($0) }) else { return nil }
         return Double(text)
+    }
+
+    /// The digits of a decimal number before its point. A `Double` would round them.
+    private static func integerPart(_ text: String) -> Int64? {
+        guard let rounded = number(text), rounded.magnitude <= 0x1p63 else { return nil }
+        if rounded.magnitude < 1 { return 0 }
+        let parts = text.utf8.split { $0 | 0x20 == UInt8(ascii: "e") }
+        let exponent = parts.count > 1 ? Int(Substring(parts[1])) ?? 0 : 0
+        let mantissa = parts[0].drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }
+        let count = mantissa.prefix { $0 != UInt8(ascii: ".") }.count + exponent
+        let digits = mantissa.filter { $0 != UInt8(ascii: ".") } + repeatElement(UInt8(ascii: "0"), count: 19)
+        return Int64((rounded < 0 ? "-0" : "0") + String(decoding: digits.prefix(max(count, 0)), as: UTF8.self))
     }
 
     static func exact(_ number: Double) -> Int64? {

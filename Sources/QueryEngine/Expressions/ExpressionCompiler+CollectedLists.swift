@@ -124,7 +124,12 @@ extension ExpressionCompiler {
         guard let collected = context.collectedLists[list] else { return nil }
         func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: condition.offset) }
         let isElement = make(.not(make(.isNull(collected.element))))
-        let test = collected.element.isPlainValue ? make(.and(isElement, condition)) : condition
+        let test =
+            switch collected.element.kind {
+            // These are never null.
+            case .list, .map: condition
+            default: make(.and(isElement, condition))
+            }
         var compiler = ExpressionCompiler(context, collected.scope)
         guard let predicate = try? compiler.compilePredicate(test) else { return nil }
         let argument = Compiled(

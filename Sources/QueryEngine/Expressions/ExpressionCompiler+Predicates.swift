@@ -131,7 +131,8 @@ extension ExpressionCompiler {
         // A property compared with an integer constant.
         if case .property(let entity, let key, .byDialect) = left.kind,
             case .literal(.integer(let constant)) = right.kind,
-            context.dialect == .cypher9, let slot = try entitySlot(entity), slot.holding == .node
+            context.dialect == .cypher9, substitution(left) == nil, let slot = try entitySlot(entity),
+            slot.holding == .node
         {
             slots.insert(slot)
             let name = context.references.name(.propertyKey, key)
@@ -157,7 +158,7 @@ extension ExpressionCompiler {
         }
         // IS NULL does not fail when a property is missing.
         var operand = operand
-        if case .property(let entity, let key, .byDialect) = operand.kind {
+        if case .property(let entity, let key, .byDialect) = operand.kind, substitution(operand) == nil {
             operand = Expression(.property(entity, key: key, missing: .null), at: operand.offset)
         }
         let value = try evaluator(operand)
@@ -255,7 +256,8 @@ extension ExpressionCompiler {
     }
 
     private mutating func hasLabels(_ entity: Expression, _ labels: [String]) throws(GraphError) -> Predicate {
-        if case .variable(let name) = entity.kind, let variable = scope.find(name), variable.type != .node,
+        if case .variable(let name) = entity.kind, local(name) == nil, let variable = scope.find(name),
+            variable.type != .node,
             variable.type != .any, variable.type != .relationship
         {
             throw context.fail("`\(name)` is \(variable.type.text), only nodes have labels", at: entity.offset)

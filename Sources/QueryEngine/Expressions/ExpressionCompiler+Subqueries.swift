@@ -53,7 +53,7 @@ extension ExpressionCompiler {
     /// - Parameter endsAtFirst: whether one match is enough. A batch looks for all, so it may follow only one relationship.
     private mutating func prepareBatches(_ planner: Planner, endsAtFirst: Bool, _ offset: Int, _ join: SemiJoin? = nil)
     {
-        if let join { rowCounts[offset] = .rowCount(nil, row: join.node, join) }
+        if let join { existenceCounts[offset] = .rowCount(nil, row: join.node, join) }
         var hopCount = 0
         for step in planner.steps {
             switch step {
@@ -67,7 +67,8 @@ extension ExpressionCompiler {
         let row = context.slot(.node)
         var subplan = Subplan(planner.steps, needed: [row], context: context)
         subplan.joinKeys = planner.steps.joinKeys(needing: [])
-        rowCounts[offset] = .rowCount(subplan, row: row, join)
+        let count = VectorExpression.rowCount(subplan, row: row, join)
+        if endsAtFirst { existenceCounts[offset] = count } else { rowCounts[offset] = count }
     }
 
     /// Plans a pattern with its WHERE.
@@ -125,7 +126,7 @@ extension ExpressionCompiler {
         if let from = ends[0], let to = ends[1] {
             slots.formUnion([from, to])
             let number = context.connection(relationship.direction, types)
-            rowCounts[offset] = .connected(from, to, connection: number)
+            existenceCounts[offset] = .connected(from, to, connection: number)
             let (a, b) = (from.index, to.index)
             return { frame, row in
                 let (x, y) = (frame.batch.columns[a].ids[row], frame.batch.columns[b].ids[row])
@@ -175,7 +176,7 @@ extension ExpressionCompiler {
             throw context.fail("a subquery in an expression only reads", at: body.offset)
         }
         let (scope, locals) = inside()
-        let planner = Planner(context, scope: scope)
+        let planner = Planner(context, scope: scope, imports: scope)
         try planner.plan(body)
         planner.dropUnreadValues()
         return (planner, locals)

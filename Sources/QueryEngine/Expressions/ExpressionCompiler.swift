@@ -12,9 +12,10 @@ struct ExpressionCompiler {
     /// When this is set, a variable that no substitution covers is an error with this text.
     var unboundMessage: ((String) -> String)?
     var slots: Set<Slot> = []
-    /// For the patterns and subqueries that can run for a whole batch, by their offset: what counts their rows. For a
-    /// condition the count only has to tell none from some.
+    /// For the patterns and subqueries that can run for a whole batch, by their offset: what counts their rows.
     var rowCounts: [Int: VectorExpression] = [:]
+    /// The same for conditions, whose count only tells none from some. A rewrite may make one at the offset of a COUNT.
+    var existenceCounts: [Int: VectorExpression] = [:]
     /// The same for those that make lists.
     var listSubqueries: [Int: ListSubquery] = [:]
     /// The computed expressions that are the same for all rows.
@@ -220,6 +221,7 @@ struct ExpressionCompiler {
         return { frame, row throws(GraphError) in
             switch try entity(frame, row) {
             case .null: return .null
+            case let other where other.isVirtual: return frame.transaction.virtualProperty(key, of: other) ?? .null
             case .node(let id): return try frame.property(name, ofNode: id.rawValue, missingIsError)
             case .relationship(let id): return try frame.property(name, ofRelationship: id.rawValue, missingIsError)
             case .map(let map): return map[key] ?? .null
@@ -319,6 +321,8 @@ struct ExpressionCompiler {
                 let position = index < 0 ? index + count : index
                 return position >= 0 && position < count ? list.elements[Int(position)] : .null
             case (.map(let map), .string(let key)): return map[key.text] ?? .null
+            case (let entity, .string(let key)) where entity.isVirtual:
+                return frame.transaction.virtualProperty(key.text, of: entity) ?? .null
             case (.node(let id), .string(let key)):
                 guard let token = frame.propertyKeys.token(key, frame.transaction) else { return .null }
                 return frame.transaction.property(token, ofNode: id) ?? .null

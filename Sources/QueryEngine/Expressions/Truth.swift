@@ -122,8 +122,15 @@ enum Comparing {
                 if order != 0 { return order }
             }
             return x.elements.count < y.elements.count ? -1 : (x.elements.count == y.elements.count ? 0 : 1)
+        case (.map(let x), .map(let y)): return order(sortKey(x), sortKey(y), by: unit)
         default: return nil
         }
+    }
+
+    /// Maps are ordered by their size, then by their sorted keys, then by the values of these.
+    private static func sortKey(_ map: MapValue) -> Value {
+        let entries = map.entries.sorted { codeUnitOrder($0.key, $1.key) < 0 }
+        return .list([.integer(Int64(entries.count))] + entries.map { .string($0.key) } + entries.map(\.value))
     }
 
     static func holds(_ comparison: Expression.Comparison, _ order: Int) -> Bool {
@@ -147,7 +154,8 @@ enum Comparing {
             if let order = order(a, b, by: .codePoint) { return Truth(holds(comparison, order)) }
             switch (a, b) {
             case (.integer, .float), (.float, .integer), (.float, .float): return .false
-            default: return .unknown
+            // Points and durations have no order, but may be equal.
+            default: return holds(comparison, 0) && equal(a, b) == .true ? .true : .unknown
             }
         }
     }

@@ -366,7 +366,8 @@ struct MatchPlanner {
 
     /// The conditions that read only this vertex.
     func conditionKinds(of vertex: Int) -> [Expression.Kind] {
-        conditions.filter { $0.names == [graph.vertices[vertex].name] }.map(\.expression.kind)
+        let own: Set = [graph.vertices[vertex].name]
+        return conditions.filter { $0.names == own && $0.expression.variables == own }.map(\.expression.kind)
     }
 
     mutating func bind(_ vertex: Int) throws(GraphError) {

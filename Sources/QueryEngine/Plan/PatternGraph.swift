@@ -83,6 +83,14 @@ extension Planner {
             scope.add(Variable(name: name, slot: slot, type: .path))
             graph.paths.append(.init(name: name, slot: slot, vertices: vertices, edges: edges))
         }
+        // Null is no node. Where a relationship is followed, that drops the row.
+        for (index, vertex) in graph.vertices.enumerated()
+        where vertex.isBound && context.dialect == .cypher9
+            && !graph.edges.contains(where: { $0.from == index || $0.to == index })
+        {
+            func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: parts[0].offset) }
+            graph.conditions.append(make(.not(make(.isNull(make(.variable(vertex.name)))))))
+        }
         for condition in parts.flatMap(\.conditions) {
             try refuseAggregates(in: condition)
             try compiler().require(condition, .boolean, "WHERE takes a condition")

@@ -309,6 +309,7 @@ struct PhysicalPlanner {
         let wanted = merge.creations.reduce(into: updates) { $0.formUnion($1.reads) }
         return MergePlan(
             match: subplan(merge.match, merge.produced), creations: merge.creations,
+            bindings: merge.creations.map { merge.bindings[$0.slot] }, path: merge.path,
             onCreate: merge.onCreate.map(\.assignment),
             onMatch: merge.onMatch.map(\.assignment), produced: merge.produced,
             carried: Self.sorted(after.union(wanted).subtracting(merge.produced)))

@@ -34,6 +34,8 @@ final class PlanContext {
     var collectedLists: [Slot: CollectedList] = [:]
     /// Counts calls of functions and procedures that may return something else each time.
     var randomCallCount = 0
+    /// Counts the aggregations that were nested around another subplan to keep the imports of a subquery.
+    var nestedAggregationCount = 0
     private(set) var slotCount = 0
     private(set) var localCount = 0
     private(set) var subplanCount = 0

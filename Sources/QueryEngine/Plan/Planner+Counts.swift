@@ -39,7 +39,8 @@ extension Planner {
             default: return nil
             }
         case 2:
-            guard case .allNodes = steps[0], case .expand(let expansion) = steps[1], expansion.length == nil,
+            guard case .allNodes(let slot) = steps[0], case .expand(let expansion) = steps[1], expansion.length == nil,
+                expansion.from == slot, expansion.unique.isEmpty,
                 !expansion.isInto, expansion.direction != .both, expansion.types.count <= 1
             else { return nil }
             return (0...2, .relationships(type: expansion.types.first), [expansion.relationship])

@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import Storage
 
 extension Planner {
     // MARK: MERGE
@@ -14,6 +15,7 @@ extension Planner {
         var labels: [Step.Update] = []
         var produced: [Slot] = []
         var slots: [Slot] = []
+        var bindings: [Slot: MergeBinding] = [:]
         for node in part.nodes {
             let name = node.variable ?? PatternGraph.hiddenName(of: node)
             if let known = before.find(name), known.type == .node {
@@ -36,16 +38,20 @@ extension Planner {
             }
             produced.append(found)
             let pointsLeft = relationship.direction == .incoming
+            let (start, end) = (slots[pointsLeft ? index + 1 : index], slots[pointsLeft ? index : index + 1])
             creations.append(
                 .relationship(
-                    found, type: try givenType(of: relationship), from: slots[pointsLeft ? index + 1 : index],
-                    to: slots[pointsLeft ? index : index + 1], properties: try properties(relationship.properties)))
+                    found, type: try givenType(of: relationship), from: start, to: end,
+                    properties: try properties(relationship.properties)))
+            bindings[found] = MergeBinding(
+                start: !produced.contains(start), end: !produced.contains(end),
+                undirected: relationship.direction == .both)
         }
         // The path is built afterwards, whether its elements were found or created.
-        var path: Step?
+        var path: (slot: Slot, shape: Step.PathShape)?
         let match = inner.steps.filter { step in
             guard case .path(let slot, let shape) = step else { return true }
-            path = .path(slot, shape)
+            path = (slot, shape)
             return false
         }
         scope = inner.scope
@@ -54,12 +60,18 @@ extension Planner {
         // Conversions of earlier values come before the search and stay outside of it.
         let conversions = match.prefix { if case .entity = $0 { true } else { false } }
         steps += conversions
+        var search = Array(match.dropFirst(conversions.count))
+        let readPath = Step.update(created + matched).reads.contains { $0 == path?.slot } ? path.take() : nil
+        if let (slot, shape) = readPath {
+            search.append(.path(slot, shape))
+            produced.append(slot)
+        }
         steps.append(
             .merge(
                 .init(
-                    match: Array(match.dropFirst(conversions.count)), creations: creations, onCreate: labels + created,
-                    onMatch: matched, produced: produced)))
-        if let path { steps.append(path) }
+                    match: search, creations: creations, onCreate: labels + created, onMatch: matched,
+                    produced: produced, bindings: bindings, path: readPath)))
+        if let (slot, shape) = path { steps.append(.path(slot, shape)) }
     }
 
     private func checkMerged(_ part: PatternPart) throws(GraphError) {
@@ -71,7 +83,13 @@ extension Planner {
                     at: node.offset)
             }
         }
-        for node in part.nodes { try refuseParameterMap(node.properties) }
+        for node in part.nodes where node.isDescribed {
+            try refuseParameterMap(node.properties)
+            guard let name = node.variable, let first = part.nodes.first(where: { $0.variable == name }),
+                first.offset != node.offset, !first.isDescribed(like: node) || node.labelExpression != nil
+            else { continue }
+            throw fail("`\(name)` is declared already: give its labels and properties there", at: node.offset)
+        }
         for relationship in part.relationships {
             try refuseParameterMap(relationship.properties)
             if let name = relationship.variable, scope.find(name) != nil {

@@ -6,17 +6,69 @@ extension Planner {
         let expression: Expression
         let name: String
         let offset: Int
+
+        /// Whether it is a variable under its own name.
+        var passesOn: Bool {
+            if case .variable(let variable) = expression.kind { codeUnitsEqual(variable, name) } else { false }
+        }
     }
 
     /// Plans WITH or RETURN. It computes the items, makes them the new scope, and returns them as columns.
     ///
     /// The WHERE after a WITH sees the new variables. If rows are not grouped, it sees the earlier ones too.
     func project(
-        _ projection: Projection, _ offset: Int, _ filter: Expression?, isReturn: Bool = false
+        _ projection: Projection, _ offset: Int, _ filter: Expression?, _ later: ArraySlice<Clause>,
+        isReturn: Bool = false
     ) throws(GraphError) -> [(name: String, slot: Slot)] {
+        let items = try self.items(of: projection, offset, isReturn: isReturn)
+        let aggregates = items.contains { $0.expression.containsAggregate }
+        let (outer, kept) = (scope, keptImports(behind: projection, later))
+        let isTop = !projection.order.isEmpty && projection.limit != nil
+        let keepsParts = context.rewords && !context.isWrite && !projection.isDistinct && (!isReturn || isTop)
+        let columns =
+            aggregates
+            ? try aggregate(items, projection.order.map(\.expression), keeping: kept)
+            : try compute(items, keepsParts: keepsParts, isTop: isTop)
+        var inner = Scope()
+        for variable in kept + columns.variables { inner.add(variable) }
+        if projection.isDistinct { steps.append(.distinct(columns.variables.map(\.slot))) }
+        // After grouping or DISTINCT only the items are left. Otherwise ORDER BY can still use the earlier variables.
+        scope = inner
+        if !aggregates && !projection.isDistinct {
+            scope = outer
+            let unshadowed = isReturn ? projection.subjectsReadByOrder : []
+            for column in columns.variables where !unshadowed.contains(column.name) { scope.add(column) }
+        }
+        // An alias may hide an earlier variable of the same name. An item that was computed from the earlier one must
+        // not be used for an expression with the alias.
+        let rebound = items.filter { !$0.passesOn && outer.find($0.name) != nil }.map(\.name)
+        func isUnshadowed(_ item: Expression) -> Bool {
+            rebound.isEmpty || item.containsAggregate || item.variables.isDisjoint(with: rebound)
+        }
+        let computed = columns.substitutions + zip(items, columns.variables).map { ($0.expression, $1.slot) }
+        // As in Neo4j, a sort key that repeats a whole grouping key means that column.
+        try order(
+            projection,
+            computed.filter { item, _ in
+                isUnshadowed(item) || aggregates && projection.order.contains { $0.expression.isSame(as: item) }
+            })
+        for condition in filter?.conjuncts ?? [] {
+            try refuseAggregates(in: condition)
+            var compiler = compiler()
+            compiler.substitutions = computed.filter { !$0.expression.isVariable && isUnshadowed($0.expression) }
+            steps.append(.filter(try compiler.compilePredicate(condition), isLenient: false))
+        }
+        scope = inner
+        return columns.variables.map { ($0.name, $0.slot) }
+    }
+
+    /// The columns of a projection, with those of `*`. Throws when their names are not allowed.
+    private func items(of projection: Projection, _ offset: Int, isReturn: Bool) throws(GraphError) -> [Item] {
         var items: [Item] = []
         if projection.includesAll {
-            let visible = scope.visible
+            // A subquery does not return what it has imported.
+            let own = scope.visible.filter { !isReturn || !isImported($0.name) }
+            let visible = own.isEmpty && projection.items.isEmpty ? scope.visible : own
             guard !visible.isEmpty || !projection.items.isEmpty || !isReturn else {
                 throw fail("RETURN * needs at least one variable in scope", at: offset)
             }
@@ -34,46 +86,10 @@ extension Planner {
                     "Multiple result columns with the same name are not supported: `\(item.name)`", at: item.offset)
             }
         }
-        let aggregates = items.contains { $0.expression.containsAggregate }
-        let outer = scope
-        let isTop = !projection.order.isEmpty && projection.limit != nil
-        let keepsParts = context.rewords && !context.isWrite && !projection.isDistinct && (!isReturn || isTop)
-        let columns =
-            aggregates
-            ? try aggregate(items, projection.order.map(\.expression))
-            : try compute(items, keepsParts: keepsParts, isTop: isTop)
-        var inner = Scope()
-        for column in columns.variables { inner.add(column) }
-        if projection.isDistinct { steps.append(.distinct(columns.variables.map(\.slot))) }
-        // After grouping or DISTINCT only the items are left. Otherwise ORDER BY can still use the earlier variables.
-        scope = inner
-        if !aggregates && !projection.isDistinct {
-            var both = outer
-            for column in columns.variables { both.add(column) }
-            scope = both
+        if !isReturn, let item = items.first(where: { isImported($0.name) && !$0.passesOn }) {
+            throw fail("Variable `\(item.name)` already declared in outer scope: choose another name", at: item.offset)
         }
-        // An alias may hide an earlier variable of the same name. An item that was computed from the earlier one must
-        // not be used for an expression with the alias.
-        let rebound = items.filter { item in
-            if case .variable(let name) = item.expression.kind, codeUnitsEqual(name, item.name) { return false }
-            return outer.find(item.name) != nil
-        }.map(\.name)
-        let substitutions =
-            (columns.substitutions + zip(items, columns.variables).map { ($0.expression, $1.slot) })
-            .filter { substitution in
-                rebound.isEmpty || aggregates || substitution.expression.variables.isDisjoint(with: rebound)
-            }
-        try order(projection, substitutions)
-        if let filter {
-            for condition in filter.conjuncts {
-                try refuseAggregates(in: condition)
-                var compiler = compiler()
-                compiler.substitutions = substitutions.filter { !$0.expression.isVariable }
-                steps.append(.filter(try compiler.compilePredicate(condition), isLenient: false))
-            }
-        }
-        scope = inner
-        return columns.variables.map { ($0.name, $0.slot) }
+        return items
     }
 
     private typealias Projected = (variables: [Variable], substitutions: [(expression: Expression, slot: Slot)])
@@ -110,7 +126,9 @@ extension Planner {
 
     /// Plans items with aggregates. Items without one are the keys of the groups. Expressions with aggregates are
     /// computed after the grouping.
-    private func aggregate(_ items: [Item], _ order: [Expression]) throws(GraphError) -> Projected {
+    private func aggregate(_ items: [Item], _ order: [Expression], keeping imports: [Variable]) throws(GraphError)
+        -> Projected
+    {
         var keys: [(expression: Compiled, slot: Slot)] = []
         var aggregates: [Step.Aggregate] = []
         var substitutions: [(expression: Expression, slot: Slot)] = []
@@ -136,7 +154,12 @@ extension Planner {
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
         context.loadedRow = [:]
-        if context.rewords { noteCollectedLists(aggregates, keys, substitutions) }
+        if !imports.isEmpty {
+            try nestAggregation(keys.map(\.slot) + aggregates.map(\.slot), at: items[0].offset)
+            substitutions += imports.map { (Expression(.variable($0.name), at: 0), $0.slot) }
+        } else if context.rewords {
+            noteCollectedLists(aggregates, keys, substitutions)
+        }
         let sizes = context.rewords ? addSizes(of: aggregates, &substitutions) : [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {
@@ -336,6 +359,26 @@ extension Planner {
             }
         if isWrong { throw fail("SKIP and LIMIT take a whole number that is not negative", at: expression.offset) }
         return try compiler.compile(expression)
+    }
+}
+
+extension Projection {
+    /// The variables of items such as `n {.name}` that ORDER BY reads as they were before. It reads the map only where it
+    /// names a computed entry or the whole map, so that `ORDER BY n.age` still finds the age.
+    fileprivate var subjectsReadByOrder: [String] {
+        items.filter { item in
+            guard !item.hasAlias, case .mapProjection(let subject, let entries) = item.expression.kind else {
+                return false
+            }
+            let computed = entries.compactMap { if case .entry(let key, _) = $0 { key } else { nil } }
+            func readsEntry(_ part: Expression) -> Bool {
+                guard case .property(let map, let key, _) = part.kind else { return false }
+                return map.isSame(as: subject) && computed.contains(key)
+            }
+            return !order.contains {
+                $0.expression.isSame(as: subject) || $0.expression.first(where: readsEntry) != nil
+            }
+        }.map(\.name)
     }
 }
 

@@ -82,7 +82,7 @@ extension Planner {
             }
             if imports == ["*"] { inside = visibleScope }
         }
-        let inner = Planner(context, scope: inside)
+        let inner = Planner(context, scope: inside, imports: inside)
         if imports == nil {
             try inner.planImporting(body, from: visibleScope)
         } else {

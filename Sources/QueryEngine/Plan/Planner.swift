@@ -16,6 +16,8 @@ final class Planner {
     let context: PlanContext
     var steps: [Step] = []
     var scope: Scope
+    /// The outer variables of the subquery that it plans: see `Planner+Imports.swift`.
+    let imports: Scope
     /// The columns of the last RETURN.
     private(set) var columns: [(name: String, slot: Slot)] = []
     /// Whether rows come from reading the graph, and no step has collected them all since.
@@ -32,7 +34,8 @@ final class Planner {
     var transaction: Transaction { context.transaction }
     var options: QueryEngine.Options { context.options }
 
-    init(_ context: PlanContext, scope: Scope = Scope()) {
+    init(_ context: PlanContext, scope: Scope = Scope(), imports: Scope = Scope()) {
+        self.imports = imports
         self.context = context
         self.scope = scope
         earlierRandomCallCount = context.randomCallCount
@@ -108,7 +111,7 @@ final class Planner {
         guard body.branches.count > 1 else { return try plan(body.branches[0]) }
         var branches: [Planner] = []
         for clauses in body.branches {
-            let planner = Planner(context, scope: scope)
+            let planner = Planner(context, scope: scope, imports: imports)
             try planner.plan(clauses)
             branches.append(planner)
         }
@@ -209,6 +212,7 @@ final class Planner {
             }
             wroteBefore = writes
             if writes { context.isWrite = true }
+            let later = clauses[index...]
             var filter: Expression?
             if index < clauses.count, case .filter(let condition) = clauses[index].kind {
                 filter = condition
@@ -219,12 +223,14 @@ final class Planner {
             } else if let searched {
                 steps.append(.update(searched))
             } else {
-                try plan(clause, filter)
+                try plan(clause, filter, later)
+            }
+            // Later clauses read what all of its transactions have written.
+            if clause.commitsParts, clause.writes, later.mayReadGraph(plainVariables: clauses.plainVariables) {
+                steps.append(.eager)
             }
             if !writes { recordReads(clause, filter) }
-            if context.rewords {
-                collectOnlyWhatIsRead(by: clause, followedBy: clauses[(index - (filter == nil ? 0 : 1))...])
-            }
+            if context.rewords { collectOnlyWhatIsRead(by: clause, followedBy: later) }
         }
         addCountsOfCollectedLists()
     }
@@ -246,7 +252,7 @@ final class Planner {
         }
     }
 
-    private func plan(_ clause: Clause, _ filter: Expression?) throws(GraphError) {
+    private func plan(_ clause: Clause, _ filter: Expression?, _ later: ArraySlice<Clause>) throws(GraphError) {
         switch clause.kind {
         case .start(let items):
             for item in items { try plan(item) }
@@ -257,8 +263,8 @@ final class Planner {
             readsPending = true
         case .filter(let condition): try add(filter: condition)
         case .unwind(let list, let variable): try unwind(list, variable, clause.offset)
-        case .with(let projection): _ = try project(projection, clause.offset, filter)
-        case .return(let projection): columns = try project(projection, clause.offset, nil, isReturn: true)
+        case .with(let projection): _ = try project(projection, clause.offset, filter, later)
+        case .return(let projection): columns = try project(projection, clause.offset, nil, [], isReturn: true)
         case .create(let parts): try create(parts)
         case .createUnique(let parts): try createUnique(parts)
         case .merge(let part, let onCreate, let onMatch): try merge(part, onCreate, onMatch)
@@ -338,49 +344,5 @@ final class Planner {
             steps.append(.startIndex(slot, name: name, key: nil, value: try compile(query)))
         }
         scope.add(Variable(name: item.variable, slot: slot, type: type))
-    }
-}
-
-extension Clause {
-    /// Whether the clause commits what it changes, in transactions of its own.
-    fileprivate var commitsParts: Bool { if case .inTransactions = kind { true } else { false } }
-
-    /// Whether the clause changes existing entities, and does not only make new ones.
-    fileprivate var changesEntities: Bool {
-        switch kind {
-        case .create: false
-        default: writes
-        }
-    }
-}
-
-extension [PatternPart] {
-    /// Whether CREATE needs only the row to make them: no paths, no search in the graph, no lists of maps.
-    fileprivate var isPlainCreation: Bool {
-        allSatisfy { part in
-            part.pathVariable == nil && part.nodes.allSatisfy { $0.expression == nil }
-                && part.expressions.allSatisfy { properties in
-                    if case .map = properties.kind { properties.first(where: \.looksAround) == nil } else { false }
-                }
-        }
-    }
-}
-
-extension Expression {
-    /// Whether it searches the graph for patterns.
-    var looksAround: Bool {
-        switch kind {
-        case .pattern, .patternComprehension, .subquery: true
-        default: false
-        }
-    }
-
-    /// Whether it may read properties or labels.
-    fileprivate var readsEntities: Bool {
-        switch kind {
-        case .property, .subscripted, .hasLabels, .mapProjection: true
-        case .function(let name, _, _): ["properties", "keys", "labels"].contains(name)
-        default: false
-        }
     }
 }

@@ -36,6 +36,8 @@ extension [Step] {
         _ items: [(expression: Compiled, slot: Slot)], _ keys: [(expression: Compiled, slot: Slot)],
         _ aggregates: [Step.Aggregate]
     ) -> Step? {
+        // The step that makes a late list reads the slots that its argument has now.
+        if aggregates.contains(where: \.isLate) { return nil }
         var known: [Slot: Compiled] = [:]
         for item in items {
             // A calculation may fail, so it must not be left out.

@@ -302,8 +302,8 @@ extension Step {
     var ignoresEqualRows: Bool? {
         switch self {
         case .distinct: true
-        case .aggregate(_, let aggregates):
-            aggregates.allSatisfy(\.ignoresEqualRows)
+        case .aggregate(let keys, let aggregates):
+            aggregates.allSatisfy(\.ignoresEqualRows) && !keys.contains(where: \.expression.isRandom)
         default: nil
         }
     }
@@ -311,9 +311,11 @@ extension Step {
     /// Whether the step handles each row on its own, turns equal rows into equal rows, and has no side effects.
     var isRowByRow: Bool {
         switch self {
-        case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
-            .indexSeek, .join, .endpoints, .entity, .path, .unwind, .unwindRange:
+        case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .indexSeek, .join, .endpoints, .entity,
+            .path:
             true
+        case .unwind(let value, _), .nodesByID(_, let value, _), .relationshipsByID(_, let value, _): !value.isRandom
+        case .unwindRange(let bounds, _): !bounds.contains(where: \.isRandom)
         case .expand(let expansion): expansion.hopTests?.conditions.allSatisfy(\.isRepeatable) ?? true
         case .shortestPath(let step): step.tests?.isRepeatable ?? true
         case .filter(let predicate, _): predicate.isRepeatable
@@ -332,7 +334,7 @@ extension Step {
 
 extension Step.Aggregate {
     /// Whether the number of equal rows makes no difference to it.
-    var ignoresEqualRows: Bool { isDistinct || function == .min || function == .max }
+    var ignoresEqualRows: Bool { (isDistinct || function == .min || function == .max) && argument?.isRandom != true }
 
     /// The slot of the list of relationships, if it asks for their least number.
     fileprivate var leastLength: Slot? {

@@ -117,6 +117,10 @@ indirect enum Step: Sendable {
         let onMatch: [Update]
         /// The slots that the pattern fills.
         let produced: [Slot]
+        /// For the slot of each relationship, which of its nodes had a value before.
+        let bindings: [Slot: MergeBinding]
+        /// The path of the pattern, if the updates read it.
+        let path: (slot: Slot, shape: PathShape)?
     }
 
     /// The pattern of CREATE UNIQUE. Each link is a relationship that is found or created, and so are its nodes.

@@ -66,7 +66,11 @@ extension Procedure {
             mode: .write, "Sets a property of a node to a list of floats."
         ) { frame, arguments throws(GraphError) in
             let key = try arguments.string(1).cypherName
-            let parameters = ["n": Value.node(try arguments.node(0)), "v": .list(try arguments.list(2))]
+            let vector = try arguments.list(2)
+            guard !vector.isEmpty, vector.allSatisfy({ (try? Function.number("vector", $0))?.isFinite ?? false }) else {
+                throw GraphError(.argumentError, "the vector for \(key) must be a list of one or more finite numbers")
+            }
+            let parameters = ["n": Value.node(try arguments.node(0)), "v": .list(vector)]
             _ = try frame.values(of: "WITH $n AS n SET n.\(key) = [x IN $v | toFloat(x)] RETURN n", parameters)
             return []
         },

@@ -33,6 +33,11 @@ extension Procedure {
         ) { frame, _ throws(GraphError) in try visualization(frame) },
     ]
 
+    /// Sorts names of one kind as the database has first seen them.
+    static func inOrderOfCreation(_ names: [String], _ kind: TokenKind, _ frame: Frame) -> [String] {
+        names.compactMap { frame.transaction.token(kind, $0) }.sorted().map { frame.transaction.name(kind, $0) }
+    }
+
     static func labelsInUse(_ frame: Frame) -> [String] {
         names(frame, .label) { frame.transaction.nodeCount(label: $0) > 0 }
     }

@@ -5,14 +5,14 @@ internal import Storage
 extension Procedure {
     static let schemaProcedures: [Procedure] = [
         Procedure(
-            "db.indexes",
-            gives: [
+            "db.indexes", [],
+            Field.list([
                 "id": .integer, "name": .string, "state": .string, "populationPercent": .float, "uniqueness": .string,
                 "type": .string, "entityType": .string, "labelsOrTypes": .strings, "properties": .strings,
-                "provider": .string, "owningConstraint": .string,
-            ],
-            "All indexes, those of uniqueness constraints included. SHOW INDEXES says more."
-        ) { frame, _ in values(TableCommand.indexRows(frame), "db.indexes") },
+                "provider": .string,
+            ]) + [Field(name: "owningConstraint", type: .string, visibility: .named)], .read,
+            "All indexes, those of uniqueness constraints included. SHOW INDEXES says more.",
+            .rows { frame, _ in values(TableCommand.indexRows(frame), "db.indexes") }),
         Procedure(
             "db.constraints",
             gives: [

@@ -99,7 +99,7 @@ extension ExpressionCompiler {
         case .subquery(.count, _): return degree(expression) ?? rowCounts[expression.offset]
         case .subquery(.exists, _), .pattern:
             return degree(expression)
-                ?? rowCounts[expression.offset].map { .compare(.greater, $0, .literal(.integer(0))) }
+                ?? existenceCounts[expression.offset].map { .compare(.greater, $0, .literal(.integer(0))) }
         default: return nil
         }
     }

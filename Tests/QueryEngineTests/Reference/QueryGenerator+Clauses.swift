@@ -121,6 +121,13 @@ extension QueryGenerator {
         let isOld = chance(40)
         var clauses: [String] = isOld && !imports.isEmpty ? ["WITH \(imports.joined(separator: ", "))"] : []
         if imports.isEmpty || chance(70) { clauses.append(match()) }
+        if !isOld, chance(50) {
+            // The imports stay in scope, although this WITH does not list them.
+            let alias = freshName("w")
+            clauses.append("WITH \(pick([integer(1), "DISTINCT \(integer(1))", "count(*)"])) AS \(alias)")
+            scope = scope.filter { imports.contains($0.name) } + [(alias, .integer)]
+            if chance(70) { clauses.append(match()) }
+        }
         let imported = isOld && !imports.isEmpty ? clauses[0] + " " : ""
         clauses.append("RETURN \(pick([integer(1), "count(*)", string(0), "max(\(integer(1)))"])) AS \(name)")
         if chance(25) {

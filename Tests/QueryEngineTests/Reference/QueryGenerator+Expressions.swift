@@ -188,6 +188,10 @@ extension QueryGenerator {
                 { g in "\(name) \(g.pick(["=", "<>"])) \(g.pick(g.names(.node)))" },
                 { g in "\(name) IN [\(g.pick(g.names(.node)))]" },
                 { g in
+                    let with = "WITH \(g.pick(["1", "DISTINCT 1", "count(*)"])) AS \(g.freshName("w"))"
+                    return "EXISTS { MATCH (\(name))--() \(with) MATCH (\(name))\(g.pick(["", "-->()", "<-[:T]-()"])) }"
+                },
+                { g in
                     let end = g.freshName("e")
                     g.scope.append((end, .node))
                     defer { g.scope.removeLast() }

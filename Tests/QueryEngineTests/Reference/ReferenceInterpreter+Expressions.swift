@@ -194,7 +194,7 @@ extension ReferenceInterpreter {
             case .unordered: return false
             case .incomparable:
                 if isTwoValued { throw ReferenceFailure("\(a.kindName) < \(b.kindName)") }
-                return nil
+                return holds(0) && ReferenceValues.equal(a, b) == true ? true : nil
             }
         }
     }

@@ -84,10 +84,12 @@ final class ReferenceInterpreter {
     // MARK: Bodies
 
     /// A query or subquery for one row from outside: all branches of a UNION.
-    func run(_ body: QueryBody, _ outer: Row) throws -> Answer {
+    ///
+    /// - Parameter keepsOuter: false where a WITH may drop the outer variables.
+    func run(_ body: QueryBody, _ outer: Row, keepsOuter: Bool = true) throws -> Answer {
         var result = Answer()
         for (index, clauses) in body.branches.enumerated() {
-            let answer = try run(clauses, [outer])
+            let answer = try run(clauses, [outer], imports: keepsOuter ? outer : [:])
             if body.branches.count == 1 { return answer }
             if index == 0 { result.columns = answer.columns }
             let places = try result.columns.map { name in
@@ -114,7 +116,7 @@ final class ReferenceInterpreter {
         Self.cut(try run(body, environment.row))
     }
 
-    private func run(_ clauses: [Clause], _ start: [Row]) throws -> Answer {
+    private func run(_ clauses: [Clause], _ start: [Row], imports: Row) throws -> Answer {
         var rows = start
         var index = 0
         while index < clauses.count {
@@ -126,7 +128,11 @@ final class ReferenceInterpreter {
                 index += 1
             }
             if case .return(let projection) = clause.kind { return try finish(projection, rows) }
-            rows = try run(clause, filter, rows)
+            if case .with = clause.kind {
+                rows = try keep(run(clause, nil, rows).map { imports.merging($0) { $1 } }, filter)
+            } else {
+                rows = try run(clause, filter, rows)
+            }
             try work(rows.count)
         }
         let isUpdating = clauses.last?.isUpdating ?? false
@@ -157,7 +163,7 @@ final class ReferenceInterpreter {
         case .subquery(let body, let imports):
             return try rows.flatMap { row -> [Row] in
                 let visible = imports.map { names in names == ["*"] ? row : row.filter { names.contains($0.key) } }
-                let answer = try run(body, visible ?? row)
+                let answer = try run(body, visible ?? row, keepsOuter: visible != nil)
                 // One that returns nothing keeps the row.
                 guard body.branches[0].contains(where: { if case .return = $0.kind { true } else { false } }) else {
                     return [row]

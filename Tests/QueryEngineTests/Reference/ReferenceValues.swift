@@ -70,6 +70,11 @@ enum ReferenceValues {
                 }
             }
             return .order(sign(x.elements.count, y.elements.count))
+        case (.map(let x), .map(let y)):
+            let (p, q) = (x.entries.map(\.key).sorted(), y.entries.map(\.key).sorted())
+            if p.count != q.count { return .order(sign(p.count, q.count)) }
+            if p != q { return .order(p.lexicographicallyPrecedes(q) ? -1 : 1) }
+            return compare(.list(p.compactMap { x[$0] }), .list(p.compactMap { y[$0] }))
         default: return .incomparable
         }
     }

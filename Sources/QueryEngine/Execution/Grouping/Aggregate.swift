@@ -163,6 +163,9 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 }
 
 extension Value {
+    /// Whether it is a node or relationship that exists only in the result of a procedure.
+    var isVirtual: Bool { Int64(bitPattern: entityID) < -1 }
+
     /// The id of a node or relationship; `noID` for any other value.
     var entityID: UInt64 {
         switch self {

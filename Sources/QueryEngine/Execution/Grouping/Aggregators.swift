@@ -56,7 +56,8 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     private var states: ContiguousArray<State> = []
     private var seen: RowNumbering
     private var strings = StringCache()
-    private var parameter: Value?
+    /// For each group the second argument of the aggregate, from its first row. Empty without such an argument.
+    private var parameters: ContiguousArray<Value?> = []
     private var heldByteCount = 0
     private let ignoresWeights: Bool
 
@@ -67,11 +68,22 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         seen = RowNumbering(for: aggregate, isGrouped)
     }
 
-    override func grow(to count: Int) { empty.fill(&states, to: count) }
+    override func grow(to count: Int) {
+        empty.fill(&states, to: count)
+        if aggregate.parameter != nil { parameters += repeatElement(nil, count: count - parameters.count) }
+    }
+
+    private func readParameters(_ parameter: Compiled, _ frame: Frame, _ groups: Groups) throws(GraphError) {
+        // Groups are numbered as they appear, so the last one is new if any is.
+        guard case .some(nil) = parameters.last else { return }
+        for row in 0..<frame.batch.rowCount where parameters[groups?[row] ?? 0] == nil {
+            parameters[groups?[row] ?? 0] = try parameter.evaluate(frame, row)
+        }
+    }
 
     override func accumulate(_ frame: Frame, _ groups: Groups, _ vectors: inout VectorEvaluator) throws(GraphError) {
         guard let argument = aggregate.argument else { return }
-        if parameter == nil { parameter = try aggregate.parameter?.evaluate(frame, 0) }
+        if let parameter = aggregate.parameter { try readParameters(parameter, frame, groups) }
         if aggregate.isDistinct {
             try seen.number(argument.keyParts, within: groups, frame, &vectors)
             let values = argument.isKeyOfParts ? nil : seen.newValues(ofKey: 0, frame)
@@ -131,19 +143,22 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 
     override func absorb(_ other: Aggregator, _ groups: ContiguousArray<Int>, _ frame: Frame) throws(GraphError) {
         guard let other = other as? Self else { return }
-        parameter = parameter ?? other.parameter
+        for (group, parameter) in zip(groups, other.parameters) where parameters[group] == nil {
+            parameters[group] = parameter
+        }
         try hold(other.heldByteCount, frame)
         try State.absorb(other.states, groups, into: &states)
     }
 
     override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
-        try State.appendResults(&states, groups, parameter, to: &values)
+        if parameters.isEmpty { return try State.appendResults(&states, groups, nil, to: &values) }
+        for group in groups { try State.appendResults(&states, group..<group + 1, parameters[group], to: &values) }
     }
 
     override func reset() {
         State.clear(&states, keepingAtMost: keptCount)
         seen.removeAll()
-        (parameter, heldByteCount, strings) = (nil, 0, StringCache())
+        (parameters, heldByteCount, strings) = ([], 0, StringCache())
     }
 }
 

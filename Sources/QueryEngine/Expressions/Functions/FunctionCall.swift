@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import LuceneQuery
 
 extension ExpressionCompiler {
     func wrongCount(_ name: String, _ wanted: String, _ found: Int, _ offset: Int) -> GraphError {
@@ -15,7 +16,12 @@ extension ExpressionCompiler {
             return { frame, row throws(GraphError) in try test(frame, row).value }
         }
         guard let function = Function.find(name, context.dialect) else {
-            throw context.fail("Unknown function '\(name)'", at: expression.offset)
+            let nearest = FunctionDescription.all.compactMap { known in
+                FuzzyTerm.distance(Array(known.name.lowercased().unicodeScalars), Array(name.unicodeScalars), atMost: 2)
+                    .map { (distance: $0, name: known.name) }
+            }.min { $0 < $1 }
+            let advice = nearest.map { "did you mean \($0.name)()?" } ?? "SHOW FUNCTIONS lists them"
+            throw context.fail("Unknown function '\(name)': \(advice)", at: expression.offset)
         }
         if expression.isRandom || name.hasSuffix(".realtime") { context.randomCallCount += 1 }
         if distinct {

@@ -78,7 +78,7 @@ extension Function {
             .values { _, _ in .string(randomUUID()) }),
         Function(
             "valueType", .scalar, ["value": .any], .string, "The kind of a value.",
-            .one { _, value in .string(valueType(value)) }),
+            .one { _, value in .string(ValueType(of: value)?.text() ?? "NULL") }),
     ]
 
     private static let rangeCountMaximum = 20_000_000 as Int64
@@ -146,35 +146,5 @@ extension Function {
             text.append(digit)
         }
         return String(decoding: text, as: UTF8.self)
-    }
-
-    private static func valueType(_ value: Value) -> String {
-        switch value {
-        case .null: return "NULL"
-        case .boolean: return "BOOLEAN NOT NULL"
-        case .integer: return "INTEGER NOT NULL"
-        case .float: return "FLOAT NOT NULL"
-        case .string: return "STRING NOT NULL"
-        case .bytes: return "BYTEARRAY NOT NULL"
-        case .point: return "POINT NOT NULL"
-        case .map: return "MAP NOT NULL"
-        case .node: return "NODE NOT NULL"
-        case .relationship: return "RELATIONSHIP NOT NULL"
-        case .path: return "PATH NOT NULL"
-        case .temporal(let temporal):
-            switch temporal.content.sort {
-            case .date: return "DATE NOT NULL"
-            case .localTime: return "LOCAL TIME NOT NULL"
-            case .time: return "ZONED TIME NOT NULL"
-            case .localDateTime: return "LOCAL DATETIME NOT NULL"
-            case .dateTime: return "ZONED DATETIME NOT NULL"
-            case .duration: return "DURATION NOT NULL"
-            }
-        case .list(let list):
-            // The recursion is limited by the depth that values may have.
-            let kinds = Set(list.elements.map(valueType)).sorted()
-            let inner = kinds.isEmpty ? "NOTHING" : kinds.joined(separator: " | ")
-            return "LIST<\(inner)> NOT NULL"
-        }
     }
 }

@@ -6,19 +6,19 @@ extension Temporal {
     ///
     /// - Parameter seconds: since 1970 in UTC.
     package static func dateTime(seconds: Int64, nanoseconds: Int32, inZone name: String) -> Temporal? {
-        guard let rules = TimeZoneRules.find(name) else { return nil }
+        guard let zone = try? Zone(name) else { return nil }
         guard isWithinRange(seconds) else { return beyondRange }
-        return Zone.named(rules).dateTime(seconds: seconds, nanoseconds: nanoseconds)
+        return zone.dateTime(seconds: seconds, nanoseconds: nanoseconds)
     }
 
     /// What the clocks of a named zone show; nil when the system does not know the zone.
     ///
     /// - Parameter localSeconds: since 1970-01-01T00:00 on such a clock.
     package static func dateTime(localSeconds: Int64, nanoseconds: Int32, inZone name: String) -> Temporal? {
-        guard let rules = TimeZoneRules.find(name) else { return nil }
+        guard let zone = try? Zone(name) else { return nil }
         guard isWithinRange(localSeconds) else { return beyondRange }
-        let (seconds, offset) = Zone.named(rules).instant(ofLocal: localSeconds)
-        return .dateTime(seconds: seconds, nanoseconds: nanoseconds, offsetSeconds: offset, zone: name)
+        let (seconds, offset) = zone.instant(ofLocal: localSeconds)
+        return .dateTime(seconds: seconds, nanoseconds: nanoseconds, offsetSeconds: offset, zone: zone.name)
     }
 
     private static func isWithinRange(_ seconds: Int64) -> Bool {

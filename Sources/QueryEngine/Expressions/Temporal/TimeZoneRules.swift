@@ -30,6 +30,7 @@ package final class TimeZoneRules: Sendable {
     /// The rules of a zone such as `Europe/Berlin`; nil when the system does not know the name.
     package static func find(_ name: String) -> TimeZoneRules? {
         if let rules = known.withLock({ $0[name] }) { return rules }
+        if let rules = TimeZoneRules(builtIn: name) { return rules }
         guard isName(name) else { return nil }
         let bytes: [UInt8]
         // Without a file there is no such zone.
@@ -55,6 +56,20 @@ package final class TimeZoneRules: Sendable {
         }
         return isPlain && !name.isEmpty && name.utf8.count <= 64 && name.utf8.first != UInt8(ascii: "/")
             && !name.hasPrefix("right/") && !name.hasPrefix("posix/")
+    }
+
+    /// Hours behind UTC of the zones that Java has beside the tz database, and of those that need no database.
+    private static let builtIn: [String: Int32] = [
+        "UTC": 0, "GMT": 0, "UT": 0, "SystemV/AST4": 4, "SystemV/AST4ADT": 4, "SystemV/EST5": 5, "SystemV/EST5EDT": 5,
+        "SystemV/CST6": 6, "SystemV/CST6CDT": 6, "SystemV/MST7": 7, "SystemV/MST7MDT": 7, "SystemV/PST8": 8,
+        "SystemV/PST8PDT": 8, "SystemV/YST9": 9, "SystemV/YST9YDT": 9, "SystemV/HST10": 10,
+    ]
+
+    private init?(builtIn name: String) {
+        guard let hours = Self.builtIn[name] else { return nil }
+        (self.name, transitions, offsets, firstOffset) = (name, [], [], -3600 * hours)
+        let rule = name.trimmingPrefix("SystemV/") + ",M4.5.0,M10.5.0"
+        recurring = name.hasSuffix("DT") ? RecurringTimeZoneRule(ArraySlice(rule.utf8)) : nil
     }
 
     /// nil when the bytes are not a TZif file of version 2 or later, or when its counts do not fit its length.

@@ -8,14 +8,20 @@ enum Zone: Sendable {
 
     static let utc = Zone.offset(0)
 
-    /// Reads `Z`, `+01:00`, `-0230`, `+05`, `+02:05:59` or a zone's name. Throws `.argumentError` for other texts.
+    /// Reads `Z`, `+01:00`, `-0230`, `+05`, `+02:05:59`, `UTC+2` or a zone's name. Throws `.argumentError` for other texts.
     init(_ text: String) throws(GraphError) {
-        var parser = ISOText(text)
+        var signed = text[...]
+        if let prefix = ["UTC", "GMT", "UT"].first(where: { text.hasPrefix($0 + "+") || text.hasPrefix($0 + "-") }),
+            TimeZoneRules.find(text) == nil
+        {
+            signed.removeFirst(prefix.count)
+        }
+        var parser = ISOText(signed.count == 2 ? "\(signed.prefix(1))0\(signed.suffix(1))" : String(signed))
         if let offset = parser.offset(), parser.rest.isEmpty {
             self = .offset(offset)
             return
         }
-        guard let rules = TimeZoneRules.find(text) else {
+        guard let rules = TimeZoneRules.find(text.replacing(" ", with: "_")) else {
             throw GraphError(
                 .argumentError,
                 "the time zone '\(text)' is neither an offset like +01:00, at most 18 hours, nor a name like Europe/Berlin"

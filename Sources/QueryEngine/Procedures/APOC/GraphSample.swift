@@ -59,10 +59,10 @@ struct GraphSample {
 
     /// - Parameter sample: nodes of each label to look at, roughly; all for a negative number.
     init(_ frame: Frame, sample: Int64?) throws(GraphError) {
-        types = Procedure.typesInUse(frame).map { ($0, Items()) }
+        types = Procedure.inOrderOfCreation(Procedure.typesInUse(frame), .relationshipType, frame).map { ($0, Items()) }
         let places = Dictionary(types.enumerated().map { (CodeUnitKey($1.name), $0) }) { a, _ in a }
         let rules = SampledRules(frame.transaction)
-        for label in Procedure.labelsInUse(frame) {
+        for label in Procedure.inOrderOfCreation(Procedure.labelsInUse(frame), .label, frame) {
             guard let token = frame.transaction.token(.label, label) else { continue }
             var items = Items()
             let wanted = sample ?? Self.nodeCount

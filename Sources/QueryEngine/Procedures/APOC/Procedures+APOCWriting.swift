@@ -106,6 +106,11 @@ extension Procedure {
         case .null: return []
         case .node: return [value]
         case .integer(let id) where id >= 0: return [.node(NodeID(UInt64(id)))]
+        case .string(let elementID):
+            guard let id = UInt64(elementID.text) else {
+                throw GraphError(.entityNotFound, "no node has the element id \(value.notation)")
+            }
+            return [.node(NodeID(id))]
         case .list(let list):
             var result: [Value] = []
             for element in list.elements { result += try nodes(element) }

@@ -1,0 +1,85 @@
+internal import Cypher
+
+// What clauses and expressions read and change. The planner puts eager steps between those that could meet.
+
+extension Clause {
+    /// Whether the clause commits what it changes, in transactions of its own.
+    var commitsParts: Bool { if case .inTransactions = kind { true } else { false } }
+
+    /// Whether the clause changes existing entities, and does not only make new ones.
+    var changesEntities: Bool {
+        switch kind {
+        case .create: false
+        default: writes
+        }
+    }
+}
+
+extension [PatternPart] {
+    /// Whether CREATE needs only the row to make them: no paths, no search in the graph, no lists of maps.
+    var isPlainCreation: Bool {
+        allSatisfy { part in
+            part.pathVariable == nil && part.nodes.allSatisfy { $0.expression == nil }
+                && part.expressions.allSatisfy { properties in
+                    if case .map = properties.kind { properties.first(where: \.looksAround) == nil } else { false }
+                }
+        }
+    }
+}
+
+extension Expression {
+    /// Whether it searches the graph for patterns.
+    var looksAround: Bool {
+        switch kind {
+        case .pattern, .patternComprehension, .subquery: true
+        default: false
+        }
+    }
+
+    /// Whether it may read properties or labels.
+    var readsEntities: Bool {
+        switch kind {
+        case .property, .subscripted, .hasLabels, .mapProjection: true
+        case .function(let name, _, _): ["properties", "keys", "labels"].contains(name)
+        default: false
+        }
+    }
+}
+
+extension Collection<Clause> {
+    /// The variables that hold no entity: rows of LOAD CSV, and the status of transactions.
+    var plainVariables: Set<String> {
+        reduce(into: []) { names, clause in
+            switch clause.kind {
+            case .call(let call) where call.loadsCSV: names.formUnion(call.yields?.map(\.variable) ?? [])
+            case .inTransactions(_, _, let batches): if let status = batches.status { names.insert(status) }
+            default: break
+            }
+        }
+    }
+
+    /// Whether the clauses may search the graph, or read or return what an entity holds.
+    func mayReadGraph(plainVariables: Set<String>) -> Bool {
+        func reads(_ expression: Expression) -> Bool {
+            if case .function("count", _, let counted) = expression.kind, counted.allSatisfy(\.isVariable) {
+                return false
+            }
+            return expression.first(where: \.looksAround) != nil || !expression.variables.isSubset(of: plainVariables)
+        }
+        return contains { clause in
+            switch clause.kind {
+            case .filter(let expression), .unwind(let expression, _): reads(expression)
+            case .with(let projection):
+                (projection.items.map(\.expression) + projection.order.map(\.expression))
+                    .contains { !$0.isVariable && reads($0) }
+            case .return(let projection):
+                projection.includesAll
+                    || (projection.items.map(\.expression) + projection.order.map(\.expression)).contains(where: reads)
+            case .create(let parts): parts.flatMap(\.expressions).contains(where: reads)
+            case .subquery(let body, _), .inTransactions(let body, _, _):
+                body.branches.contains { $0.mayReadGraph(plainVariables: plainVariables) }
+            default: true
+            }
+        }
+    }
+}
