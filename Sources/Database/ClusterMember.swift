@@ -289,7 +289,7 @@ public final class ClusterMember: CommitPipeline {
     // MARK: CommitPipeline
 
     public func readableStore() throws(GraphError) -> Store {
-        guard let store = openStore.withLock({ $0 }) else {
+        guard let store = openStore.withLock({ $0 }), !store.isBelowReadFloor else {
             throw GraphError(.unavailable, "this member has no store to read yet: it is starting or copying one")
         }
         return store

@@ -108,11 +108,8 @@ final class ClusterMemberHost: MemberHost {
             enqueue? { [former] engine, now in
                 let host = engine.host as? ClusterMemberHost
                 if case .success = result { host?.branch = nil }
-                if let store = (try? result.get()) ?? former {
-                    host?.watch(store)
-                    storeChanged?(store)
-                }
-                engine.storeCopied(result, former: former, now: now)
+                if let store = (try? result.get()) ?? former { host?.watch(store) }
+                engine.storeCopied(result, former: former, now: now) { storeChanged?($0) }
             }
         }
     }

@@ -5,6 +5,9 @@ extension CrashableFileSystem {
         state.withLock { $0.names[path] }?.content.withLock {
             if offset < $0.bytes.count { $0.bytes[offset] ^= mask }
             if offset < $0.durable.count { $0.durable[offset] ^= mask }
+            for (address, count) in $0.mappings where offset < count {
+                UnsafeMutablePointer<UInt8>(bitPattern: address)?[offset] ^= mask
+            }
         }
     }
 

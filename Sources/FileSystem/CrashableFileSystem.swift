@@ -33,6 +33,8 @@ public final class CrashableFileSystem: FileSystem {
             var hidesLoss = false
             /// The range of bytes that the disk can no longer read.
             var unreadable: Range<Int> = 0..<0
+            /// The length of each mapping of the file, by its address.
+            var mappings: [UInt: Int] = [:]
         }
         let content = Mutex(Content())
         init() {}
@@ -287,10 +289,15 @@ public final class CrashableFileSystem: FileSystem {
         let content = node.content.withLock { $0.bytes }
         let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: content.count, alignment: 4096)
         copy.copyBytes(from: content)
+        let address = UInt(bitPattern: copy.baseAddress)
+        node.content.withLock { $0.mappings[address] = content.count }
         return MappedFile(
             bytes: UnsafeRawBufferPointer(copy),
             isReadable: { _, range in !node.content.withLock { $0.unreadable.overlaps(range) } },
-            release: { $0.deallocate() })
+            release: { bytes in
+                node.content.withLock { $0.mappings[address] = nil }
+                bytes.deallocate()
+            })
     }
 
     public func lock(_ path: String) throws(FileError) -> any FileLock {

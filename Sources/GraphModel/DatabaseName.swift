@@ -4,7 +4,7 @@ package enum DatabaseName {
     package static let standard = "neo4j"
     private static let all = ["data", standard, "graph.db"]
     /// Clients ask it for what there is; here it is the same database.
-    private static let system = "system"
+    package static let system = "system"
 
     /// Throws `.databaseNotFound` for any other.
     package static func require(_ name: String) throws(GraphError) {

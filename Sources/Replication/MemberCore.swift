@@ -291,7 +291,7 @@ public struct MemberCore: Sendable {
         case .namesakeAnswer(let address): if sender == id { namesakeAnswered(at: address, &actions) }
         // Requests of clients are the shell's: it holds the write sets and who waits for them.
         case .commit, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock, .lockCheck,
-            .graphChecksum, .graphChecksumWanted:
+            .graphChecksum, .graphChecksumWanted, .graphChecksumFailed:
             break
         }
     }

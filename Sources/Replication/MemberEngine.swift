@@ -10,6 +10,8 @@ public final class MemberEngine {
     public private(set) var store: Store?
     /// What could be read here when the store was closed to make room for a copy.
     private var appliedBeforeCopy = TransactionID.zero
+    /// The same position, if the copy continues that history. Its source may not have applied as much yet.
+    private var readFloor: LogPosition?
     public let reserve: IDReserve
     let epochs: CommitEpochs
     public private(set) var core: MemberCore
@@ -34,6 +36,7 @@ public final class MemberEngine {
     /// answers can talk to a master that is there.
     var rememberedAddresses: [MemberID: String] = [:]
     private var acknowledged: AcknowledgedPosition
+    private var applied: AppliedPosition
     private var refusedVersions: Set<UInt8> = []
     private var expiredAt: Instant
     private var actions: [MemberCore.Action] = []
@@ -77,6 +80,8 @@ public final class MemberEngine {
         } catch {
             throw GraphError(.corrupt, "\(hardStatePath): \(error)")
         }
+        applied = try AppliedPosition(hardStatePath + ".applied", fileSystem, restoring: store)
+        comparisons.openedAt = store?.applied.transactionID ?? .zero
         let log: any ReplicatedLog = if let store { store } else { EmptyLog() }
         core = MemberCore(
             options: options, hardState: hard, hasStore: store != nil, log: log, seed: seed, now: now)
@@ -84,11 +89,11 @@ public final class MemberEngine {
         recallAddresses()
     }
 
-    /// Makes durable what this member acknowledged; for another thread, about once a second.
+    /// Makes durable what this member acknowledged and applied; for another thread, about once a second.
     public var syncAcknowledged: @Sendable () throws(GraphError) -> Void {
-        let file = acknowledged.file
+        let files = [acknowledged.file, applied.file]
         return { () throws(GraphError) in
-            do throws(FileError) { try file.sync() } catch { throw GraphError(error) }
+            for file in files { try translatingErrors(of: file.sync()) }
         }
     }
 
@@ -133,6 +138,7 @@ public final class MemberEngine {
             case .pullReply(let id, let commitPoint): pullAnswered(id, commitPoint)
             case .graphChecksum(let position, let checksum): noteGraph(position, checksum, of: sender, now)
             case .graphChecksumWanted(let position): answerGraphQuestion(position, from: sender)
+            case .graphChecksumFailed(let position): noteFailedChecksum(position, of: sender)
             default: step(.received(message, from: sender), now)
             }
         case .registerReply(let reply):
@@ -160,18 +166,30 @@ public final class MemberEngine {
     /// The store's log is on disk further than before.
     public func durable(now: Instant) { step(.durable, now) }
 
-    /// - Parameter former: the store that was to be replaced, opened again after a copy that failed.
-    public func storeCopied(_ result: Result<Store, GraphError>, former: Store? = nil, now: Instant) {
+    /// - Parameters:
+    ///   - former: the store that was to be replaced, opened again after a copy that failed.
+    ///   - publish: shows the store to readers.
+    public func storeCopied(
+        _ result: Result<Store, GraphError>, former: Store? = nil, now: Instant, publish: (Store) -> Void = { _ in }
+    ) {
         switch result {
         case .success(let store):
             self.store = store
+            if let readFloor { store.readFloor.set(readFloor) }
+            publish(store)
+            comparisons.divergence = nil
             host.note(.info, "store copy finished at \(store.applied)")
+            // The copy is applied to its end, which a restart must find too.
+            actions.append(.apply(upTo: store.applied.transactionID))
             step(.storeCopyFinished, now)
         case .failure(let error):
             host.note(.warning, "store copy failed: \(error.message)")
             store = former.flatMap(withWhatWasReadable)
+            if let divergence = comparisons.divergence { store?.markDamaged(divergence) }
+            if let store { publish(store) }
             step(.storeCopyFailed(isBack: store != nil), now)
         }
+        comparisons.openedAt = store?.applied.transactionID ?? .zero
         fulfilAppliedWaits()
     }
 
@@ -287,7 +305,10 @@ public final class MemberEngine {
             ship(to: member, after: after, envelope, maximum, now)
         case .truncate(let transactionID): try openStore("truncates its log")?.truncate(after: transactionID)
         case .append(let records): try openStore("appends to its log")?.append(records)
-        case .apply(let transactionID): try openStore("applies entries")?.apply(upTo: transactionID)
+        case .apply(let transactionID):
+            guard let store = openStore("applies entries") else { return }
+            try applied.note(transactionID, of: store)
+            try store.apply(upTo: transactionID)
         case .acknowledge(let transactionID):
             waiters.committed(upTo: transactionID, reply)
         case .compareAndSet(let expected, let register):
@@ -366,9 +387,12 @@ public final class MemberEngine {
             return coreStep(.storeCopyFailed(isBack: store != nil), now)
         }
         appliedBeforeCopy = store?.applied.transactionID ?? .zero
+        if let store { readFloor = setAside || store.storeID != register.storeID ? nil : store.applied }
         store = nil
         host.note(.info, "copies the store of member \(id.rawValue)")
-        host.startStoreCopy(from: member, storeID: register.storeID, setAside: setAside)
+        // A majority may be wrong too, so the operator gets to see the other graph.
+        let keepsDivergent = comparisons.divergence != nil && options.branchedDataPolicy != .keepNone
+        host.startStoreCopy(from: member, storeID: register.storeID, setAside: setAside || keepsDivergent)
     }
 
     func send(_ message: ReplicationMessage, to member: MemberID) {

@@ -16,7 +16,7 @@ extension ReplicationMessage {
         case commit, commitReply, reserve, reserveReply
         // From version 2 on.
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
-        case namesakeQuestion, namesakeAnswer, takeOver
+        case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -150,6 +150,9 @@ extension ReplicationMessage {
         case .graphChecksumWanted(let position):
             tag(.graphChecksumWanted)
             position.encode(into: &writer)
+        case .graphChecksumFailed(let position):
+            tag(.graphChecksumFailed)
+            position.encode(into: &writer)
         case .namesakeQuestion(let address):
             tag(.namesakeQuestion)
             writer.write(string: address)
@@ -256,6 +259,7 @@ extension ReplicationMessage {
             return .lockCheck(sessions: sessions)
         case .graphChecksum: return .graphChecksum(try LogPosition(&reader), GraphChecksum(try reader.read()))
         case .graphChecksumWanted: return .graphChecksumWanted(try LogPosition(&reader))
+        case .graphChecksumFailed: return .graphChecksumFailed(try LogPosition(&reader))
         case .namesakeQuestion: return .namesakeQuestion(address: try reader.readString())
         case .namesakeAnswer: return .namesakeAnswer(address: try reader.readString())
         case .takeOver: return .takeOver

@@ -42,6 +42,8 @@ public enum ReplicationMessage: Sendable, Equatable {
     case graphChecksum(LogPosition, GraphChecksum)
     /// Master to slave: what does your graph come to there? Messages get lost.
     case graphChecksumWanted(LogPosition)
+    /// Slave to master: that checksum will never come. Programs that do not know it drop it.
+    case graphChecksumFailed(LogPosition)
     /// To the address at which the register has the sender's own id: is a process at work there? `address`: where the answer
     /// is to go. Programs that do not know it drop it.
     case namesakeQuestion(address: String)

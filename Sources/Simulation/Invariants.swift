@@ -68,7 +68,7 @@ struct Invariants {
         }
         before.masterEpoch = engine.core.masterEpoch
         if cluster.schedule.commitMode == .optimistic { return nil }
-        if let store = engine.store {
+        if let store = engine.store, !store.isBelowReadFloor {
             let now = store.applied.transactionID
             if before.isKnown && now < before.applied && !engine.core.isCopyingStore {
                 return "4: \(id) went from \(before.applied) back to \(now)"

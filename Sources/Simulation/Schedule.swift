@@ -18,7 +18,9 @@ package struct Schedule: Sendable {
     package var calmMilliseconds: UInt64 = 9_000
     /// Mean time between two faults.
     package var faultIntervalMilliseconds: UInt64 = 700
-    package var faults: Set<FaultKind> = Set(FaultKind.allCases)
+    package var faults: Set<FaultKind> = Set(FaultKind.usual)
+    /// Whether a member hangs up when it is not the one that was dialled.
+    package var checksAddressees = true
     package var clientCount = 4
     /// Longest time that a cut or a pause lasts.
     package var outageMilliseconds: UInt64 = 4000
@@ -73,7 +75,7 @@ package struct Schedule: Sendable {
             schedule.arbiterCount = 1
         }
         schedule.faultIntervalMilliseconds = 120 + generator.below(500)
-        schedule.faults = Set(FaultKind.allCases.filter { !FaultKind.drawnLast.contains($0) && generator.below(4) > 0 })
+        schedule.faults = Set(FaultKind.usual.filter { !FaultKind.drawnLast.contains($0) && generator.below(4) > 0 })
         schedule.clientCount = 1 + Int(generator.below(6))
         let members = UInt64(schedule.memberCount)
         if generator.below(5) == 0 { schedule.beOptimistic(&generator) }
@@ -221,6 +223,15 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case failedSync
     /// The directory of a store cannot be listed for a while.
     case unreadableDirectory
+    /// A byte of a segment changes after its first read. It needs a `comparisonInterval` to be found for certain.
+    case bitRot
+    /// Two members restart at each other's address, and their names follow later.
+    case swappedAddresses
+    /// A process is killed and started again. Its machine goes on.
+    case kill
+
+    /// The others happen only in schedules that name them.
+    static let usual = allCases.filter { ![.bitRot, .swappedAddresses, .kill].contains($0) }
 
     /// Those that came later are drawn last, so that the seeds of before keep their meaning where they can.
     static let drawnLast: [FaultKind] = [.suspension, .namesake, .failedSync, .unreadableDirectory]

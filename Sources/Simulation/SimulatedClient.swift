@@ -186,6 +186,9 @@ extension SimulatedCluster {
     private func addNode(_ transaction: Transaction, _ mark: UInt64) throws(GraphError) {
         let node = try transaction.createNode(
             labels: ["L\(random.below(3))"], properties: [(Self.markKey, .integer(Int64(mark)))])
+        if schedule.faults.contains(.bitRot) {
+            try transaction.setProperty("payload", to: .string(Self.payload), ofNode: node)
+        }
         if random.below(2) == 0 {
             _ = try transaction.createRelationship(type: "T\(random.below(2))", from: node, to: NodeID(0))
         }

@@ -82,6 +82,9 @@ extension SimulatedCluster {
             node.hasFailingDisk = true
             node.disk.failNextSync()
         case .unreadableDirectory: makeDirectoryUnreadable(node)
+        case .kill: schedule(.processEnds(node: node.index, incarnation: node.incarnation), in: 1)
+        case .bitRot: rotABit(at: node)
+        case .swappedAddresses: swapAddresses(node)
         }
     }
 
@@ -116,7 +119,7 @@ extension SimulatedCluster {
 
     /// Whether an error is one of a disk that was made to fail.
     func isExcused(_ error: GraphError, of node: SimulatedNode) -> Bool {
-        node.hasFailingDisk && error.code == .storageIO
+        node.hasFailingDisk && error.code == .storageIO || node.hasBitRot && error.code == .corrupt
     }
 
     /// A wiped disk is a lost copy: a cluster of three survives one. Allowed while every other member of the sync set has
@@ -174,6 +177,7 @@ extension SimulatedCluster {
             network.duplicatePercent = 0
             network.delayMaximumMicroseconds = 800
         case .slowDisk: nodes[index].syncDelayMicroseconds = 200
+        case .swappedAddresses: network.staleNames = [:]
         case .namesake: retireWhenSafe(nodes[index])
         case .unreadableDirectory: nodes[index].disk.makeDirectoriesReadable()
         default: break

@@ -227,7 +227,7 @@ package final class SimulatedCluster {
     }
 
     func send(_ frame: [UInt8], from source: Int, to address: String) {
-        guard let target = addresses[address] else { return }
+        guard let address = reached(from: source, dialling: address), let target = addresses[address] else { return }
         if keepsTrace, frame.count > 5 { messageCounts["\(frame[0]).\(frame[0] == 1 ? frame[6] : 0)", default: 0] += 1 }
         if let transcript, let frame = try? ClusterFrame(decoding: frame) {
             transcript.sent(frame, from: nodes[source].name, to: nodes[target].name)
@@ -269,13 +269,14 @@ package final class SimulatedCluster {
     /// The process of a node ends, and its machine goes on.
     func endProcess(_ node: SimulatedNode) {
         trace("the process of node \(node.index) ends")
-        forget(node)
+        forget(node, keepsCache: !node.hasFailingDisk)
         node.endProcess()
         tellLinkDown(node, node.memberAddress)
     }
 
-    private func forget(_ node: SimulatedNode) {
-        invariants.forget(node)
+    /// - Parameter keepsCache: whether all that the process wrote is still there. Then what it had applied must be too.
+    private func forget(_ node: SimulatedNode, keepsCache: Bool = false) {
+        if !keepsCache { invariants.forget(node) }
         if let register = node.coordinator?.newest, register.revision > newestRegister.revision {
             newestRegister = register
         }

@@ -41,6 +41,7 @@ final class SimulatedNode: MemberHost {
     var isSyncScheduled = false
     /// Whether the disk fails now and then, so that errors of it are no fault of the protocol.
     var hasFailingDisk = false
+    var hasBitRot = false
     private var acknowledgedSyncedAt: UInt64 = 0
     var scheduledTickAt: UInt64?
 
@@ -229,8 +230,8 @@ final class SimulatedNode: MemberHost {
     func note(_ level: NoteLevel, _ line: String) {
         cluster.transcript?.noted(name, line)
         cluster.trace("m\(memberID?.rawValue ?? 0) \(line)")
-        // Nothing else here is worth an error: these disks are not damaged.
-        if level == .error { cluster.graphsDiffer(line) }
+        // Bit rot must be found by the checksums of its file, before it can make graphs differ.
+        if level == .error, !(hasBitRot && line.hasPrefix("DAMAGED")) { cluster.graphsDiffer(line) }
     }
 
     func impossible(_ what: String) { cluster.impossible("member \(memberID?.rawValue ?? 0): \(what)") }

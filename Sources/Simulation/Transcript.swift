@@ -112,7 +112,9 @@ package final class Transcript {
         case .takeOver: return ("go on without those who do not answer", false)
         case .namesakeQuestion: return ("do you have my id?", false)
         case .namesakeAnswer: return ("yes, and I am at work", false)
-        case .pull, .pullReply, .lock, .lockReply, .unlock, .lockCheck, .graphChecksum, .graphChecksumWanted: return nil
+        case .pull, .pullReply, .lock, .lockReply, .unlock, .lockCheck, .graphChecksum, .graphChecksumWanted,
+            .graphChecksumFailed:
+            return nil
         }
     }
 }

@@ -4,6 +4,10 @@ import TestSupport
 struct VirtualNetwork {
     /// Messages from the first to the second get lost.
     private var blocked: Set<[Int]> = []
+    /// Names that still lead to another member.
+    var staleNames: [String: String] = [:]
+    /// For each node, its connections that have reached another member than it dialled.
+    var crossedLinks: [Int: [String: String]] = [:]
     var lossPercent: UInt64 = 0
     var duplicatePercent: UInt64 = 0
     var delayMaximumMicroseconds: UInt64 = 800
@@ -12,6 +16,7 @@ struct VirtualNetwork {
     mutating func unblock(_ source: Int, _ target: Int) { blocked.remove([source, target]) }
     mutating func heal() {
         blocked.removeAll()
+        staleNames = [:]
         lossPercent = 0
         duplicatePercent = 0
         delayMaximumMicroseconds = 800

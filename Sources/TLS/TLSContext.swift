@@ -20,9 +20,11 @@ package final class TLSContext: Sendable {
     package enum Trust: Sendable {
         /// None. For servers whose clients show no certificate. A client with this setting accepts no server.
         case nobody
+        /// Any. For clients that want encryption without authentication.
+        case anybody
         /// Those of the authorities that the system trusts.
         case system
-        /// Those of these authorities. Both servers and clients must show one.
+        /// Those of these authorities, which need not be roots. Both servers and clients must show one.
         case authorities(Certificates)
     }
 
@@ -33,6 +35,7 @@ package final class TLSContext: Sendable {
     // Safety: only the initializer writes it.
     nonisolated(unsafe) private let secret: UnsafeMutablePointer<UInt8>?
     let wantsClientCertificates: Bool
+    let verifiesServers: Bool
 
     /// - Parameters:
     ///   - protocols: the protocols of a server, with their names in ALPN, its favourite first. Clients that offer none
@@ -47,6 +50,7 @@ package final class TLSContext: Sendable {
         pointer = context
         self.protocols = Self.encode(protocols)
         secret = nil
+        if case .anybody = trust { verifiesServers = false } else { verifiesServers = true }
         if case .authorities = trust { wantsClientCertificates = true } else { wantsClientCertificates = false }
 
         guard martlet_context_require_tls12(context) == 1 else { throw .recorded(.unusable) }
@@ -62,9 +66,10 @@ package final class TLSContext: Sendable {
         else { throw .recorded(.unusable) }
         if let protocols = self.protocols { martlet_context_accept_protocols(context, protocols) }
         switch trust {
-        case .nobody: break
+        case .nobody, .anybody: break
         case .system: guard SSL_CTX_set_default_verify_paths(context) == 1 else { throw .recorded(.unusable) }
         case .authorities(let authorities):
+            X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), UInt(X509_V_FLAG_PARTIAL_CHAIN))
             for authority in authorities.pointers {
                 guard X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority) == 1 else {
                     throw .recorded(.unusable)
@@ -82,6 +87,7 @@ package final class TLSContext: Sendable {
         guard let context = SSL_CTX_new(TLS_method()) else { throw .recorded(.unusable) }
         pointer = context
         protocols = nil
+        verifiesServers = true
         wantsClientCertificates = false
         let digest = UnsafeMutablePointer<UInt8>.allocate(capacity: Int(MARTLET_SECRET_BYTE_COUNT))
         digest.initialize(repeating: 0, count: Int(MARTLET_SECRET_BYTE_COUNT))

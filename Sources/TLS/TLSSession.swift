@@ -42,7 +42,7 @@ final class TLSSession {
             }
         case .client(let host):
             SSL_set_connect_state(ssl)
-            SSL_set_verify(ssl, SSL_VERIFY_PEER, nil)
+            SSL_set_verify(ssl, context.verifiesServers ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nil)
             try expect(host)
         }
     }

@@ -11,6 +11,7 @@ final class RenewedContext: Sendable {
         var authorityPath: String?
         var identity: TLSIdentity?
         var isServer = false
+        var acceptsAnyServer = false
         var protocols: [String] = []
         /// A file with a secret that both sides know. Then nothing of the above counts.
         var secretPath: String?
@@ -76,7 +77,7 @@ extension RenewedContext.Source {
         if let authorityPath {
             trust = .authorities(try Self.certificates(authorityPath))
         } else {
-            trust = isServer ? .nobody : .system
+            trust = isServer ? .nobody : acceptsAnyServer ? .anybody : .system
         }
         let shown: TLSContext.Identity?
         if let identity {

@@ -10,7 +10,8 @@ internal import Synchronization
 /// that cannot be queued are dropped. The protocols above send again.
 ///
 /// A peer is known by the address on which it listens. The side that dials sends its own address first. So answers can
-/// go back over the same connection, even if this side cannot be dialled.
+/// go back over the same connection, even if this side cannot be dialled. Then it sends the address that it has dialled,
+/// and a process that is not meant hangs up.
 public final class TCPNetwork: Sendable {
     /// Handle events on the network. They are called on an event loop and must not block.
     public struct Handlers: Sendable {
@@ -19,7 +20,7 @@ public final class TCPNetwork: Sendable {
         public var linkDown: @Sendable (_ peer: String) -> Void
         /// The peer's machine refused a connection, and there is no other one. So no process listens there.
         public var connectionRefused: @Sendable (_ peer: String) -> Void
-        /// TLS refused a peer. The line is for the operator, and comes at most once in ten seconds for each peer.
+        /// A peer was refused. The line is for the operator, and comes at most once in ten seconds for each peer.
         public var refused: @Sendable (_ line: String) -> Void
         public init(
             received: @escaping @Sendable ([UInt8], String) -> Void, linkDown: @escaping @Sendable (String) -> Void,
@@ -40,7 +41,9 @@ public final class TCPNetwork: Sendable {
         /// A connection is cut when the peer has not acknowledged sent bytes for this long. Otherwise it would only
         /// recover with TCP's own retries. After a network failure these are minutes apart.
         public var stallTimeout: Milliseconds = 5000
+        package var identity = PeerIdentity.anyBut([])
         public init() {}
+        package init(identity: PeerIdentity) { self.identity = identity }
     }
 
     /// The pause between two attempts to reach a peer.
@@ -109,7 +112,8 @@ public final class TCPNetwork: Sendable {
         } catch {
             throw GraphError(
                 .configuration,
-                "cannot listen on \(address): \(error). Is the port in use, or the address not of this machine?")
+                "cannot listen on \(address): \(describe(networkError: error)). Is the port in use, or the address not of this machine?"
+            )
         }
     }
 
@@ -196,6 +200,7 @@ public final class TCPNetwork: Sendable {
     fileprivate func greet(_ address: String, _ channel: any Channel) {
         var greeting = channel.allocator.buffer(capacity: 128)
         Frame.write(Greeting(address: ownAddress).encode(), into: &greeting)
+        Frame.write(Addressee.encode(address), into: &greeting)
         channel.write(greeting, promise: nil)
         established(address, channel, isDialled: true)
         channel.flush()
@@ -237,6 +242,12 @@ public final class TCPNetwork: Sendable {
         }
     }
 
+    /// Whether this is the process that a peer has dialled. It is not if it knows that address as another peer's.
+    fileprivate func accepts(dialled address: String) -> Bool {
+        address == ownAddress
+            || options.identity.accepts(dialled: address) && state.withLock { $0.peers[address] == nil }
+    }
+
     fileprivate func refused(_ peer: String, _ reason: String) {
         let isTold = state.withLock { state in
             let now = NIODeadline.now()
@@ -246,7 +257,7 @@ public final class TCPNetwork: Sendable {
             state.refusals[peer] = now
             return true
         }
-        if isTold { handlers.withLock { $0 }?.refused("\(peer): TLS: \(reason)") }
+        if isTold { handlers.withLock { $0 }?.refused("\(peer): \(reason)") }
     }
 
     /// Registers a connection with a known peer. Must be called on its event loop.
@@ -290,40 +301,14 @@ public final class TCPNetwork: Sendable {
     }
 }
 
-/// The first frame on every connection. It has the address of the process that dialled.
-private struct Greeting {
-    static let magic: [UInt8] = Array("MHEL".utf8)
-    static let version: UInt8 = 1
-    static let byteCountMaximum = 1024
-    let address: String
-
-    func encode() -> [UInt8] {
-        var writer = ByteWriter()
-        writer.write(raw: Self.magic)
-        writer.write(Self.version)
-        writer.write(string: address)
-        return writer.bytes
-    }
-
-    init(address: String) { self.address = address }
-
-    init(decoding bytes: [UInt8]) throws(MalformedBytes) {
-        var reader = ByteReader(bytes)
-        guard Array(try reader.readRaw(4)) == Self.magic else { throw MalformedBytes(offset: 0, detail: "no greeting") }
-        let version: UInt8 = try reader.read()
-        guard version == Self.version else {
-            throw MalformedBytes(offset: 4, detail: "expected protocol version \(Self.version), found \(version)")
-        }
-        address = try reader.readString()
-        guard reader.isAtEnd, HostPort(address) != nil else { throw MalformedBytes(offset: 5, detail: "no address") }
-    }
-}
-
 private final class PeerHandler: ChannelInboundHandler {
     typealias InboundIn = [UInt8]
     private let network: TCPNetwork
     private let dialledPeer: String?
     private var peer: String?
+    /// The sender of a greeting, until the frame behind it has shown whom it wants.
+    private var greeter: String?
+    private var isRefused = false
     /// Whether the TLS handshake is complete.
     private var isSecured = false
     private var timer: Scheduled<Void>?
@@ -360,15 +345,37 @@ private final class PeerHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let frame = unwrapInboundIn(data)
-        if let peer { return network.deliver(frame, peer) }
-        timer?.cancel()
-        do throws(MalformedBytes) {
-            let greeting = try Greeting(decoding: frame)
-            peer = greeting.address
-            network.established(greeting.address, context.channel, isDialled: false)
-        } catch {
-            context.close(promise: nil)
+        if isRefused { return }
+        guard let sender = peer ?? greeter else {
+            timer?.cancel()
+            greeter = try? Greeting(decoding: frame).address
+            if greeter == nil { hangUp(context) }
+            return
         }
+        guard let dialled = Addressee.decode(frame) else {
+            establish(context)
+            return network.deliver(frame, sender)
+        }
+        if network.accepts(dialled: dialled) { return establish(context) }
+        network.refused(sender, "it has dialled \(dialled) and reached \(network.ownAddress): that name is out of date")
+        hangUp(context)
+    }
+
+    /// Earlier releases send no addressee. Later ones send it in one write with the greeting.
+    func channelReadComplete(context: ChannelHandlerContext) {
+        establish(context)
+        context.fireChannelReadComplete()
+    }
+
+    private func establish(_ context: ChannelHandlerContext) {
+        guard let address = greeter.take() else { return }
+        peer = address
+        network.established(address, context.channel, isDialled: false)
+    }
+
+    private func hangUp(_ context: ChannelHandlerContext) {
+        (greeter, isRefused) = (nil, true)
+        context.close(promise: nil)
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
@@ -385,7 +392,7 @@ private final class PeerHandler: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         if let reason = refusalByTLS(error) {
             let remote = context.remoteAddress.map { "a connection from \($0.ipAddress ?? "\($0)")" }
-            network.refused(dialledPeer ?? remote ?? "a connection", reason)
+            network.refused(dialledPeer ?? remote ?? "a connection", "TLS: \(reason)")
         }
         context.close(promise: nil)
     }

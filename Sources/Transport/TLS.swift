@@ -41,6 +41,11 @@ public struct TLSClient: Sendable {
 
     fileprivate init(_ context: RenewedContext) { self.context = context }
 
+    /// Encrypts, and accepts any certificate.
+    package static func unverified() throws(GraphError) -> TLSClient {
+        TLSClient(try RenewedContext(.init(acceptsAnyServer: true), lookInterval: lookInterval) { _ in })
+    }
+
     /// Adds TLS in front of the handlers that the channel has. The server must have a certificate for this host, which
     /// is a name or an address.
     public func secure(_ channel: any Channel, host: String) throws {

@@ -48,7 +48,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func aStoreThatWasAlteredBehindItsBackIsNamed() async throws {
+        @Test func aStoreThatWasAlteredBehindItsBackIsNamedAndReplaced() async throws {
             let base = try TestCluster.temporaryDirectory("altered-base")
             defer { removeTree(base) }
             try Self.makeStore(base + "/sound", value: 1)
@@ -77,15 +77,16 @@ extension EndToEnd {
                     })
                 // Two of three agree, whoever is master.
                 #expect(words == ["1": "equal", "2": "equal", "3": "DIFFERS"], "\(outcome.output)")
-                let master = try cluster.master()
+                // A master that differs has handed over by now.
                 #expect(
-                    cluster.logLines(master).contains {
+                    cluster.members.flatMap(cluster.logLines).contains {
                         $0.contains("error") && $0.contains("GRAPHS DIFFER") && $0.contains("member 3 has checksum")
                     })
-                guard case .map(let comparison)? = cluster.status(master)?["graph_comparison"] else {
-                    throw BlockingHTTPClient.Broken(description: "no comparison in the status")
+                try waitUntil("member 3 has copied the store") {
+                    cluster.logLines(cluster.members[2]).contains { $0.contains("store copy finished") }
                 }
-                #expect(comparison["running"] == .boolean(false))
+                try cluster.waitUntilWhole()
+                try await cluster.stopAndCompareStores()
             } catch {
                 await cluster.stop(keep: true)
                 throw error

@@ -64,6 +64,7 @@ import Testing
                 .lockReply(id: 5, session: 9, .failed(.deadlock, message: "a cycle")),
                 .unlock(session: 9), .lockCheck(sessions: [9, .max]), .lockCheck(sessions: []),
                 .graphChecksum(position, GraphChecksum(.max)), .graphChecksumWanted(.zero),
+                .graphChecksumFailed(position),
                 .commitReply(id: 1, .failed(.requestCommitted, message: "before", winner: TransactionID(3))),
                 .commitReply(id: 1, .committed(TransactionID(5), Epoch(2))),
                 .commitReply(id: 1, .failed(.conflict, message: "no", winner: TransactionID(3))),

@@ -91,6 +91,40 @@ import Testing
         #expect(total > count / 2, "\(total) masters that compared graphs are too few to mean anything")
     }
 
+    @Test func bitRotAfterTheFirstReadIsRepairedAndNeverCopied() {
+        let (total, count) = runSome { schedule in
+            schedule = Schedule(seed: schedule.seed)
+            schedule.faults = [.bitRot, .checkpoint, .switchover, .badNetwork]
+            (schedule.faultIntervalMilliseconds, schedule.comparisonInterval) = (60, 500)
+            schedule.faultyMilliseconds = 4000
+        } measure: {
+            (nil, $0.bitRotCount)
+        }
+        #expect(total > count / 2, "\(total) rotten bits are too few to mean anything")
+    }
+
+    @Test func aRestartedProcessHasAllThatItHadApplied() {
+        _ = runSome {
+            $0.faults = [.kill, .partition, .checkpoint]
+        } measure: { _ in
+            (nil, 0)
+        }
+    }
+
+    @Test func membersWithSwappedAddressesRecoverOnlyIfTheyCheckWhoWasDialled() {
+        _ = runSome {
+            $0.faults = [.swappedAddresses, .crash, .checkpoint]
+        } measure: { _ in
+            (nil, 0)
+        }
+        let isHarmful = (1...20).contains { seed in
+            var schedule = Schedule(seed: UInt64(seed))
+            (schedule.faults, schedule.checksAddressees) = ([.swappedAddresses], false)
+            return SimulatedCluster(schedule).run() != nil
+        }
+        #expect(isHarmful)
+    }
+
     /// Runs a hundredth of the seeds with changed schedules; returns the sum of what was measured, and the number of seeds.
     private func runSome(
         _ change: (inout Schedule) -> Void, measure: (SimulatedCluster) -> (violation: String?, amount: Int)

@@ -12,6 +12,8 @@ public struct GraphComparison: Sendable, Equatable {
     public let members: [MemberID]
     public let master: MemberID
     public private(set) var checksums: [MemberID: GraphChecksum] = [:]
+    /// The members that cannot compute their checksum: their store is damaged, or was replaced or reopened since.
+    package var failed: Set<MemberID> = []
     /// How long the comparison took; nil while it goes on.
     public private(set) var duration: Milliseconds?
 
@@ -39,6 +41,11 @@ public struct GraphComparison: Sendable, Equatable {
         let first = counts.filter { $0.value == most }.keys
         if let own = checksums[master], first.contains(own) { return own }
         return first.min { $0.value < $1.value }
+    }
+
+    /// The checksum that more than half of all members have.
+    package var majority: GraphChecksum? {
+        agreed.flatMap { agreed in 2 * checksums.values.count { $0 == agreed } > members.count ? agreed : nil }
     }
 
     /// The members whose checksum is not the agreed one.

@@ -10,11 +10,15 @@ public struct MarkedGraph: Sendable {
     /// The position of that transaction.
     public var position: LogPosition { state.position }
 
-    /// Reads the whole graph and returns its checksum. Asks `isCancelled` every few thousand entities, and returns nil
+    /// Verifies all files, reads the whole graph and returns its checksum. Asks `isCancelled` every few thousand entities, and returns nil
     /// once it is true. Throws `.corrupt` when a file of the store is damaged.
     public func checksum(unless isCancelled: () -> Bool) throws(GraphError) -> GraphChecksum? {
         let transaction = Transaction(reading: state)
         defer { transaction.close() }
+        for file in state.view.base.files {
+            if isCancelled() { return nil }
+            try state.view.base.damage.verify([file])
+        }
         let checksum = transaction.graphChecksum(unless: isCancelled)
         try transaction.requireIntact()
         return checksum

@@ -14,8 +14,8 @@ struct PartwiseVerification {
     ///
     /// When a part does not follow the one before, the whole segment is verified at once instead.
     mutating func take(_ part: Range<Int>, of segment: SegmentFile) throws(GraphError) {
-        if segment.isVerified { return }
         if part.lowerBound == 0 {
+            try segment.verifyHeader()
             self.segment = segment
             position = 0
             checksums = [UInt32](repeating: 0, count: segment.sections.count)

@@ -172,6 +172,15 @@ final class Base: @unchecked Sendable {
         nodeSegments.compactMap { $0?.file } + relationshipSegments.compactMap { $0?.file } + indexFiles
     }
 
+    /// The segments of nodes or of relationships: all, or the one of a range if there is one.
+    func files(of entity: SchemaRule.EntityKind, range: UInt64? = nil) -> [SegmentFile] {
+        let (first, count) = range.map { (Int($0), 1) } ?? (0, .max)
+        return switch entity {
+        case .node: nodeSegments.dropFirst(first).prefix(count).compactMap { $0?.file }
+        case .relationship: relationshipSegments.dropFirst(first).prefix(count).compactMap { $0?.file }
+        }
+    }
+
     // MARK: Verifying
 
     /// Compares every segment with its checksums, whether it was verified before or not, and calls `onProblem` for each

@@ -24,6 +24,7 @@ extension Store {
     func checkpoint(installing populated: PopulatedIndex?) throws(GraphError) -> TransactionID {
         try checkpointing.withLock { isClosed throws(GraphError) in
             if isClosed { return checkpointed.transactionID }
+            try damage.requireNone()
             let frozen = applying.withLock { _ -> (state: AppliedState, requests: [RequestLedger.Entry])? in
                 let state = state
                 guard let overlay = state.view.layers.first,
@@ -55,7 +56,7 @@ extension Store {
                 try fileSystem.syncDirectory(directory)
                 try fileSystem.writeAside(directory + "/" + Manifest.fileName, manifest.encode())
             } catch {
-                throw GraphError(error)
+                throw damage.error ?? GraphError(error)
             }
             let base: Base
             do throws(GraphError) {
@@ -66,6 +67,7 @@ extension Store {
                 try base.verifyNew()
             } catch {
                 uncertainManifests.add(1, ordering: .relaxed)
+                if error.code == .corrupt { damage.record(error) }
                 throw error
             }
             applying.withLock { _ in
@@ -109,14 +111,18 @@ extension Store {
         }
         let transaction = frozen.position.transactionID
         for range in nodeRanges.sorted() {
-            let bytes = Self.nodeSegment(frozen.view, range, manifest.nodeRangeBits, transaction)
+            let bytes = try damage.verifying(frozen.view.base.files(of: .node, range: range)) {
+                Self.nodeSegment(frozen.view, range, manifest.nodeRangeBits, transaction)
+            }
             let name = Manifest.segmentName(.nodes, range: range, generation: manifest.generation)
             try Self.writeNewFile(
                 directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)
             Self.replace(&manifest.nodeSegments, range, name, bytes.count)
         }
         for range in relationshipRanges.sorted() {
-            let bytes = Self.relationshipSegment(frozen.view, range, manifest.relationshipRangeBits, transaction)
+            let bytes = try damage.verifying(frozen.view.base.files(of: .relationship, range: range)) {
+                Self.relationshipSegment(frozen.view, range, manifest.relationshipRangeBits, transaction)
+            }
             let name = Manifest.segmentName(.relationships, range: range, generation: manifest.generation)
             try Self.writeNewFile(
                 directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)

@@ -182,6 +182,15 @@ public final class Store: Sendable {
     /// with it.
     public var foundDamage: GraphError? { damage.error }
 
+    /// For a copy: what clients could read in the store that it replaces.
+    package let readFloor = ReadFloor()
+
+    /// Whether readers would see less than they have seen before the copy.
+    package var isBelowReadFloor: Bool { readFloor.isAbove(applied) }
+
+    /// Makes the store refuse queries, checkpoints and copies, as after damage that it has found itself.
+    package func markDamaged(_ error: GraphError) { damage.record(error) }
+
     var state: AppliedState { current.withLock { $0 } }
 
     /// The position of the last applied transaction.

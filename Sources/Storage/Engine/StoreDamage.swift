@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 internal import Synchronization
 
@@ -18,6 +19,29 @@ final class StoreDamage: Sendable {
     }
 
     var error: GraphError? { isDamaged.load(ordering: .acquiring) ? first.withLock { $0 } : nil }
+
+    /// Compares files with their checksums again, and records a fault. Throws also when one was known before.
+    func verify(_ files: [SegmentFile]) throws(GraphError) {
+        try requireNone()
+        do throws(GraphError) { for file in files { try file.verifyBytes() } } catch {
+            record(error)
+            throw error
+        }
+    }
+
+    /// Runs `copy`, which reads these files into new ones with new checksums. They are verified before, so that it follows
+    /// no damaged offset, and afterwards, because a page may have been read from the disk in between.
+    func verifying<R>(_ files: [SegmentFile], copy: () throws(FileError) -> R) throws(FileError) -> R {
+        func check() throws(FileError) {
+            do throws(GraphError) { try verify(files) } catch {
+                throw FileError(.other, operation: "copy", path: files.first?.path ?? "", detail: error.message)
+            }
+        }
+        try check()
+        let result = try copy()
+        try check()
+        return result
+    }
 
     func requireNone() throws(GraphError) {
         if let error { throw error }

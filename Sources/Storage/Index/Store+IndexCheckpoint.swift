@@ -63,31 +63,34 @@ extension Store {
                 continue
             }
             // Merges the chunk's entries with the changes in its range.
-            let chunk = run[number]
-            writer.expect(chunk.entryCount)
-            var key = 0
-            while key < chunk.keyCount {
-                let bytes = chunk.key(key)
-                for entry in chunk.entries(key) {
-                    let id = chunk.id(entry)
-                    var isKept = true
-                    while let current = change, belongs(current) {
-                        let order = IndexKey.order(current.key, current.id, bytes, id)
-                        if order > 0 { break }
-                        if order == 0 {
-                            isKept = current.isPresent
-                        } else if current.isPresent {
-                            try writer.add(current.key, current.id)
+            // The next chunk's first key ends that range.
+            try damage.verifying(Array(run.files[number...].prefix(2))) { () throws(FileError) in
+                let chunk = run[number]
+                writer.expect(chunk.entryCount)
+                var key = 0
+                while key < chunk.keyCount {
+                    let bytes = chunk.key(key)
+                    for entry in chunk.entries(key) {
+                        let id = chunk.id(entry)
+                        var isKept = true
+                        while let current = change, belongs(current) {
+                            let order = IndexKey.order(current.key, current.id, bytes, id)
+                            if order > 0 { break }
+                            if order == 0 {
+                                isKept = current.isPresent
+                            } else if current.isPresent {
+                                try writer.add(current.key, current.id)
+                            }
+                            change = changes.next()
                         }
-                        change = changes.next()
+                        if isKept { try writer.add(bytes, id) }
                     }
-                    if isKept { try writer.add(bytes, id) }
+                    key += 1
                 }
-                key += 1
-            }
-            while let current = change, belongs(current) {
-                if current.isPresent { try writer.add(current.key, current.id) }
-                change = changes.next()
+                while let current = change, belongs(current) {
+                    if current.isPresent { try writer.add(current.key, current.id) }
+                    change = changes.next()
+                }
             }
             chunks += try writer.finish()
         }

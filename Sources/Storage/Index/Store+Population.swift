@@ -58,7 +58,7 @@ extension Store {
             guard let written = try writeChunks(rule, isCancelled) else { return nil }
             chunks = written
         } catch {
-            throw GraphError(error)
+            throw damage.error ?? GraphError(error)
         }
         var files: [SegmentFile] = []
         for chunk in chunks { files.append(try SegmentFile(directory: directory, name: chunk.name, fileSystem)) }
@@ -75,7 +75,10 @@ extension Store {
         var sorter = EntrySorter(
             fileSystem, path: "\(directory)/index.\(rule.id.rawValue)",
             byteCountMaximum: max(options.populationByteCount, 1024))
-        guard try collect(rule, read, &sorter, isCancelled) else {
+        let isComplete = try damage.verifying(read.base.files(of: rule.entity)) { () throws(FileError) in
+            try collect(rule, read, &sorter, isCancelled)
+        }
+        guard isComplete else {
             try sorter.removeFiles()
             return nil
         }

@@ -166,22 +166,26 @@ final class SegmentFile: Sendable {
     /// Compares every section with its checksum. Then calls `isSound`, which must check that offsets in the sections
     /// stay within them. Any thread may call this; every call checks again.
     func verify(_ isSound: () -> Bool) throws(GraphError) {
-        try verifySections()
+        try verifyBytes()
         guard isSound() else {
             throw GraphError(.corrupt, "\(path): the checksums are right, but the content is not that of a segment")
         }
         wasVerified.store(true, ordering: .releasing)
     }
 
-    /// Compares every section with its checksum, unless the segment is verified already.
-    func verifyBytes() throws(GraphError) {
-        if !isVerified { try verifySections() }
+    /// Throws `.corrupt` when the first bytes are no longer those that were read when the file was opened.
+    func verifyHeader() throws(GraphError) {
+        let count = min(head.count, Self.headerByteCount + sections.count * Self.sectionByteCount)
+        if bytes.prefix(count).elementsEqual(head.prefix(count)) { return }
+        throw GraphError(.corrupt, "\(path): the header has changed since the file was opened")
     }
 
-    private func verifySections() throws(GraphError) {
+    /// Compares every section with its checksum, also when that was done before: the kernel reads mapped pages anew.
+    func verifyBytes() throws(GraphError) {
         // One call for the whole file. A call takes as long as the checksum of many kilobytes, and there are dozens of
         // sections.
         try requireReadable(0..<byteCount)
+        try verifyHeader()
         for section in sections { try verify(section, CRC32C.checksum(bytes(of: section))) }
     }
 
