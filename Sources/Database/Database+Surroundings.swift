@@ -24,7 +24,7 @@ extension Database: QuerySurroundings {
             server.address = member.boltAddress.isEmpty ? member.address : member.boltAddress
             server.isWriter = member.id == status.masterID
             let isHere = member.id == status.serverID
-            server.isOnline = isHere ? status.isReadable : member.unreachableSince == nil
+            server.isOnline = isHere ? status.isReadable : member.isReachable && member.role != .pending
             server.problem = isHere ? status.problem ?? "" : ""
             if isHere {
                 server.lag = Int64(clamping: status.lagTransactions)

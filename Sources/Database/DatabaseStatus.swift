@@ -21,8 +21,7 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var isSlaveOnly: Bool
         public var isInSyncSet: Bool
         public var role: Role
-        /// Since when it has not been heard, in milliseconds of the wall clock since 1970; nil while it is. Known to the
-        /// master, and of the master to the others.
+        /// Since when it has not been heard, in milliseconds of the wall clock since 1970; nil while it is.
         public var unreachableSince: Int64?
         /// Last transaction the master knows this member to have on disk; nil when this member is not the master.
         public var acknowledged: TransactionID?
@@ -31,6 +30,10 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var protocolVersion: UInt16
         /// `host:port` where its clients reach it for Bolt; empty while it serves none, or is silent.
         public var boltAddress = ""
+        /// Whether the member has been heard lately. If not, ``role`` is a guess.
+        public var isRoleKnown = true
+
+        public var isReachable: Bool { isRoleKnown && unreachableSince == nil }
 
         public init(
             id: MemberID, address: String, httpAddress: String, backupAddress: String, isSlaveOnly: Bool,
@@ -120,6 +123,9 @@ public struct DatabaseStatus: Sendable, Equatable {
     public var graphComparison: GraphComparison?
     /// Why the database is read-only or not readable, for people.
     public var problem: String?
+
+    /// ``role``, but pending for a member that serves no reads or hears no master.
+    package var servingRole: Role { isReadable && (role != .slave || masterID != nil) ? role : .pending }
 
     public init(mode: Mode, role: Role) {
         self.mode = mode

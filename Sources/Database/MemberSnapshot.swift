@@ -150,7 +150,8 @@ extension ClusterMember {
         // A store that is known to be damaged answers every query with an error.
         let isSound = store?.failure == nil && store?.foundDamage == nil
         status.isWritableMaster = hasLease && isSound
-        status.isReadable = store != nil && store?.foundDamage == nil && !member.isCopying && member.hasJoined
+        status.isReadable =
+            store?.isBelowReadFloor == false && store?.foundDamage == nil && !member.isCopying && member.hasJoined
         status.serverID = configuration.replication.member.id
         status.clusterName = configuration.replication.clusterName
         status.storeID = store?.storeID ?? member.storeID
@@ -171,7 +172,7 @@ extension ClusterMember {
         status.syncSet = member.syncSet
         status.members = member.members.map { other in
             let peer = member.peers[other.id]
-            return DatabaseStatus.Member(
+            var entry = DatabaseStatus.Member(
                 id: other.id, address: other.address, httpAddress: other.httpAddress,
                 backupAddress: other.backupAddress,
                 isSlaveOnly: other.isSlaveOnly, isInSyncSet: member.syncSet.contains(other.id),
@@ -182,6 +183,16 @@ extension ClusterMember {
                 acknowledged: peer?.acknowledged,
                 silence: peer?.lastContact.map { now.milliseconds(since: $0) },
                 protocolVersion: other.protocolVersion)
+            let isHeard = entry.silence.map { $0 <= configuration.replication.leaseTime } ?? false
+            entry.isRoleKnown = isHeard || other.id == status.masterID || other.id == id
+            if other.id == id { entry.role = status.servingRole }
+            return entry
+        }
+        if status.masterID == nil, status.lag > configuration.replication.leaseTime {
+            status.problem = "this member hears no master: its data may be stale, and writes wait"
+        }
+        if member.isMaster, let comparison = member.graphComparison, !comparison.differing.isEmpty {
+            status.problem = comparison.summary
         }
         if member.lacksVoters {
             status.problem =

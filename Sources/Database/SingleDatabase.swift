@@ -51,8 +51,8 @@ public final class SingleDatabase: CommitPipeline {
 
     public var status: DatabaseStatus {
         var status = DatabaseStatus(mode: .single, role: .master)
-        let failure = store.failure
-        status.isReadable = !isClosed.load(ordering: .relaxed)
+        let failure = store.failure ?? store.foundDamage
+        status.isReadable = !isClosed.load(ordering: .relaxed) && store.foundDamage == nil
         status.isWritableMaster = status.isReadable && failure == nil && !store.options.isReadOnly
         status.storeID = store.storeID
         status.last = store.last

@@ -85,8 +85,7 @@ struct ClusterCommand: AsyncParsableCommand {
         func run() async throws {
             let views = try await ClusterTool.view(from: from)
             if json { return StandardStream.output.writeLine(ClusterTool.json(views)) }
-            StandardStream.output.writeLine(ClusterTool.table(views))
-            if let table = ClusterTool.coordinatorTable(views) { StandardStream.output.writeLine("\n" + table) }
+            StandardStream.output.writeLine(ClusterTool.report(views))
         }
     }
 

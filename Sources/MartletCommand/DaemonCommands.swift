@@ -57,14 +57,30 @@ extension ServerCommand {
         func run() throws { try Daemon.server(options).startAndTell() }
     }
 
-    struct Stop: ParsableCommand {
+    /// What the server at the configured address says of itself; nil when none answers.
+    private static func health(_ options: ConfigurationOptions) async -> String? {
+        do throws(GraphError) { return try await HealthTool.ask(try options.load()) } catch {
+            return error.code == .unavailable ? error.message : nil
+        }
+    }
+
+    private static let startedElsewhere = "runs, but \"martlet server start\" has not started it"
+
+    struct Stop: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Stop the server that start has started, in order.",
             discussion: "A master hands over, and requests under way may finish.")
 
         @OptionGroup var options: ConfigurationOptions
 
-        func run() throws { try Daemon.server(options).stopAndTell(options) }
+        func run() async throws {
+            let daemon = try Daemon.server(options)
+            if daemon.process == nil, await health(options) != nil {
+                throw GraphError(
+                    .unavailable, "the server \(startedElsewhere): stop it with Ctrl-C, SIGTERM or systemctl")
+            }
+            try daemon.stopAndTell(options)
+        }
     }
 
     struct Restart: ParsableCommand {
@@ -88,18 +104,11 @@ extension ServerCommand {
 
         func run() async throws {
             let daemon = try Daemon.server(options)
-            var health = "does not answer"
-            var answers = false
-            do throws(GraphError) {
-                health = try await HealthTool.ask(try options.load())
-                answers = true
-            } catch {
-                if error.code == .unavailable { (health, answers) = (error.message, true) }
-            }
+            let health = await ServerCommand.health(options)
             if let process = daemon.process {
-                StandardStream.output.writeLine("runs: process \(process.processID), \(health)")
-            } else if answers {
-                StandardStream.output.writeLine("runs, but \"martlet server start\" has not started it: \(health)")
+                StandardStream.output.writeLine("runs: process \(process.processID), \(health ?? "does not answer")")
+            } else if let health {
+                StandardStream.output.writeLine("\(startedElsewhere): \(health)")
             } else {
                 StandardStream.output.writeLine("does not run")
                 throw ExitStatus.failure

@@ -75,7 +75,7 @@ extension EndToEnd {
             }
             try waitUntil("it is seen") { try place.run("status").status == 0 }
             #expect(try place.run("status").output.hasPrefix("runs, but "))
-            #expect(try place.run("stop").output == "did not run\n")
+            #expect(try place.run("stop").status == 1)
             #expect(process.isRunning)
         }
     }

@@ -98,7 +98,7 @@ def test_properties_keep_their_types(cluster, open_page):
     expect(values).to_have_count(6)
     shown = values.evaluate_all("fields => fields.map(field => field.value)")
     assert sorted(shown) == sorted(["typed", "9007199254740993", "1.0", "2026-01-02", "[1.0, 2.5]", "true"])
-    dialog.locator("input[value='2026-01-02']").fill("2026-01-03")
+    values.nth(shown.index("2026-01-02")).fill("2026-01-03")
     names = dialog.get_by_label("Name of the property").evaluate_all("fields => fields.map(field => field.value)")
     dialog.get_by_role("button", name="Remove this property").nth(names.index("gone")).click()
     dialog.get_by_label("Labels").fill("Typed, Kept")
@@ -110,6 +110,30 @@ def test_properties_keep_their_types(cluster, open_page):
     types = "valueType(n.whole), valueType(n.part), valueType(n.day), n.gone, labels(n)"
     [row] = server.query(f"MATCH (n:Typed) RETURN {types}")
     assert row == ["INTEGER NOT NULL", "FLOAT NOT NULL", "DATE NOT NULL", None, ["Typed", "Kept"]]
+
+
+def test_the_form_writes_only_what_was_changed(cluster, open_page):
+    server = cluster.master
+    texts = {"lines": "a\nb", "windows": "a\r\nb", "padded": "\n a\t", "empty": "", " odd\nkey": "1", "list": ["a\nb"]}
+    server.query(
+        "CREATE (n:`A,B`:` c:d`:Untouched {name: 'untouched', at: datetime('2020-01-01T00:00[Europe/Oslo]'), none: [],"
+        " span: duration('P1D'), place: point({x: 1, y: 2}), huge: 1e300, on: false}) SET n += $texts",
+        texts=texts,
+    )
+    read = lambda: server.query("MATCH (n:Untouched) RETURN labels(n), properties(n)")[0]
+    labels, properties = read()
+    page = open_page(server, "#/graph/find/untouched")
+    page.get_by_role("button", name="Edit").click()
+    dialog = page.get_by_role("dialog")
+    values, preview = dialog.get_by_label("Value", exact=True), dialog.get_by_label("Cypher that will be run")
+    expect(values).to_have_count(len(properties))
+    expect(preview).not_to_contain_text(re.compile("SET|REMOVE"))
+    values.nth(values.evaluate_all("fields => fields.findIndex(field => field.value === 'untouched')")).fill(
+        "two\nlines"
+    )
+    dialog.get_by_role("button", name="Save").click()
+    expect(dialog).to_be_hidden()
+    assert read() == [labels, properties | {"name": "two\nlines"}]
 
 
 def test_nodes_come_and_go(cluster, open_page):

@@ -2,6 +2,8 @@
 import { ask } from "./server.js";
 
 const interval = 3000;
+// A frozen server keeps its connections open.
+const patience = 5000;
 const watchers = new Set();
 let latest;
 let timer;
@@ -9,7 +11,7 @@ let timer;
 async function look() {
   clearTimeout(timer);
   try {
-    latest = { status: await ask("hastatus") };
+    latest = { status: await ask("hastatus", { signal: AbortSignal.timeout(patience) }) };
   } catch (problem) {
     latest = { status: latest?.status, problem };
   }

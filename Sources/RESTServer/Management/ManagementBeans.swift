@@ -86,7 +86,7 @@ struct ManagementBeans: Sendable {
                         ("lastCommittedTransactionId", last(member.acknowledged)), ("machineId", number(member.id)),
                         ("master", .boolean(member.role == .master)),
                     ]))
-            if status.role == .master && member.unreachableSince == nil {
+            if status.role == .master && member.isReachable {
                 slaves.append(
                     .composite(
                         type: slave,

@@ -78,8 +78,8 @@ enum StatusFields {
 
     static let member: [JSONField<Member>] = [
         .number("id", "`ha.server_id`") { UInt64($0.id.rawValue) },
-        .text("role", "`master`, `slave`, `pending` or `unreachable`") {
-            $0.unreachableSince == nil ? $0.role.rawValue : "unreachable"
+        .text("role", "`master`, `slave`, `pending`, `unreachable`, or `unknown` when nothing was heard of it") {
+            $0.unreachableSince != nil ? "unreachable" : $0.isRoleKnown ? $0.role.rawValue : "unknown"
         },
         .text("unreachable_since", "When another member last heard from it") { $0.unreachableSince.map(timestampText) },
         .text("address", "`ha.server`") { $0.address },
@@ -100,7 +100,7 @@ enum StatusFields {
 
     static let coordinator: [JSONField<DatabaseStatus.Coordinator>] = [
         .text("address", "Its address in `ha.coordinators`") { $0.address },
-        .flag("answers", "Whether it has answered in the last 5 s") { $0.answers },
+        .flag("answers", "Whether it is connected and has answered in the last 2 s") { $0.answers },
         .flag("leader", "Whether it leads the others") { $0.isLeader },
         .number("silence_ms", "Time since its last answer") { $0.silence?.rawValue },
     ]
@@ -134,5 +134,8 @@ enum StatusFields {
         .number("id", "`ha.server_id`") { UInt64($0.id.rawValue) },
         .text("checksum", "Checksum of its graph") { $0.comparison.checksums[$0.id]?.description },
         .flag("differs", "Whether its graph is another one") { $0.comparison.differing.contains($0.id) },
+        .flag("failed", "Whether it has no checksum because its store is damaged, or was replaced or reopened") {
+            $0.comparison.failed.contains($0.id)
+        },
     ]
 }

@@ -62,7 +62,7 @@ struct BackupAssembly: Sendable {
             member: {
                 let status = pipeline.status
                 let role: BackupRole =
-                    switch status.role {
+                    switch status.servingRole {
                     case .master: .master
                     case .slave: .slave
                     case .pending: .pending

@@ -31,7 +31,7 @@ extension DatabaseFactories {
         }
         var assembly = DatabaseAssembly(
             WatchedMember(
-                member: parts.member, coordinators: parts.coordinators, boltAddresses: parts.boltAddresses),
+                member: parts.member, coordinators: parts.coordinators, announcements: parts.announcements),
             isClustered: true)
         assembly.control = parts.member
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
@@ -44,7 +44,7 @@ extension DatabaseFactories {
                 backupAddress: parts.backup.address)
         }
         assembly.boltIsListening = { address in
-            parts.boltAddresses.announce(address, to: parts.member.status.members)
+            parts.announcements.announce(address, parts.member.status)
         }
         assembly.untilServing = { await parts.member.untilServing() }
         assembly.untilFailure = {
@@ -70,7 +70,7 @@ private struct ClusterParts: Sendable {
     let backup: BackupAssembly
     let etcd: EtcdCoordinator?
     let coordinators: CoordinatorWatch
-    let boltAddresses: BoltAddresses
+    let announcements: MemberAnnouncements
     let tasks: [RepeatedTask]
 
     static func start(
@@ -98,7 +98,9 @@ private struct ClusterParts: Sendable {
         } else {
             security = try PeerSecurity.configured(configuration, logger)
         }
-        let tcp = TCPNetwork(ownAddress: address, security: security, group: MultiThreadedEventLoopGroup.singleton)
+        let tcp = TCPNetwork(
+            ownAddress: address, options: .init(identity: .exact(address)), security: security,
+            group: MultiThreadedEventLoopGroup.singleton)
         let network = ProcessNetwork(tcp)
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
         if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
@@ -109,9 +111,9 @@ private struct ClusterParts: Sendable {
         let watch = CoordinatorWatch(
             etcd == nil ? .coordinators : .etcd, coordinators: etcd == nil ? coordinators : [], address: address,
             network: network, logger)
-        let boltAddresses = BoltAddresses(of: member.id, network)
+        let announcements = MemberAnnouncements(of: member.id, network)
         let receive: @Sendable ([UInt8]) -> Void = { frame in
-            if boltAddresses.received(frame) { return }
+            if announcements.received(frame) { return }
             if watch.received(frame) { return }
             member.receive(frame)
         }
@@ -119,7 +121,11 @@ private struct ClusterParts: Sendable {
         etcd?.setReceiver(receive)
         tcp.setHandlers(
             .init(
-                received: { frame, _ in receive(frame) }, linkDown: { member.linkDown($0) },
+                received: { frame, _ in receive(frame) },
+                linkDown: { peer in
+                    watch.linkDown(peer)
+                    member.linkDown(peer)
+                },
                 connectionRefused: { member.connectionRefused($0) },
                 refused: { logger.warning("\($0)") }))
         do {
@@ -134,8 +140,8 @@ private struct ClusterParts: Sendable {
                 )
             }
             return ClusterParts(
-                member: member, tcp: tcp, backup: backup, etcd: etcd, coordinators: watch, boltAddresses: boltAddresses,
-                tasks: [watch.start(), boltAddresses.start { member.status.members }])
+                member: member, tcp: tcp, backup: backup, etcd: etcd, coordinators: watch, announcements: announcements,
+                tasks: [watch.start(), announcements.start { member.status }])
         } catch {
             await etcd?.close()
             await tcp.close()

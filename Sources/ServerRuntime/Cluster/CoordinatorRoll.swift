@@ -7,19 +7,23 @@ package import GraphModel
 ///
 /// This is a value without a clock or I/O.
 package struct CoordinatorRoll: Sendable {
-    /// A coordinator that is silent for so long counts as away.
+    /// The status shows an answer for so long. Coordinators are asked once a second.
+    package static let freshness: Milliseconds = 2000
+    /// A coordinator that is silent for so long is reported in the log.
     package static let patience: Milliseconds = 5000
 
     private struct Entry: Sendable {
         let address: String
         /// nil when it has never answered.
         var answeredAt: Instant?
-        var isLeader = false
+        var isConnected = false
         /// As the log has it; nil before the first word.
         var isToldAway: Bool?
     }
 
     private var entries: [Entry]
+    /// The last one that has answered as the leader.
+    private var leader: String?
     private var startedAt: Instant
     /// The coordinators that were asked last, by the ids of the requests.
     private var asked: [UInt64: Int] = [:]
@@ -52,17 +56,28 @@ package struct CoordinatorRoll: Sendable {
     package mutating func take(_ reply: RegisterReply, now: Instant) -> Bool {
         guard let index = asked.removeValue(forKey: reply.id) else { return false }
         entries[index].answeredAt = now
+        entries[index].isConnected = true
         // Only the leader says what the register holds.
-        if case .redirect = reply.outcome { entries[index].isLeader = false } else { entries[index].isLeader = true }
+        if case .redirect = reply.outcome {
+            if leader == entries[index].address { leader = nil }
+        } else {
+            leader = entries[index].address
+        }
         return true
+    }
+
+    /// The connection with a process has ended. If that is a coordinator, its last answer no longer counts.
+    package mutating func disconnected(_ address: String) {
+        for index in entries.indices where entries[index].address == address { entries[index].isConnected = false }
     }
 
     package func coordinators(now: Instant) -> [DatabaseStatus.Coordinator] {
         entries.map { entry in
-            let isAway = self.isAway(entry, now)
+            let silence = entry.answeredAt.map { now.milliseconds(since: $0) }
+            let answers = entry.isConnected && silence.map { $0 <= Self.freshness } ?? false
             return DatabaseStatus.Coordinator(
-                address: entry.address, answers: !isAway && entry.answeredAt != nil,
-                isLeader: !isAway && entry.isLeader, silence: entry.answeredAt.map { now.milliseconds(since: $0) })
+                address: entry.address, answers: answers, isLeader: answers && entry.address == leader, silence: silence
+            )
         }
     }
 

@@ -35,7 +35,9 @@ public final class CoordinatorService: Sendable {
             )
         }
         let security = try PeerSecurity.configured(configuration, logger)
-        let tcp = TCPNetwork(ownAddress: address, security: security, group: MultiThreadedEventLoopGroup.singleton)
+        let tcp = TCPNetwork(
+            ownAddress: address, options: .init(identity: .anyBut(Set(coordinators).subtracting([address]))),
+            security: security, group: MultiThreadedEventLoopGroup.singleton)
         let network = ProcessNetwork(tcp)
         let node: CoordinatorNode
         do throws(GraphError) {

@@ -84,6 +84,8 @@ final class CoordinatorWatch: Sendable {
         return isOwn
     }
 
+    func linkDown(_ address: String) { state.withLock { $0.roll.disconnected(address) } }
+
     /// Adds or removes a coordinator, and returns the new group. Throws `.invalidRequest`, and after ten seconds
     /// `.unavailable` with what is in the way.
     func change(_ change: GroupChange) async throws(GraphError) -> [String] {
@@ -162,18 +164,18 @@ final class CoordinatorWatch: Sendable {
     }
 }
 
-/// A member whose status also says when the coordinators are away, and where the members serve Bolt.
+/// A member whose status also says when the coordinators are away, and what the other members announce.
 struct WatchedMember: CommitPipeline {
     let member: ClusterMember
     let coordinators: CoordinatorWatch
-    let boltAddresses: BoltAddresses
+    let announcements: MemberAnnouncements
 
     var status: DatabaseStatus {
         var status = member.status
         let problems = [status.problem, coordinators.problem].compactMap { $0 }
         status.problem = problems.isEmpty ? nil : problems.joined(separator: "; ")
         status.coordinators = coordinators.coordinators
-        boltAddresses.complete(&status.members)
+        announcements.complete(&status)
         return status
     }
 

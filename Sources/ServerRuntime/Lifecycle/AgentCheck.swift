@@ -40,7 +40,7 @@ final class AgentCheck: Sendable {
         } catch {
             throw GraphError(
                 .configuration,
-                "\(Settings.agentCheckPort.name)=\(address.port): cannot listen on \(address): \(error). Is the port in use, or the address not of this machine?"
+                "\(Settings.agentCheckPort.name)=\(address.port): cannot listen on \(address): \(describe(networkError: error)). Is the port in use, or the address not of this machine?"
             )
         }
     }

@@ -38,13 +38,19 @@ package enum ChecksumTool {
     }
 
     private static func differs(_ outcome: MapValue) -> Bool {
-        members(outcome).contains { $0["differs"] == .boolean(true) }
+        members(outcome).contains { $0["differs"] == .boolean(true) || $0["failed"] == .boolean(true) }
     }
 
     private static func table(_ outcome: MapValue) -> String {
         let rows = members(outcome).map { member in
             let word =
-                member["checksum"] == .null ? "no answer" : member["differs"] == .boolean(true) ? "DIFFERS" : "equal"
+                if member["failed"] == .boolean(true) {
+                    "FAILED: its store is damaged, or was replaced or reopened; see its log, and compare again"
+                } else if member["checksum"] == .null {
+                    "no answer"
+                } else {
+                    member["differs"] == .boolean(true) ? "DIFFERS" : "equal"
+                }
             return [ClusterTool.text(member["id"]), ClusterTool.text(member["checksum"]), word]
         }
         return ClusterTool.aligned([["member", "checksum", ""]] + rows)

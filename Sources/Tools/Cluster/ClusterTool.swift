@@ -56,7 +56,8 @@ package enum ClusterTool {
         var problem = GraphError(
             .configuration, "--from is \"\(addresses)\"; it must be host:port, or several with commas between")
         for part in addresses.split(separator: ",") {
-            let address = part.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            let url = part.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            let address = url.hasPrefix("http://") ? String(url.trimmingPrefix("http://").prefix { $0 != "/" }) : url
             do throws(GraphError) {
                 let answer = try await HTTPProbe.request("GET", address, "/hastatus", as: HTTPCredentials.ofEnvironment)
                 if [401, 403, 429].contains(answer.status) { throw refusal(answer, by: address) }
@@ -67,7 +68,8 @@ package enum ClusterTool {
                 problem = error
             }
         }
-        throw problem
+        guard problem.code == .network else { throw problem }
+        throw GraphError(.network, "\(problem.message); name another member with --from")
     }
 
     private static func view(of address: String, id: Int64?) async -> MemberView {
@@ -81,6 +83,19 @@ package enum ClusterTool {
         } catch {
             return MemberView(httpAddress: address, id: id, status: nil, problem: error.message)
         }
+    }
+
+    /// What `martlet cluster status` prints: members, coordinators, and the problems that members report.
+    package static func report(_ views: [MemberView]) -> String {
+        let problems = views.compactMap { view -> String? in
+            guard case .string(let problem)? = member(view.status, "problem") else { return nil }
+            return "\(view.id.map { "member \($0)" } ?? view.httpAddress): \(problem.text)"
+        }
+        let tables =
+            member(views.first?.status, "mode") == .string("SINGLE")
+            ? ["http://\(views[0].httpAddress)/: this server is not in a cluster"]
+            : [table(views), coordinatorTable(views) ?? ""]
+        return (tables + [problems.joined(separator: "\n")]).filter { !$0.isEmpty }.joined(separator: "\n\n")
     }
 
     /// The table for people.

@@ -49,9 +49,15 @@ package enum LocalClusterRunner {
         let deadline = monotonicNanoseconds() + startLimit.rawValue * 1_000_000
         while true {
             for member in cluster.members where member.process == nil {
+                let tail = cluster.logTail(member)
+                if let mark = tail.firstRange(of: "martlet: error: ") {
+                    let reason = tail[mark.upperBound...].prefix { $0 != "\n" }
+                    let advice = reason.contains("in use") ? " Stop the server that has it, or use --free-ports" : ""
+                    throw GraphError(.unavailable, "member \(member.id) has ended: \(reason)\(advice)")
+                }
                 throw GraphError(
                     .unavailable,
-                    "member \(member.id) has ended; its log \(member.logPath) ends with:\n\(cluster.logTail(member))")
+                    "member \(member.id) has ended; its log \(member.logPath) ends with:\n\(tail)")
             }
             if cluster.members.allSatisfy(cluster.isReady), await isWhole(cluster) { return }
             if monotonicNanoseconds() > deadline {

@@ -1,6 +1,6 @@
 // The members of the cluster, and what an operator can do with them.
 import { button, make, put } from "../dom.js";
-import { bytes, count, number, since } from "../format.js";
+import { bytes, number, since } from "../format.js";
 import { pageOf } from "../overview/overview.js";
 import { distance, masterOf } from "../overview/assessment.js";
 import { ask } from "../server.js";
@@ -8,12 +8,30 @@ import { refreshStatus, watchStatus } from "../status.js";
 
 const path = "db/manage/server/ha";
 
+/** What a comparison of graphs has found wrong; null when every member has the same checksum. */
+function faultOf({ members }) {
+  const faults = members
+    .filter(({ differs, checksum }) => differs || !checksum)
+    .map(({ id, differs }) => (differs ? `The graph of member ${id} differs.` : `Member ${id} gave no checksum.`));
+  return faults.join(" ") || null;
+}
+
 export function create() {
   const said = make("p", { class: "note", role: "status", hidden: true });
   const members = make("section", { class: "card scroll" });
+  const coordinators = make("section", { class: "card stack", hidden: true });
   const comparison = make("section", { class: "card stack" });
   const branches = make("section", { class: "card stack" });
-  const element = make("div", { class: "page" }, make("h1", {}, "Cluster"), said, members, comparison, branches);
+  const element = make(
+    "div",
+    { class: "page" },
+    make("h1", {}, "Cluster"),
+    said,
+    members,
+    coordinators,
+    comparison,
+    branches,
+  );
   let end;
   let shown = "";
 
@@ -54,8 +72,35 @@ export function create() {
     });
   }
 
+  /** What the server said last is no longer known to hold. */
+  function showWithoutContact(status) {
+    shown = "";
+    for (const part of [comparison, branches, coordinators]) part.hidden = true;
+    const others = status.members.filter(member => member.id !== status.server_id && member.http_address);
+    put(
+      members,
+      make("p", { class: "note bad" }, "This server does not answer, so the state of the cluster is unknown here."),
+      others.map(({ id, http_address }) =>
+        make("p", {}, make("a", { href: `${pageOf(http_address)}#/cluster` }, `Open the page of member ${id}`)),
+      ),
+    );
+  }
+
+  function showCoordinators(status) {
+    coordinators.hidden = !status.coordinators?.length;
+    const row = ({ address, answers, leader }) =>
+      make(
+        "tr",
+        {},
+        make("td", { class: "mono" }, address),
+        make("td", {}, answers ? (leader ? "leads" : "answers") : make("span", { class: "tag bad" }, "no answer")),
+      );
+    put(coordinators, make("h2", {}, "Coordinators"), make("table", {}, status.coordinators?.map(row)));
+  }
+
   function show(status, problem) {
-    if (!status || problem) return;
+    if (!status) return;
+    if (problem) return showWithoutContact(status);
     const isSingle = status.mode !== "HA";
     for (const part of [comparison, branches]) part.hidden = isSingle;
     if (isSingle) {
@@ -70,9 +115,15 @@ export function create() {
       );
       return;
     }
+    showCoordinators(status);
     // Nothing is drawn anew that says the same: somebody may be about to press a button.
     const next = JSON.stringify([
-      status.members.map(member => ({ ...member, silence_ms: null })),
+      status.members.map(member => ({
+        ...member,
+        silence_ms: null,
+        unreachable_since: member.unreachable_since && since(member.unreachable_since),
+      })),
+      status.epoch,
       status.last,
       status.lag_tx,
       status.graph_comparison,
@@ -84,6 +135,7 @@ export function create() {
     put(
       members,
       table(status, isOnMaster),
+      make("p", { class: "soft" }, `Epoch ${status.epoch}. This server runs Martlet ${status.version}.`),
       !isOnMaster &&
         master?.http_address &&
         make(
@@ -105,7 +157,9 @@ export function create() {
       make(
         "tr",
         {},
-        ["Member", "Role", "State", "HTTP", "Backups from", ""].map(title => make("th", { scope: "col" }, title)),
+        ["Member", "Role", "State", "HTTP", "Backups from", "Protocol", ""].map(title =>
+          make("th", { scope: "col" }, title),
+        ),
       ),
       status.members.map(member => {
         const isAway = member.role === "unreachable";
@@ -134,10 +188,11 @@ export function create() {
             state,
             member.slave_only
               ? make("small", {}, " never master")
-              : !member.in_sync_set && !isAway && make("small", {}, " catching up"),
+              : !member.in_sync_set && member.role === "slave" && make("small", {}, " catching up"),
           ),
           make("td", {}, member.http_address && make("a", { href: pageOf(member.http_address) }, member.http_address)),
           make("td", { class: "mono" }, member.backup_address),
+          make("td", {}, member.protocol_version),
           make(
             "td",
             {},
@@ -145,8 +200,7 @@ export function create() {
               "div",
               { class: "row" },
               isOnMaster &&
-                member !== master &&
-                !isAway &&
+                member.role === "slave" &&
                 !member.slave_only &&
                 button("Make master", () => switchMaster(member.id)),
               isOnMaster && isAway && button("Remove", () => remove(member.id), { class: "harm" }),
@@ -167,12 +221,8 @@ export function create() {
       ? "The members' graphs have not been compared since this server started."
       : last.running
         ? "The members compute what their graphs come to…"
-        : last.members.some(({ differs }) => differs)
-          ? `The graph of ${last.members
-              .filter(({ differs }) => differs)
-              .map(({ id }) => `member ${id}`)
-              .join(", ")} differs. Replace its store.`
-          : `All ${last.members.length} graphs were equal ${since(last.started)} ago, at transaction ${number(last.transaction)}.`;
+        : (faultOf(last) ??
+          `All ${last.members.length} graphs were equal ${since(last.started)} ago, at transaction ${number(last.transaction)}.`);
     put(
       comparison,
       make("h2", {}, "Are all graphs equal?"),
@@ -193,10 +243,9 @@ export function create() {
     let last;
     do last = await ask(`${path}/checksums?wait=true`);
     while (last?.running);
-    const different = last.members.filter(({ differs }) => differs);
-    return different.length
-      ? `The graph of ${count(different.length, "member")} differs.`
-      : `All ${last.members.length} graphs are equal.`;
+    const fault = faultOf(last);
+    if (fault) throw new Error(fault);
+    return `All ${last.members.length} graphs are equal.`;
   }
 
   async function showBranches() {

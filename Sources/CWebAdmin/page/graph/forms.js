@@ -88,11 +88,14 @@ function nameLists() {
 }
 
 const field = (title, input) => make("label", { class: "field" }, title, input);
+
+/** Labels with commas between. One that would be split, trimmed or lose a line break is written as a JSON string. */
+const joinLabels = labels =>
+  labels.map(label => (/^\s|\s$|[,:"\r\n]/.test(label) ? JSON.stringify(label) : label)).join(", ");
 const splitLabels = text =>
-  text
-    .split(/[,:]/)
-    .map(part => part.trim())
-    .filter(Boolean);
+  [...text.matchAll(/("(?:[^"\\]|\\.)*")|[^,:\s][^,:]*/g)].map(([part, quoted]) =>
+    quoted ? JSON.parse(quoted) : part.trim(),
+  );
 
 export function addNode() {
   let label;
@@ -173,7 +176,7 @@ export async function editEntity(entity) {
     content(changed) {
       labels = entity.source
         ? null
-        : make("input", { value: entity.labels.join(", "), list: "labels", oninput: changed });
+        : make("input", { value: joinLabels(entity.labels), list: "labels", oninput: changed });
       properties = propertyRows(entity.properties, types, changed);
       return [labels && field("Labels, with commas between", labels), properties.element];
     },

@@ -51,7 +51,8 @@ const functions = {
 function written(value, type) {
   const plainType = type.replace(/ NOT NULL$/, "");
   const kind = kindsByType[plainType];
-  if (kind) return { kind, text: String(value) };
+  // A form field turns a carriage return into a line feed, so such a text is edited as a literal.
+  if (kind && !String(value).includes("\r")) return { kind, text: String(value) };
   return { kind: "other", text: expression(value, plainType) };
 }
 
@@ -64,6 +65,13 @@ function expression(value, type) {
     return `point({srid: ${value.crs.srid}, x: ${x}, y: ${y}${z === undefined ? "" : `, z: ${z}`}})`;
   }
   return literal(value);
+}
+
+/** Enter submits the form, as in other fields. With Shift, and in a text of several lines, it begins a line. */
+function submitOnEnter(event) {
+  if (event.key !== "Enter" || event.shiftKey || event.isComposing || event.target.value.includes("\n")) return;
+  event.preventDefault();
+  event.target.form.requestSubmit();
 }
 
 /** The types of an entity's values, which JSON does not tell. */
@@ -99,8 +107,9 @@ export function propertyRows(properties, types, changed) {
       { "aria-label": "Kind of value", onchange: () => ((isChosen = true), changed()) },
       Object.entries(kinds).map(([id, { title }]) => make("option", { value: id, selected: id === value.kind }, title)),
     );
-    const text = make("input", {
-      value: value.text,
+    const text = make("textarea", {
+      rows: Math.min(value.text.split("\n").length, 6),
+      onkeydown: submitOnEnter,
       placeholder: "value",
       "aria-label": "Value",
       oninput() {
@@ -108,13 +117,16 @@ export function propertyRows(properties, types, changed) {
         changed();
       },
     });
+    text.value = value.text;
+    // A field may show less than it was given. What counts is whether the user has changed it.
+    const shownName = name.value;
     const remove = iconButton("close", "Remove this property", () => {
       rows.splice(rows.indexOf(row), 1);
       for (const part of parts) part.remove();
       changed();
     });
     const parts = [name, kind, text, remove];
-    const row = { name, kind, text, original };
+    const row = { key: () => (name.value === shownName ? key : name.value), kind, text, original };
     rows.push(row);
     list.append(...parts);
     return name;
@@ -125,12 +137,12 @@ export function propertyRows(properties, types, changed) {
     add(key, before, { key, ...before });
   }
 
-  const write = ({ name, kind, text }) => [name.value, kinds[kind.value].write(text.value)];
-  const isSame = ({ name, kind, text, original }) =>
-    original && name.value === original.key && kind.value === original.kind && text.value === original.text;
+  const write = ({ key, kind, text }) => [key(), kinds[kind.value].write(text.value)];
+  const isSame = ({ key, kind, text, original }) =>
+    original && key() === original.key && kind.value === original.kind && text.value === original.text;
   const filled = () => {
-    const used = rows.filter(({ name, text }) => name.value || text.value);
-    const names = used.map(({ name }) => name.value);
+    const used = rows.filter(({ key, text }) => key() || text.value);
+    const names = used.map(({ key }) => key());
     if (names.includes("")) throw new Error("A property has no name.");
     const twice = names.find((name, index) => names.indexOf(name) !== index);
     if (twice) throw new Error(`Two properties are called "${twice}".`);
@@ -152,7 +164,7 @@ export function propertyRows(properties, types, changed) {
     all: () => filled().map(write),
     changes() {
       const used = filled();
-      const names = new Set(used.map(({ name }) => name.value));
+      const names = new Set(used.map(({ key }) => key()));
       return {
         set: used.filter(row => !isSame(row)).map(write),
         remove: Object.keys(properties).filter(key => !names.has(key)),

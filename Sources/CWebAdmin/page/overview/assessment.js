@@ -57,6 +57,14 @@ function noteMembers(status, coordinatorCount, now, note) {
     note("warning", `Member ${member.id} has been away${time}.${sparing(members, away, coordinatorCount)}`);
   }
   for (const member of members) {
+    if (member.role === "unknown") {
+      note("warning", `This server has not heard from member ${member.id}.`);
+      continue;
+    }
+    if (member.role === "pending" && masterOf(status)) {
+      note("warning", `Member ${member.id} does not follow the master.`);
+      continue;
+    }
     if (away.includes(member) || member.slave_only || member.in_sync_set) continue;
     note("warning", `Member ${member.id} is catching up: writes do not wait for it yet.`);
   }
@@ -64,7 +72,7 @@ function noteMembers(status, coordinatorCount, now, note) {
     note("warning", `This member is behind: ${count(status.lag_tx, "transaction")}, ${duration(status.lag_ms)}.`);
   }
   for (const member of status.graph_comparison?.members ?? []) {
-    if (member.differs) note("bad", `The graph of member ${member.id} differs from the others'. Replace its store.`);
+    if (member.differs) note("bad", `The graph of member ${member.id} differs from the others'.`);
   }
 }
 
@@ -84,6 +92,8 @@ const capital = text => text[0].toUpperCase() + text.slice(1);
 export function distance(member, status) {
   if (member.role === "master") return null;
   if (member.role === "unreachable") return "away";
+  if (member.role === "unknown") return "not heard";
+  if (member.role === "pending" || !masterOf(status)) return "follows no master";
   const own = member.id === status.server_id;
   const missing = own
     ? status.lag_tx

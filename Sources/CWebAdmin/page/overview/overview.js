@@ -50,6 +50,7 @@ export function create() {
   function showStatus(status, problem) {
     if (problem || !status) {
       put(head, make("h1", {}, "This server does not answer"), make("p", { class: "soft" }, problem?.message ?? ""));
+      members.hidden = true;
       return;
     }
     const { level, headline, notes } = assess(status, settings.coordinatorCount);
@@ -120,7 +121,8 @@ function summary(status, notes) {
 function card(member, status) {
   const isOwn = member.id === status.server_id;
   const step = distance(member, status);
-  const level = member.role === "unreachable" ? "bad" : member.in_sync_set || member.slave_only ? "good" : "warning";
+  const isWell = ["master", "slave"].includes(member.role) && (member.in_sync_set || member.slave_only);
+  const level = member.role === "unreachable" ? "bad" : isWell ? "good" : "warning";
   const name = `Member ${member.id}`;
   const address = member.http_address;
   const title = isOwn || !address ? name : make("a", { href: pageOf(address) }, name);
