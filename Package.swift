@@ -81,7 +81,7 @@ var targets: [Target] = [
             "CWords",
         ],
         exclude: ["DESIGN.md"]),
-    module("Gremlin", ["GraphModel", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
+    module("Gremlin", ["GraphModel", "JSON", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
     module("Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
     module("EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),
     module("Replication", ["GraphModel", "FileSystem", "Storage", "Coordination"], exclude: ["DESIGN.md"]),
@@ -202,7 +202,7 @@ if !coreOnly {
         tests(
             "BackupTests",
             [
-                "GraphModel", "FileSystem", "Storage", "Transport", "Backup", "TestSupport",
+                "GraphModel", "FileSystem", "Storage", "Transport", "Backup", "S3", "TestSupport",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),

@@ -165,9 +165,8 @@ final class BackupConnection: Sendable {
             return "the name cannot be resolved"
         case let error as IOError where error.errnoCode == 111:
             return "connection refused; is the server up and its backup service on (online_backup_enabled=true)?"
-        case let error as IOError: return "\(error)"
         case ChannelError.connectTimeout: return "no answer within \(timeout.rawValue) ms"
-        default: return "\(error)"
+        default: return Transport.describe(networkError: error)
         }
     }
 }
@@ -203,6 +202,12 @@ private final class QueueHandler: ChannelInboundHandler {
     /// Returns whether there is room for more.
     private let report: @Sendable (Event) -> Bool
     private var hasAnswered = false
+    /// A server that wants TLS hangs up on a client without it.
+    private var advice: String {
+        hasAnswered
+            ? ""
+            : ". If its clients log on, name its secret with --secret-file; with ha.tls=true, name --tls-ca, --tls-certificate and --tls-key"
+    }
 
     init(peer: HostPort, report: @escaping @Sendable (Event) -> Bool) {
         self.peer = peer
@@ -228,7 +233,8 @@ private final class QueueHandler: ChannelInboundHandler {
         _ = report(
             .ended(
                 GraphError(
-                    .network, "the connection to \(peer) ended too early: the server stopped, or the network failed")))
+                    .network,
+                    "the connection to \(peer) ended too early: the server stopped, or the network failed\(advice)")))
         context.fireChannelInactive()
     }
 
@@ -236,7 +242,7 @@ private final class QueueHandler: ChannelInboundHandler {
         let message =
             error is FrameError && !hasAnswered
             ? "what listens on \(peer) is no backup service (\(error)): name the port of online_backup_port"
-            : "the connection to \(peer) failed: \(error)"
+            : "the connection to \(peer) failed: \(describe(networkError: error))\(advice)"
         _ = report(.ended(GraphError(.network, message)))
         context.close(promise: nil)
     }

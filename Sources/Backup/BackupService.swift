@@ -124,7 +124,7 @@ public final class BackupService: Sendable {
         } catch {
             throw GraphError(
                 .configuration,
-                "the backup service cannot listen on \(address): \(error). Is the port in use (online_backup_port), or the address not of this machine?"
+                "the backup service cannot listen on \(address): \(describe(networkError: error)). Is the port in use (online_backup_port), or the address not of this machine?"
             )
         }
     }

@@ -50,6 +50,8 @@ package struct LogFollower {
             let work = try options.offsite.workDirectory(for: bucket.client)
             let lease = try translatingErrors(of: BucketLease(bucket.client, kind: "follower", work: work))
             metrics = (work + "/" + Self.metricsName, fileSystem)
+            // A release that knows only format 1 must refuse the bucket, and not restore a part of the log.
+            if try bucket.checkFormat() { try translatingErrors(of: bucket.writeFormat()) }
             (options.directory, fileSystem) = (bucket.url, BucketFileSystem(bucket, lease: lease))
             self.lease = lease
             rotationByteCount = min(rotationByteCount, BucketFileSystem.logFileByteCount)

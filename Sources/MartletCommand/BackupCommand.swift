@@ -15,7 +15,8 @@ struct BackupCommand: ParsableCommand {
             -incremental adds to the backup that is in the directory what was committed since. Until the new backup is \
             whole the one before is untouched. To restore, use the directory as the database's, or martlet restore. Of a \
             cluster name all members: an up-to-date slave is preferred, and the next one is tried when one fails. Exit \
-            code 3 when the check finds the graph inconsistent.
+            code 3 when the check finds the graph inconsistent, and 4 when the member hears no master, so that the \
+            backup may lack the last writes.
             """)
 
     @Flag(
@@ -162,6 +163,12 @@ struct BackupCommand: ParsableCommand {
         let summary = try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
         (to == OffsiteOptions.pipe ? StandardStream.error : .output).writeLine(json ? Self.json(summary) : summary.text)
         if !summary.isConsistent { throw ExitStatus.inconsistent }
+        if summary.role == .pending {
+            StandardStream.error.writeLine(
+                "martlet: warning: \(summary.host) hears no master. The backup has all that it serves, but other members may have acknowledged later writes"
+            )
+            throw ExitStatus.possiblyStale
+        }
     }
 
     private static func json(_ summary: BackupTool.Summary) -> String {

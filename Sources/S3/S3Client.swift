@@ -170,6 +170,11 @@ package final class S3Client: Sendable {
         }
     }
 
+    private static let transientCodes: Set = [
+        "BadDigest", "XAmzContentSHA256Mismatch", "RequestTimeout", "IncompleteBody", "OperationAborted",
+        "ConditionalRequestConflict", "SlowDown", "RequestLimitExceeded", "PriorRequestNotComplete",
+    ]
+
     /// Its kind is `.io` where another try may help.
     private func refusal(_ request: S3Request, _ answer: BlockingHTTPClient.Answer) -> FileError {
         let document = XMLPart(answer.body[...])
@@ -181,8 +186,8 @@ package final class S3Client: Sendable {
                 .permission
             } else if answer.status == 404, code != "NoSuchBucket" {
                 .notFound
-            } else if answer.status >= 500 || [200, 408, 429].contains(answer.status)
-                || ["BadDigest", "XAmzContentSHA256Mismatch", "RequestTimeout", "IncompleteBody"].contains(code)
+            } else if answer.status >= 500 || [200, 307, 408, 429].contains(answer.status)
+                || Self.transientCodes.contains(code) || code.contains("Throttl")
             {
                 .io
             } else {

@@ -11,7 +11,9 @@ struct Bucket: Sendable {
     static let formatKey = "format"
     static let filesPrefix = "files/"
     static let generationsPrefix = "generations/"
-    private static let heading = "martlet bucket 1"
+    private static let heading = "martlet bucket 2"
+    /// Version 1 differs only in the keys of the log, and ``BucketLog`` reads both.
+    private static let readableHeadings: Set<Substring> = ["martlet bucket 1", heading[...]]
 
     /// What one backup consists of.
     struct Generation: Sendable {
@@ -51,7 +53,7 @@ struct Bucket: Sendable {
         }
         let lines = String(decoding: try translatingErrors(of: client.get(Self.formatKey)), as: UTF8.self).split(
             separator: "\n")
-        guard lines.count == 2, lines[0] == Self.heading else {
+        guard lines.count == 2, Self.readableHeadings.contains(lines[0]) else {
             throw GraphError(.formatVersion, "\(url)/\(Self.formatKey): does not begin with \"\(Self.heading)\"")
         }
         try envelope.require(keyName: String(lines[1].trimmingPrefix("key ")), of: url)

@@ -50,7 +50,7 @@ struct BucketBackup {
         let trusted = summary.kind == .incremental ? latest?.generation.objects ?? [] : []
         try translatingErrors(of: upload(listing, as: name, trusting: Set(trusted), report))
         summary.directory = "\(bucket.url)/\(name)"
-        do throws(FileError) { try prune() } catch {
+        do throws(FileError) { try prune(report) } catch {
             throw GraphError(.storageIO, "\(summary.directory) is whole, but older backups are still there: \(error)")
         }
         summary.seconds = Double(monotonicNanoseconds() - start) / 1e9
@@ -124,7 +124,7 @@ struct BucketBackup {
     }
 
     /// Removes the oldest generations, and after them whatever no generation needs.
-    private func prune() throws(FileError) {
+    private func prune(_ report: (BackupTool.Event) -> Void) throws(FileError) {
         let names = try bucket.generationNames()
         let keep = options.keep ?? 1
         var needed: Set<String> = []
@@ -136,9 +136,17 @@ struct BucketBackup {
             try lease.hold()
             try bucket.client.remove(key)
         }
-        for upload in try bucket.client.unfinishedUploads(Bucket.filesPrefix) {
-            try lease.hold()
-            try bucket.client.abandon(upload)
+        do throws(FileError) {
+            for upload in try bucket.client.unfinishedUploads(Bucket.filesPrefix) {
+                try lease.hold()
+                try bucket.client.abandon(upload)
+            }
+        } catch  where error.kind == .permission {
+            report(
+                .note(
+                    "warning: incomplete multipart uploads cannot be removed (\(error.detail)). Allow "
+                        + "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload, or let a lifecycle rule abort them"
+                ))
         }
     }
 }

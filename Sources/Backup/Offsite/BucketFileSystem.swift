@@ -1,6 +1,5 @@
 internal import FileSystem
 internal import GraphModel
-internal import S3
 internal import Synchronization
 
 /// Shows a bucket's path as a directory of generations with its log, so that restores and followers work there as on a disk.
@@ -19,11 +18,12 @@ final class BucketFileSystem: FileSystem {
     private let lease: BucketLease?
     /// An index never changes.
     private let generations = Mutex<[String: Bucket.Generation]>([:])
-    /// The log's files and their lengths. They are listed once: the one follower knows what it has written since.
-    private let logFiles = Mutex<[String: UInt64]?>(nil)
+    private let log: BucketLog
 
     /// - Parameter lease: that of the follower; nil to read.
-    init(_ bucket: Bucket, lease: BucketLease? = nil) { (self.bucket, self.lease) = (bucket, lease) }
+    init(_ bucket: Bucket, lease: BucketLease? = nil) {
+        (self.bucket, self.lease, log) = (bucket, lease, BucketLog(bucket))
+    }
 
     private func place(_ path: String) throws(FileError) -> Place {
         let parts = path.trimmingPrefix(bucket.url).split(separator: "/").map(String.init)
@@ -45,18 +45,6 @@ final class BucketFileSystem: FileSystem {
         return generation
     }
 
-    private func log() throws(FileError) -> [String: UInt64] {
-        if let known = logFiles.withLock({ $0 }) { return known }
-        let added = bucket.envelope.storedByteCount(0)
-        let files = try bucket.client.list(BackupGeneration.logName + "/").map {
-            ($0.name, max($0.byteCount, added) - added)
-        }
-        return logFiles.withLock { known in
-            known = Dictionary(files) { first, _ in first }
-            return known ?? [:]
-        }
-    }
-
     // MARK: Reading
 
     func list(_ directory: String) throws(FileError) -> [String] {
@@ -65,7 +53,7 @@ final class BucketFileSystem: FileSystem {
             let names = try bucket.generationNames()
             generations.withLock { $0 = $0.filter { names.contains($0.key) } }
             return names
-        case .log: return try log().keys.sorted()
+        case .log: return try log.names()
         case .generation(let name, _): return try generation(name).listing.files.map(\.name) + [BackupListing.fileName]
         }
     }
@@ -74,7 +62,7 @@ final class BucketFileSystem: FileSystem {
         do throws(FileError) {
             switch try place(path) {
             case .root, .log(nil): return true
-            case .log(let file?): return try log()[file] != nil
+            case .log(let file?): return try log.byteCount(of: file) != nil
             case .generation(_, let file): return try list(path).contains(file ?? BackupListing.fileName)
             }
         } catch {
@@ -96,14 +84,14 @@ final class BucketFileSystem: FileSystem {
             return StoredFile(
                 bucket, object: generation.objects[index], byteCount: generation.listing.files[index].byteCount)
         case .log(let file?):
-            let key = "\(BackupGeneration.logName)/\(file)"
-            guard let byteCount = mode == .createEmpty ? 0 : try log()[file] else { throw Self.missing(path) }
-            return HeldFile(path, byteCount: byteCount) { [bucket] () throws(FileError) in
-                mode == .createEmpty ? [] : try bucket.get(key)
+            guard let byteCount = mode == .createEmpty ? 0 : try log.byteCount(of: file) else {
+                throw Self.missing(path)
+            }
+            return HeldFile(path, byteCount: byteCount) { [log] () throws(FileError) in
+                mode == .createEmpty ? [] : try log.read(file)
             } store: { [self] bytes throws(FileError) in
                 try holdLease(path)
-                try bucket.put(key, bytes)
-                logFiles.withLock { $0?[file] = UInt64(bytes.count) }
+                try log.write(file, bytes)
             }
         default: throw .unsupported("open", path)
         }
@@ -123,8 +111,7 @@ final class BucketFileSystem: FileSystem {
     func remove(_ path: String) throws(FileError) {
         guard case .log(let file?) = try place(path) else { throw .unsupported("remove", path) }
         try holdLease(path)
-        try bucket.client.remove("\(BackupGeneration.logName)/\(file)")
-        logFiles.withLock { $0?[file] = nil }
+        try log.remove(file)
     }
 
     func createDirectory(_ path: String) {}

@@ -85,7 +85,7 @@ struct BucketUpload: Sendable {
         for _ in 0..<Self.tryCount {
             do throws(FileError) {
                 try blockCount == 1
-                    ? bucket.client.put(key, block(0)) : bucket.client.put(key, partCount: blockCount, part: block)
+                    ? bucket.client.put(key, block(0)) : bucket.client.put(key, blockCount: blockCount, block: block)
             } catch  where error.kind == .notFound {
                 // The store has forgotten the upload, or has completed it and its answer was lost.
             }

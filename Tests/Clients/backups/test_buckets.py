@@ -9,6 +9,7 @@ import ssl
 import subprocess
 import threading
 import time
+import urllib.parse
 
 import pytest
 from client_support import PROGRAM, Instance, until
@@ -281,3 +282,49 @@ def test_a_pipe_with_a_work_directory_asks_only_for_what_is_new(server, bucket, 
         done = subprocess.run(pipe.words(kind, "--work-dir", tmp_path / "work"), capture_output=True, check=True)
     assert b"1 more than in the backup before" in done.stderr
     assert pipe.restore(input=done.stdout)["nodes"] == 902
+
+
+def test_a_late_put_does_not_shorten_the_log(server, bucket, store):
+    def delay(gate):
+        if gate.command == "PUT" and "/log/" in gate.path and not late:
+            late.update(Key=urllib.parse.unquote(gate.path).split("/", 2)[2], Body=gate.body)
+            return gate.refuse(504, "GatewayTimeout")
+
+    late = {}
+    bucket.make()
+    bucket.follow()
+    bucket.catch_up(server)
+    store.fault = delay
+    for length in (1, 300_000, 1):
+        server.connect().rows("CREATE (:N {text: $long})", long="x" * length)
+        last = bucket.catch_up(server)
+    store.bucket.put_object(**late)
+    assert ask(bucket.path, "MATCH (n:N) RETURN count(n)", "--at", str(last), *bucket.options) == [3]
+
+
+def test_a_restore_reads_a_log_that_grows(server, bucket, store):
+    def append(gate):
+        if gate.command == "GET" and "/log/log" in gate.path:
+            store.fault = lambda gate: False
+            server.connect().rows("CREATE (:N)")
+            bucket.catch_up(server)
+
+    bucket.make()
+    bucket.follow()
+    server.connect().rows("CREATE (:N)")
+    last = bucket.catch_up(server)
+    store.fault = append
+    assert ask(bucket.path, "MATCH (n:N) RETURN count(n)", "--at", str(last), *bucket.options) == [1]
+
+
+def test_transient_refusals_are_retried(server, bucket, store):
+    refusals = [(307, "TemporaryRedirect"), (409, "OperationAborted"), (400, "ThrottlingException")]
+    store.fault = lambda gate: gate.command == "PUT" and refusals and gate.refuse(*refusals.pop())
+    require_whole(bucket, bucket.run("--full"))
+    assert not refusals
+
+
+def test_no_right_to_list_uploads_is_a_warning(server, bucket, store):
+    store.fault = lambda gate: gate.command == "GET" and "uploads" in gate.path and gate.refuse(403, "AccessDenied")
+    require_whole(bucket, summary := bucket.run("--full"))
+    assert "s3:ListBucketMultipartUploads" in summary["notes"]

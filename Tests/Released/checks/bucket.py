@@ -62,7 +62,9 @@ def _listing(bucket, prefix):
         key, facts = str(file.relative_to(bucket)), file.stat()
         if file.is_file() and key.startswith(prefix):
             time = datetime.datetime.fromtimestamp(int(facts.st_mtime), datetime.timezone.utc).isoformat()
-            entries += f"<Contents><Key>{key}</Key><Size>{facts.st_size}</Size><LastModified>{time}</LastModified></Contents>"
+            entries += (
+                f"<Contents><Key>{key}</Key><Size>{facts.st_size}</Size><LastModified>{time}</LastModified></Contents>"
+            )
     return f"<ListBucketResult>{entries}</ListBucketResult>".encode()
 
 

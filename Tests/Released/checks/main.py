@@ -129,7 +129,9 @@ def main(text):
     )
     parser.add_argument("--loopback", action="store_true", help="no namespaces even where they are possible")
     parser.add_argument("--record", metavar="DIR", help="makes the directory of a new release of this program")
-    parser.add_argument("checks", nargs="*", metavar="CHECK", help="a word of: store; backup; users; bucket; bolt; " + "; ".join(CHECKS))
+    parser.add_argument(
+        "checks", nargs="*", metavar="CHECK", help="a word of: store; backup; users; bucket; bolt; " + "; ".join(CHECKS)
+    )
     options = parser.parse_args()
     if not os.access(options.program, os.X_OK):
         sys.exit(f"{options.program} is not there; build it, or name another with --program")
