@@ -85,7 +85,9 @@ package final class Authenticator: Sendable {
                 ($0.limiter.isLocked(name, from: address, now: now), $0.known[digest])
             }
             if isLocked { throw Self.tooManyFailures }
-            return known.flatMap { accounts.access(of: $0) == nil ? nil : $0 }
+            guard let known, accounts.access(of: known) != nil else { return nil }
+            state.withLock { $0.limiter.reset(name, from: address) }
+            return known
         }
     }
 

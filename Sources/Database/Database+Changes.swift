@@ -1,3 +1,4 @@
+internal import FileSystem
 package import GraphModel
 internal import QueryEngine
 package import Storage
@@ -5,9 +6,32 @@ package import Storage
 extension Database: ChangeSource {
     package func store(reaching position: ChangePosition?) throws(GraphError) -> Store {
         if let position, try lags(behind: position) {
-            try block { [self] () throws(GraphError) in try await waitUntilApplied(position.transactionID) }
+            try block { [self] () throws(GraphError) in try await catchUp(to: position.transactionID) }
         }
         return try pipeline.readableStore()
+    }
+
+    /// Does not wait for a transaction that the master does not have either, as after a restore to an earlier moment.
+    private func catchUp(to transactionID: TransactionID) async throws(GraphError) {
+        let deadline = monotonicNanoseconds() + options.bookmarkTimeout.rawValue * 1_000_000
+        // A member that has just started, or whose master changes, cannot ask at once.
+        while let member = pipeline as? ClusterMember, try pipeline.readableStore().last.transactionID < transactionID {
+            if (try? await member.pullUpdates(timeout: 2000)) != nil, case let status = status,
+                status.role == .slave || status.isWritableMaster
+            {
+                if try pipeline.readableStore().last.transactionID < transactionID { return }
+            } else if monotonicNanoseconds() < deadline {
+                await withCheckedContinuation { continuation in
+                    member.waitUntilApplied(transactionID, timeout: 100) { _ in continuation.resume() }
+                }
+            } else {
+                throw GraphError(
+                    .bookmarkTimeout,
+                    "\(transactionID) did not arrive here within \(options.bookmarkTimeout): try again or ask another member"
+                )
+            }
+        }
+        try await waitUntilApplied(transactionID)
     }
 
     private func lags(behind position: ChangePosition) throws(GraphError) -> Bool {

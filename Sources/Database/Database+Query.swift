@@ -11,9 +11,12 @@ public protocol ResultConsumer {
     mutating func begin(columns: [String], in transaction: Transaction) throws(GraphError)
     mutating func rows(_ batch: ResultBatch, in transaction: Transaction) throws(GraphError)
     mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError)
+    /// Told instead of ``end(_:in:)`` when the query fails while it runs.
+    mutating func fail(_ error: GraphError)
 }
 
 extension ResultConsumer {
+    public mutating func fail(_ error: GraphError) {}
     public mutating func prepare(for query: PreparedQuery) {}
 }
 
@@ -129,6 +132,8 @@ extension Database {
             do throws(GraphError) {
                 return .answered(try run(plan, statement, control, makeConsumer(), in: transaction))
             } catch {
+                // The query thread also delivers the rows before the error.
+                if error.isEvaluationError { return .ready(ready(plan)) }
                 guard control.hasFoundMore else { throw error }
                 plan.recordMany()
                 return .ready(ready(plan))
@@ -213,9 +218,15 @@ extension Database {
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)
             try consumer.begin(columns: query.columns, in: transaction)
-            let statistics = try query.run(
-                in: transaction, parameters: statement.parameters, control: control, commits: parts
-            ) { batch, transaction throws(GraphError) in try consumer.rows(batch, in: transaction) }
+            let statistics: QueryStatistics
+            do throws(GraphError) {
+                statistics = try query.run(
+                    in: transaction, parameters: statement.parameters, control: control, commits: parts
+                ) { batch, transaction throws(GraphError) in try consumer.rows(batch, in: transaction) }
+            } catch {
+                consumer.fail(error)
+                throw error
+            }
             try transaction.requireIntact()
             if query.isWrite {
                 try access.requireNames(of: transaction)

@@ -42,6 +42,8 @@ public final class PreparedQuery: Sendable {
 
     /// Whether it changes users or the schema.
     package var changesAdministration: Bool { (plan.changesAccounts || plan.changesSchema) && !isExplain }
+    /// Whether it may change a user or a role.
+    package var changesAccounts: Bool { plan.changesAccounts }
 
     /// What a client needs to run the query. New names, which it may introduce, come on top of that.
     package var privilege: Privilege { plan.privilege }
@@ -219,4 +221,9 @@ public final class PreparedQuery: Sendable {
         }
         return statistics
     }
+}
+
+extension GraphError {
+    /// Whether an expression has failed on the values of one row.
+    package var isEvaluationError: Bool { code == .arithmeticError || code == .typeError || code == .argumentError }
 }

@@ -8,6 +8,8 @@ public final class QueryOrigin: Sendable {
     public let connection: String
     /// The address of the client, `host:port`.
     public let clientAddress: String
+    /// The address at which the client has reached this server; empty when it is unknown.
+    package let serverAddress: String
     /// The name that the client has logged on with; empty when it gave none.
     public let user: String
     /// The database that the client has named.
@@ -27,8 +29,10 @@ public final class QueryOrigin: Sendable {
     }
 
     package init(
-        connection: String, clientAddress: String, user: String, database: String, metadata: MapValue?, access: Access
+        connection: String, clientAddress: String, user: String, database: String, metadata: MapValue?, access: Access,
+        serverAddress: String = ""
     ) {
+        self.serverAddress = serverAddress
         self.access = access
         self.connection = connection
         self.clientAddress = clientAddress

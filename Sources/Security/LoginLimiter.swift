@@ -79,6 +79,9 @@ package struct LoginLimiter: Sendable {
         withdraw(.address(address))
     }
 
+    /// The password was known to be right, so no comparison had begun.
+    package mutating func reset(_ name: String, from address: String) { failures[.name(name, address: address)] = nil }
+
     /// The password was not compared after all.
     package mutating func withdraw(_ name: String, from address: String) {
         withdraw(.name(name, address: address))

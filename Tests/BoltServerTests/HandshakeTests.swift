@@ -33,7 +33,7 @@ import Testing
     @Test func theManifestListsWhatIsSpoken() {
         var handshake = Handshake()
         var bytes = ByteBuffer(bytes: proposals(0x0000_01FF, 0x0008_0805, 0x0002_0404, 3))
-        #expect(handshake.receive(&bytes) == .offer([0, 0, 1, 0xFF, 2, 0, 8, 8, 5, 0, 1, 4, 4, 0]))
+        #expect(handshake.receive(&bytes) == .offer([0, 0, 1, 0xFF, 3, 0, 2, 8, 5, 0, 4, 4, 5, 0, 1, 4, 4, 0]))
         #expect(handshake.receive(&bytes) == .incomplete)
         bytes.writeBytes([0, 0, 6, 5])
         #expect(handshake.receive(&bytes) == .incomplete)

@@ -97,7 +97,7 @@ import Testing
         #expect(made.statistics.constraintsAdded == 1)
         #expect(try constraints(graph) == ["k | NODE_KEY"])
         #expect(try graph.run("CREATE CONSTRAINT IF NOT EXISTS \(keys)").statistics.constraintsAdded == 0)
-        #expect(graph.error("CREATE CONSTRAINT \(keys)")?.code == .schemaRuleExists)
+        #expect(graph.error("CREATE CONSTRAINT \(keys)")?.code == .constraintExists)
         #expect(try graph.run("DROP CONSTRAINT k").statistics.constraintsRemoved == 1)
         #expect(graph.store.beginRead().schemaRules.isEmpty)
     }

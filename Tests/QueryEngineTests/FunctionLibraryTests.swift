@@ -53,7 +53,7 @@ import Testing
             ("nullIf(1, 1.0)", "null"), ("nullIf(1, 2)", "1"), ("nullIf(null, 1)", "null"),
             ("size(randomUUID())", "36"),
             ("randomUUID() =~ '[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}'", "true"),
-            ("valueType([1, 'a'])", "LIST<INTEGER NOT NULL | STRING NOT NULL> NOT NULL"),
+            ("valueType([1, 'a'])", "LIST<STRING NOT NULL | INTEGER NOT NULL> NOT NULL"),
             ("valueType(date())", "DATE NOT NULL"),
             ("range(9223372036854775800, 9223372036854775807, 5)", "[9223372036854775800, 9223372036854775805]"),
             ("range(null, 2)", "null"), ("range(0, -3, -1)", "[0, -1, -2, -3]"),

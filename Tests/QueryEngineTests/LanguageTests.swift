@@ -146,12 +146,12 @@ import Testing
         try graph.run("CREATE INDEX ages FOR (p:P) ON (p.age)")
         try graph.run("CREATE INDEX IF NOT EXISTS FOR (p:P) ON (p.age)")
         try graph.run("CREATE CONSTRAINT names FOR (p:P) REQUIRE p.name IS UNIQUE")
-        #expect(graph.error("CREATE INDEX FOR (p:P) ON (p.age)")?.code == .schemaRuleExists)
+        #expect(graph.error("CREATE INDEX FOR (p:P) ON (p.age)")?.code == .indexExists)
         #expect(try graph.lines("SHOW INDEXES YIELD name WHERE name = 'ages' RETURN count(*) AS c") == ["1"])
         #expect(
             try graph.lines("SHOW CONSTRAINTS YIELD name, properties RETURN name, properties") == ["names | [name]"])
         try graph.run("DROP INDEX ages")
-        #expect(graph.error("DROP INDEX ages")?.code == .schemaRuleNotFound)
+        #expect(graph.error("DROP INDEX ages")?.code == .indexDropFailed)
         try graph.run("DROP INDEX ages IF EXISTS")
         #expect(try graph.lines("CALL db.labels()") == ["P"])
         #expect(

@@ -82,7 +82,8 @@ extension BoltConnection {
         if origin.access == identity.access { return origin }
         return QueryOrigin(
             connection: origin.connection, clientAddress: origin.clientAddress, user: origin.user,
-            database: origin.database, metadata: origin.metadata, access: identity.access)
+            database: origin.database, metadata: origin.metadata, access: identity.access,
+            serverAddress: origin.serverAddress)
     }
 }
 

@@ -33,8 +33,7 @@ extension BoltConnection {
     }
 
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
-        if let name = query.transaction.database { try DatabaseName.require(name) }
-        notifications.transaction = query.transaction.notifications
+        settings = try TransactionSettings(query.transaction)
         var statement = Statement(query.text, parameters: query.parameters)
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
         statement.request.bookmark = query.transaction.bookmark
@@ -155,7 +154,7 @@ extension BoltConnection {
                 writer.value(Int64(queryID))
             } else if version.tellsDatabase {
                 writer.key("db")
-                writer.string(DatabaseName.standard)
+                writer.string(settings.database)
             }
         }
     }
@@ -176,6 +175,7 @@ extension BoltConnection {
             return pauseResult()
         case .running(let pipe):
             if isDiscarding, left == .max { pipe.drop() }
+            pipe.demand()
             while true {
                 guard isWritable || isDiscarding else { break }
                 let (taken, progress) = pipe.take(left) { if !isDiscarding { send($0) } }
@@ -218,14 +218,14 @@ extension BoltConnection {
         if !isAlone { transaction?.note(summary) }
         var summary = summary
         summary.notifications.removeAll {
-            !notifications.transaction.completed(by: notifications.connection).admits($0)
+            !settings.notifications.completed(by: notifications).admits($0)
         }
         succeed { writer in
             writer.write(summary, version)
             writer.key("t_last")
             writer.value(milliseconds)
             writer.key("db")
-            writer.string(DatabaseName.standard)
+            writer.string(settings.database)
             if isAlone {
                 writer.key("bookmark")
                 writer.bookmark(summary.transactionID ?? summary.snapshot)

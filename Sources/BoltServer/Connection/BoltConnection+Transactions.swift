@@ -44,11 +44,10 @@ struct OpenTransaction {
 
 extension BoltConnection {
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
-        notifications.transaction = request.notifications
         var options = Database.RequestOptions()
         options.bookmark = request.bookmark
         do throws(GraphError) {
-            if let name = request.database { try DatabaseName.require(name) }
+            settings = try TransactionSettings(request)
             let mayBegin = backend.database.isReady(for: options) && (request.isReadOnly || backend.hasMaster)
             if mayBegin { return try beginAtOnce(request) }
         } catch {
@@ -90,7 +89,7 @@ extension BoltConnection {
         succeed { writer in
             if version.tellsDatabase {
                 writer.key("db")
-                writer.string(DatabaseName.standard)
+                writer.string(settings.database)
             }
         }
         return .done
@@ -156,7 +155,7 @@ extension BoltConnection {
         results = []
         guard case .writes(let detached) = transaction.work, transaction.hasRun else {
             if case .writes(let detached) = transaction.work { try? detached.rollBack() }
-            answerCommit(transaction.snapshot)
+            answerCommit(transaction.snapshot ?? (try? backend.database.snapshot())?.beginRead().snapshotTransactionID)
             return .done
         }
         let lastStep = lastStep.take()

@@ -40,8 +40,10 @@ final class BoltConnection: @unchecked Sendable {
 
     var form = ValueForm()
     var isLoggedOn = false
-    /// Which notifications the client wants: as it said in its greeting, and for its present transaction.
-    var notifications = (connection: NotificationFilter(), transaction: NotificationFilter())
+    /// Which notifications the client wants, as it said in its greeting.
+    private(set) var notifications = NotificationFilter()
+    /// Those of the latest transaction.
+    var settings = TransactionSettings()
     /// Results that have rows left, by the number of their query; nil outside of a transaction.
     var results: [(queryID: Int?, result: OpenResult)] = []
     /// What the session has asked for and what waits for news.
@@ -125,12 +127,14 @@ final class BoltConnection: @unchecked Sendable {
 
     private func readRequests() {
         while !isClosing, session?.isFull == false {
+            var isFramed = false
             do throws(GraphError) {
                 guard let message = try chunks.next() else { return }
+                isFramed = true
                 let request = try BoltRequest(message, version, usesUTC: form.usesUTC)
                 handle(.received(request, byteCount: message.readableBytes))
             } catch {
-                handle(.receivedMalformed(error))
+                handle(isFramed && error.code != .invalidRequest ? .receivedInvalid(error) : .receivedMalformed(error))
             }
         }
     }
@@ -148,6 +152,7 @@ final class BoltConnection: @unchecked Sendable {
         }
         actions.removeAll(keepingCapacity: true)
         swap(&actions, &spareActions)
+        if case .start(let pipe, nil, _)? = awaited, session?.hasPipelinedDemand ?? false { pipe.demand() }
         if session?.isBusy ?? false { keepAlive() }
     }
 
@@ -165,7 +170,7 @@ final class BoltConnection: @unchecked Sendable {
         switch action {
         case .succeed: output.succeed()
         case .ignore: output.ignore()
-        case .fail(let error): output.fail(BoltFailure(error), version)
+        case .fail(let error): output.fail(BoltFailure(settings.attributingTimeout(error)), version)
         case .interrupt: interrupt()
         case .close: closeWhenSent(lingers: true)
         case .greet(let greeting): return greet(greeting)
@@ -186,7 +191,7 @@ final class BoltConnection: @unchecked Sendable {
 
     private func greet(_ greeting: Greeting) -> BoltSession.Ending? {
         if isPatched(greeting) { form.usesUTC = true }
-        notifications.connection = greeting.notifications
+        notifications = greeting.notifications
         if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
         output.succeed { describe(greeting, &$0) }
         return .done
@@ -235,11 +240,11 @@ final class BoltConnection: @unchecked Sendable {
         if request.metadata == nil, let ownOrigin, ownOrigin.database == database, ownOrigin.metadata == nil {
             return ownOrigin
         }
-        let address = channel.remoteAddress
         let origin = QueryOrigin(
             connection: name,
-            clientAddress: address.map { "\($0.ipAddress ?? ""):\($0.port ?? 0)" } ?? "", user: identity.user,
-            database: database, metadata: request.metadata, access: identity.access)
+            clientAddress: channel.remoteAddress?.hostAndPort ?? "", user: identity.user,
+            database: database, metadata: request.metadata, access: identity.access,
+            serverAddress: channel.localAddress?.hostAndPort ?? "")
         if request.metadata == nil { ownOrigin = origin }
         return origin
     }

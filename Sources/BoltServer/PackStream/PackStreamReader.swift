@@ -16,6 +16,9 @@ package struct PackStreamReader {
     /// For clients: makes a value of a structure that only results have, such as a node.
     package var readEntity: ((_ tag: UInt8, _ fields: [Value]) throws(GraphError) -> Value)?
 
+    /// For clients: gives a substitute for a well-formed value that Martlet cannot hold, such as one in an unknown time zone.
+    package var replaceUnsupported: ((GraphError) -> Value)?
+
     package init(_ bytes: ByteBuffer, usesUTC: Bool = true) {
         self.bytes = bytes
         self.usesUTC = usesUTC
@@ -126,8 +129,12 @@ package struct PackStreamReader {
         var keys = KnownKeys()
         for _ in 0..<count {
             let key = try self.key()
-            guard keys.insert(key, among: entries) else { throw Self.error("a map has the key \"\(key)\" twice") }
-            entries.append((key, try value()))
+            // Of a repeated key the last value counts.
+            if let index = keys.insert(key, among: entries) {
+                entries[index].value = try value()
+            } else {
+                entries.append((key, try value()))
+            }
         }
         depth -= 1
         return MapValue(entries)
@@ -145,12 +152,13 @@ package struct PackStreamReader {
     /// Finds keys that come again, without a set for small maps.
     private struct KnownKeys {
         private static let countOfSmallMap = 12
-        private var keys: Set<CodeUnitKey> = []
+        private var indexes: [CodeUnitKey: Int] = [:]
 
-        mutating func insert(_ key: String, among entries: [(key: String, value: Value)]) -> Bool {
-            if entries.count < Self.countOfSmallMap { return !entries.contains { codeUnitsEqual($0.key, key) } }
-            if entries.count == Self.countOfSmallMap { keys = Set(entries.map { CodeUnitKey($0.key) }) }
-            return keys.insert(CodeUnitKey(key)).inserted
+        /// The index of the entry that has the key; nil for a new key, which the caller must append.
+        mutating func insert(_ key: String, among entries: [(key: String, value: Value)]) -> Int? {
+            if entries.count < Self.countOfSmallMap { return entries.firstIndex { codeUnitsEqual($0.key, key) } }
+            for index in indexes.count..<entries.count { indexes[CodeUnitKey(entries[index].key)] = index }
+            return indexes[CodeUnitKey(key)]
         }
     }
 
@@ -172,6 +180,9 @@ package struct PackStreamReader {
         fields.reserveCapacity(fieldCount)
         for _ in 0..<fieldCount { fields.append(try value()) }
         depth -= 1
-        return try structure.value(of: fields, usesUTC: usesUTC)
+        do throws(GraphError) { return try structure.value(of: fields, usesUTC: usesUTC) } catch {
+            guard error.code == .argumentError, let replaceUnsupported else { throw error }
+            return replaceUnsupported(error)
+        }
     }
 }

@@ -35,10 +35,13 @@ enum ValueStructure: UInt8 {
         default: break
         }
         guard let content = try temporal(fields, usesUTC) else {
-            throw GraphError(.argumentError, "a parameter names a time zone that this server does not know")
+            guard case .string(let zone)? = fields.last else { throw wrongField }
+            throw GraphError(
+                .argumentError,
+                "the time zone \"\(zone.text.prefix(100))\" is unknown here: check its name, or update tzdata")
         }
         guard let value = TemporalValue(content) else {
-            throw GraphError(.argumentError, "a parameter is a \(self) beyond its range")
+            throw GraphError(.argumentError, "a \(self) is beyond its range")
         }
         return .temporal(value)
     }
@@ -94,7 +97,7 @@ enum ValueStructure: UInt8 {
         else {
             throw GraphError(
                 .argumentError,
-                "a parameter is no point: its coordinate system (SRID) is 7203, 4326, 9157 or 4979, and has as many coordinates, within its range"
+                "a value is no point: its coordinate system (SRID) is 7203, 4326, 9157 or 4979, and has as many coordinates, within its range"
             )
         }
         return .point(point)

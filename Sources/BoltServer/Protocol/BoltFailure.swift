@@ -71,6 +71,7 @@ package struct BoltFailure: Sendable, Equatable {
 
         // The end of a transaction
         .executionLimit: Entry("25N14", "\(transactionState) - transaction termination client error"),
+        .clientExecutionLimit: Entry("25N14", "\(transactionState) - transaction termination client error"),
         .terminated: Entry("25N15", "\(transactionState) - transaction termination transient error"),
         // Drivers would run it again, and it may have been committed.
         .outcomeUnknown: Entry("08007", "\(connection) - transaction resolution unknown"),

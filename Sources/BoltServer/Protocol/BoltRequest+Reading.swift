@@ -126,7 +126,7 @@ extension TransactionRequest {
     init(_ fields: MapValue) throws(GraphError) {
         // Most statements say nothing about their transaction.
         if fields.entries.isEmpty { return }
-        database = try fields.string("db")
+        database = databaseName(try fields.string("db"))
         isReadOnly = try fields.string("mode") == "r"
         bookmark = try TransactionID(latestOf: try fields.list("bookmarks"))
         if let limit = try fields.integer("tx_timeout") {
@@ -141,6 +141,9 @@ extension TransactionRequest {
         try refuseImpersonation(fields)
     }
 }
+
+/// The empty string means the default database, as null does.
+private func databaseName(_ name: String?) -> String? { name == "" ? nil : name }
 
 /// Everybody works with the rights of the account that has logged on.
 private func refuseImpersonation(_ fields: MapValue) throws(GraphError) {
@@ -168,10 +171,10 @@ extension RouteRequest {
         guard fields.values.count > 2, !fields.values[2].isNull else { return }
         // Version 4.3 has the name alone.
         if version < BoltVersion(4, 4) {
-            database = try fields.string(2)
+            database = databaseName(try fields.string(2))
         } else {
             let extra = try fields.map(2)
-            database = try extra.string("db")
+            database = databaseName(try extra.string("db"))
             try refuseImpersonation(extra)
         }
     }

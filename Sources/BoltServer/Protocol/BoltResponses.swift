@@ -49,6 +49,13 @@ extension PackStreamWriter {
         if summary.statistics.containsUpdates {
             key("stats")
             write(summary.statistics)
+        } else if summary.hasSystemUpdates {
+            key("stats")
+            map(count: 2)
+            string("system-updates" as StaticString)
+            value(1 as Int64)
+            string("contains-system-updates" as StaticString)
+            value(true)
         }
         if let plan = summary.statistics.plan {
             if summary.isProfiled { key("profile") } else { key("plan") }
@@ -56,18 +63,31 @@ extension PackStreamWriter {
         }
         if version.hasStatuses {
             key("statuses")
-            list(count: 1 + summary.notifications.count)
-            map(count: 2)
-            string("gql_status" as StaticString)
-            let (code, description) = Self.status(summary)
-            string(code)
-            string("status_description" as StaticString)
-            string(description)
+            writeStatuses(summary)
         } else if !summary.notifications.isEmpty {
             key("notifications")
             list(count: summary.notifications.count)
+            for notification in summary.notifications { write(notification, isStatus: false) }
         }
-        for notification in summary.notifications { write(notification, isStatus: version.hasStatuses) }
+    }
+
+    /// In GQL's order of precedence: no data, warnings, success, information.
+    private mutating func writeStatuses(_ summary: ResultSummary) {
+        let isSuccess = summary.columns.isEmpty || summary.hadRecords
+        list(count: 1 + summary.notifications.count)
+        if !isSuccess { writeOutcome(summary) }
+        for warning in summary.notifications where warning.isWarning { write(warning, isStatus: true) }
+        if isSuccess { writeOutcome(summary) }
+        for note in summary.notifications where !note.isWarning { write(note, isStatus: true) }
+    }
+
+    private mutating func writeOutcome(_ summary: ResultSummary) {
+        let (code, description) = Self.status(summary)
+        map(count: 2)
+        string("gql_status" as StaticString)
+        string(code)
+        string("status_description" as StaticString)
+        string(description)
     }
 
     private static func status(_ summary: ResultSummary) -> (StaticString, StaticString) {

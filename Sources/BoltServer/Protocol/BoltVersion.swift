@@ -8,8 +8,8 @@ package struct BoltVersion: Sendable, Hashable, Comparable, CustomStringConverti
         self.minor = minor
     }
 
-    /// Ranges of minor versions that this server speaks, the newest first.
-    package static let served: [(major: UInt8, minors: ClosedRange<UInt8>)] = [(5, 0...8), (4, 3...4)]
+    /// Ranges of minor versions that this server speaks, the newest first. The specification has withdrawn 5.5.
+    package static let served: [(major: UInt8, minors: ClosedRange<UInt8>)] = [(5, 6...8), (5, 0...4), (4, 3...4)]
 
     package static func < (a: BoltVersion, b: BoltVersion) -> Bool { (a.major, a.minor) < (b.major, b.minor) }
     package var description: String { "\(major).\(minor)" }
@@ -17,7 +17,7 @@ package struct BoltVersion: Sendable, Hashable, Comparable, CustomStringConverti
     /// Clients log on in a message of its own, and may log off and on again.
     var hasLogon: Bool { self >= BoltVersion(5, 1) }
     /// Summaries say how a query went by the status codes of GQL.
-    var hasStatuses: Bool { self >= BoltVersion(5, 5) }
+    var hasStatuses: Bool { self >= BoltVersion(5, 6) }
     /// Failures have a status code of GQL, too.
     var hasFailureStatus: Bool { self >= BoltVersion(5, 7) }
     /// Who names no database is told which one it is.

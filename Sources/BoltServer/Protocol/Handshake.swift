@@ -46,10 +46,9 @@ package struct Handshake: Sendable {
     /// A proposal is a major version, a minor one, and how many minor ones before that will do as well.
     private static func newest(in proposal: [UInt8]) -> BoltVersion? {
         let (range, minor, major) = (proposal[1], proposal[2], proposal[3])
-        guard let minors = BoltVersion.served.first(where: { $0.major == major })?.minors else { return nil }
-        let newest = min(minor, minors.upperBound)
         let oldest = minor - min(range, minor)
-        return newest >= max(oldest, minors.lowerBound) ? BoltVersion(major, newest) : nil
+        return BoltVersion.served.first { $0.major == major && $0.minors.overlaps(oldest...minor) }
+            .map { BoltVersion(major, min(minor, $0.minors.upperBound)) }
     }
 
     /// The ranges of versions, and that there are no further capabilities.

@@ -20,6 +20,10 @@ package struct NotificationFilter: Sendable {
     }
 }
 
+extension QueryNotification {
+    var isWarning: Bool { Wording(subject).severity == "WARNING" }
+}
+
 /// A notification with the codes by which Neo4j's clients know it.
 private struct Wording {
     let code: String

@@ -19,6 +19,9 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     private var writer = PackStreamWriter(capacity: 256)
     private var recordCount = 0
     private var isKept = true
+    private var changesAccounts = false
+    /// How many changes the transaction had before this statement.
+    private var firstChange = 0
     private var lastSent: UInt64 = 0
     package private(set) var kept = RecordQueue()
     package private(set) var summary = ResultSummary()
@@ -40,10 +43,12 @@ package struct RecordEncoder: ResultConsumer, Sendable {
 
     package mutating func prepare(for query: PreparedQuery) {
         summary = ResultSummary(query)
+        changesAccounts = query.changesAccounts
     }
 
     package mutating func begin(columns: [String], in transaction: Transaction) {
         summary.snapshot = transaction.snapshotTransactionID
+        firstChange = transaction.changeCount
         summary.notifications.removeAll { !$0.subject.holds(in: transaction) }
         if summary.kind == .changesSchema { summary.schemaRules = transaction.schemaRules.map(\.id) }
         isKept = pipe == nil || keepsWritten && !transaction.isReadOnly
@@ -86,7 +91,15 @@ package struct RecordEncoder: ResultConsumer, Sendable {
 
     package mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {
         summary.statistics = statistics
+        summary.hasSystemUpdates = changesAccounts && transaction.changeCount > firstChange
+        // Drivers and mappers expect the statement to fail, not the COMMIT of an explicit transaction.
+        if !keepsWritten { try transaction.checkUniqueness(since: firstChange) }
         try flush()
+        if keepsWritten, !transaction.isReadOnly { try pipe?.waitForDemand() }
+    }
+
+    package mutating func fail(_ error: GraphError) {
+        if summary.kind == .reads, error.isEvaluationError { try? flush() }
     }
 
     private mutating func flush() throws(GraphError) {

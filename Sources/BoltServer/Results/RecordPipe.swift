@@ -31,6 +31,10 @@ package final class RecordPipe: Sendable {
         var isAwaited = false
         /// Whether it counts as news that the query runs.
         var isBeginningAwaited = false
+        /// Whether the client has sent PULL or DISCARD.
+        var hasDemand = false
+        /// Whether the query has done all but commit.
+        var isPrepared = false
     }
 
     private let state = Monitor(State())
@@ -86,7 +90,18 @@ package final class RecordPipe: Sendable {
             return (Self.takeAwaited(&state), !Self.hasRoom(state))
         }
         if isNews { tellNews() }
-        if isFull { try waitForRoom() }
+        if isFull { try wait(until: Self.isDrained) }
+    }
+
+    /// Waits for the first PULL or DISCARD, so that a write that its client cancels before is not committed.
+    package func waitForDemand() throws(GraphError) {
+        if state.withLock({ $0.hasDemand }) { return }
+        let isNews = state.withLock { state in
+            state.isPrepared = true
+            return Self.takeAwaited(&state)
+        }
+        if isNews { tellNews() }
+        try wait { $0.hasDemand }
     }
 
     private static func hasRoom(_ state: State) -> Bool {
@@ -98,7 +113,7 @@ package final class RecordPipe: Sendable {
         }
     }
 
-    private func waitForRoom() throws(GraphError) {
+    private func wait(until isReady: (State) -> Bool) throws(GraphError) {
         waiting.add(self)
         defer { waiting.remove(self) }
         var failure: GraphError?
@@ -111,7 +126,7 @@ package final class RecordPipe: Sendable {
                     case .ended(let reason): return .some(reason)
                     case .gathered(let maximum) where state.records.byteCount >= maximum:
                         return .some(Self.tooLong(maximum))
-                    case .streamed, .gathered, .dropped: return Self.isDrained(state) ? .some(nil) : nil
+                    case .streamed, .gathered, .dropped: return isReady(state) ? .some(nil) : nil
                     }
                 }
                 if let isOver {
@@ -175,14 +190,29 @@ package final class RecordPipe: Sendable {
         case failed(GraphError)
     }
 
-    /// How the query has begun; told as soon as it has given something or ended.
+    /// The client has sent PULL or DISCARD.
+    package func demand() {
+        let isWaiting = state.withLock { state in
+            state.hasDemand = true
+            return state.isPrepared
+        }
+        if isWaiting { state.signal() }
+    }
+
+    /// How the query has begun; told as soon as it has given something or ended. As in Neo4j, a statement without columns
+    /// runs to its end first, and its error answers RUN.
     ///
     /// - Parameter atOnce: tell as soon as it runs.
     package func start(atOnce: Bool) -> Start {
         state.withLock { state in
             if let beginning = state.beginning {
-                if case .failure(let error)? = state.outcome, error.code == .parameterMissing { return .failed(error) }
-                if atOnce || state.outcome != nil || !state.records.isEmpty { return .begun(beginning) }
+                let isEager = beginning.columns.isEmpty
+                if case .failure(let error)? = state.outcome, isEager || error.code == .parameterMissing {
+                    return .failed(error)
+                }
+                if atOnce && !isEager || state.isPrepared || state.outcome != nil || !state.records.isEmpty {
+                    return .begun(beginning)
+                }
             } else if case .failure(let error)? = state.outcome {
                 return .failed(error)
             }

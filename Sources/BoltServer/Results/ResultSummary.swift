@@ -9,6 +9,8 @@ package struct ResultSummary: Sendable {
     package var isExplained = false
     package var isProfiled = false
     package var hadRecords = false
+    /// Whether it has changed a user or a role.
+    package var hasSystemUpdates = false
     package var notifications: [QueryNotification] = []
     package var statistics = QueryStatistics()
     /// The last transaction that it has seen.

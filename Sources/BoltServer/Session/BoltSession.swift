@@ -24,7 +24,9 @@ package struct BoltSession: Sendable {
     package enum Event: Sendable {
         /// - Parameter byteCount: what the request takes in memory, roughly.
         case received(BoltRequest, byteCount: Int = 0)
-        /// What came is no request.
+        /// A well-formed request with a bad parameter, bookmark or setting. It fails in its turn, and RESET recovers.
+        case receivedInvalid(GraphError)
+        /// What came is no request. The connection ends once the requests before it are answered.
         case receivedMalformed(GraphError)
         /// The action that was asked for last, and that answers a request, has ended.
         case ended(Ending)
@@ -64,7 +66,9 @@ package struct BoltSession: Sendable {
 
     package private(set) var state = State.greeting
     private let version: BoltVersion
-    private var waiting = CircularBuffer<(request: BoltRequest, byteCount: Int)>(initialCapacity: 4)
+    private var waiting = CircularBuffer<(request: Result<BoltRequest, GraphError>, byteCount: Int)>(initialCapacity: 4)
+    /// Follows all that wait.
+    private var protocolError: GraphError?
     private var waitingByteCount = 0
     /// How many of those that wait say RESET.
     private var resetCount = 0
@@ -86,6 +90,15 @@ package struct BoltSession: Sendable {
     /// Whether nothing more should be read for now.
     package var isFull: Bool {
         waiting.count >= Self.waitingCountMaximum || waitingByteCount >= Self.waitingByteCountMaximum
+            || protocolError != nil && state != .closed
+    }
+
+    /// Whether the client has sent PULL or DISCARD behind the request that is under way.
+    package var hasPipelinedDemand: Bool {
+        switch waiting.first?.request {
+        case .success(.pull)?, .success(.discard)?: true
+        default: false
+        }
     }
 
     /// Whether the client waits for an answer.
@@ -107,27 +120,38 @@ package struct BoltSession: Sendable {
                 resetCount += 1
                 if isBusy { actions.append(.interrupt) }
             }
-            waiting.append((request, byteCount))
+            waiting.append((.success(request), byteCount))
             waitingByteCount += byteCount
-        case .receivedMalformed(let error):
-            if isBusy { actions.append(.interrupt) }
-            return fail(closingWith: error, &actions)
+        case .receivedInvalid(let error): waiting.append((.failure(error), 0))
+        case .receivedMalformed(let error): protocolError = error
         case .ended(let ending): end(ending, &actions)
         }
         while current == nil, state != .closed, let (request, byteCount) = waiting.popFirst() {
             waitingByteCount -= byteCount
-            begin(request, &actions)
+            switch request {
+            case .success(let request): begin(request, &actions)
+            case .failure(let error): refuse(error, &actions)
+            }
         }
+        if current == nil, state != .closed, let protocolError { fail(closingWith: protocolError, &actions) }
     }
 
     // MARK: Requests
+
+    private var isLoggedOn: Bool { state != .greeting && state != .loggingOn }
+
+    private mutating func refuse(_ error: GraphError, _ actions: inout [Action]) {
+        guard isLoggedOn else { return fail(closingWith: error, &actions) }
+        if resetCount > 0 || state == .failed { return actions.append(.ignore) }
+        state = .failed
+        actions.append(.fail(error))
+    }
 
     private mutating func begin(_ request: BoltRequest, _ actions: inout [Action]) {
         if case .goodbye = request {
             state = .closed
             return actions.append(.close)
         }
-        let isLoggedOn = state != .greeting && state != .loggingOn
         if case .reset = request, isLoggedOn {
             resetCount -= 1
             return start(.resetting, .reset, &actions)

@@ -6,7 +6,10 @@ extension Dialect {
     /// A Cypher 1.8 query begins with START, or with CREATE when it reads nothing. So a query that begins with any
     /// other clause is openCypher. A query that begins with CREATE is openCypher if it contains something that only
     /// openCypher has, or if only the openCypher parser can read it. If it could be both, it counts as Cypher 1.8.
-    public static func detect(in text: String) -> Dialect {
+    public static func detect(in text: String) -> Dialect { detect(in: text, preferring: .cypher18) }
+
+    /// - Parameter preferred: the dialect of a query with CREATE that both parsers read, or neither.
+    package static func detect(in text: String, preferring preferred: Dialect) -> Dialect {
         let source = Array(text.utf8)
         guard let tokens = try? Lexer.tokens(source),
             let start = tokens.firstIndex(where: { $0.keyword != .explain && $0.keyword != .profile })
@@ -17,7 +20,8 @@ extension Dialect {
         case .cypher: return tokens[start...].dropFirst().first?.kind == .word ? .cypher9 : .cypher18
         case .create:
             if holdsOpenCypher(tokens) { return .cypher9 }
-            return !canRead(text, .cypher18) && canRead(text, .cypher9) ? .cypher9 : .cypher18
+            let other: Dialect = preferred == .cypher18 ? .cypher9 : .cypher18
+            return !canRead(text, preferred) && canRead(text, other) ? other : preferred
         default: return .cypher9
         }
     }

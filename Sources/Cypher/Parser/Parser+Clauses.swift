@@ -39,6 +39,14 @@ extension Parser {
         }
         if dialect == .cypher18, isNext(.equal), isNext(.equal, 1), isNext(.equal, 2) { return try oldWith(offset) }
         if let updating = try updatingClause(offset) { return [updating] }
+        let start = position
+        let isPeriodicCommit = acceptWord("USING") && acceptWord("PERIODIC")
+        position = start
+        if isPeriodicCommit {
+            throw fail(
+                "USING PERIODIC COMMIT was removed in Neo4j 5: write LOAD CSV … AS row CALL (row) { … } IN TRANSACTIONS"
+            )
+        }
         throw expected(
             dialect == .cypher18
                 ? "START, MATCH, WHERE, WITH, CREATE, SET, DELETE, FOREACH or RETURN"

@@ -57,8 +57,8 @@ extension Parser {
         var separator = ","
         if acceptWord("FIELDTERMINATOR") {
             separator = isNext(.string) ? try Literals.string(current, source) : ""
-            guard separator.utf8.count == 1, !["\"", "\n", "\r"].contains(separator) else {
-                throw expected("one ASCII character in quotes that is no line break and no double quote")
+            guard separator.unicodeScalars.count == 1, !["\"", "\n", "\r"].contains(separator) else {
+                throw expected("one character in quotes that is no line break and no double quote")
             }
             position += 1
         }

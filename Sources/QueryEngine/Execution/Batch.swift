@@ -71,6 +71,15 @@ final class Batch {
         }
     }
 
+    /// Keeps the first rows of all columns.
+    func truncate(to count: Int) {
+        rowCount = count
+        for index in columns.indices {
+            columns[index].ids.removeLast(max(0, columns[index].ids.count - count))
+            columns[index].values.removeLast(max(0, columns[index].values.count - count))
+        }
+    }
+
     /// Removes all values, and frees the memory of columns that have grown unusually long.
     func trim() {
         if spent.capacity > 0 { spent = [] }

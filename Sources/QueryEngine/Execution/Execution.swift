@@ -118,7 +118,7 @@ final class IdleExecutions: Sendable {
 }
 
 /// The last operator. It passes the batches on to the caller.
-private final class ResultSink: Operator {
+final class ResultSink: Operator {
     private let layout: ResultLayout
     private var storage: ResultStorage
     var onBatch: ((ResultBatch, Transaction) throws(GraphError) -> Void)?

@@ -19,6 +19,9 @@ private final class ProjectOperator: Operator {
         let target: Int
     }
     private let parts: [[Item]]
+    /// Whether its rows are the query's result, and an error leaves no subquery half done.
+    private let isLast: Bool
+    private var failedRow = 0
     private var vectors = VectorEvaluator()
     /// When the values of a batch take more bytes than this, their memory is accounted for until the batch has been
     /// passed on.
@@ -33,6 +36,7 @@ private final class ProjectOperator: Operator {
                     shape: expression.shape, lists: expression.lists, target: slot.index)
             }
         }
+        isLast = next is ResultSink && frame.subplans.isEmpty
         super.init(frame, next: next)
     }
 
@@ -40,7 +44,17 @@ private final class ProjectOperator: Operator {
         frame.batch = batch
         var heldByteCount = 0
         defer { frame.release(heldByteCount) }
-        for part in parts { try compute(part, batch, &heldByteCount) }
+        do throws(GraphError) {
+            for part in parts { try compute(part, batch, &heldByteCount) }
+        } catch {
+            // The client gets the rows before the one that fails, as if rows were computed one by one.
+            if isLast, error.isEvaluationError, frame.transaction.isReadOnly, failedRow > 0, failedRow < batch.rowCount
+            {
+                batch.truncate(to: failedRow)
+                _ = try push(batch)
+            }
+            throw error
+        }
         return try pass(batch)
     }
 
@@ -75,6 +89,7 @@ private final class ProjectOperator: Operator {
             let (evaluate, listByteCount) = (item.evaluate, frame.makeLists(item.lists))
             defer { frame.dropLists(item.lists, listByteCount) }
             var texts = SharedTexts()
+            defer { failedRow = values.count }
             for row in 0..<batch.rowCount {
                 let value =
                     if let vector { texts.value(row, of: vector, made: values) } else { try evaluate(frame, row) }

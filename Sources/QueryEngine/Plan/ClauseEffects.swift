@@ -47,11 +47,15 @@ extension Expression {
 }
 
 extension Collection<Clause> {
-    /// The variables that hold no entity: rows of LOAD CSV, and the status of transactions.
+    /// The variables that hold no entity: rows of LOAD CSV, elements of parameters and ranges, and the status of transactions.
     var plainVariables: Set<String> {
         reduce(into: []) { names, clause in
             switch clause.kind {
             case .call(let call) where call.loadsCSV: names.formUnion(call.yields?.map(\.variable) ?? [])
+            case .unwind(let list, let variable):
+                if list.variables.isSubset(of: names), list.first(where: \.looksAround) == nil {
+                    names.insert(variable)
+                }
             case .inTransactions(_, _, let batches): if let status = batches.status { names.insert(status) }
             default: break
             }

@@ -16,7 +16,7 @@ extension Change {
         return .map([
             "executingUser": .string(origin.user), "authenticatedUser": .string(origin.user),
             "captureMode": .string(mode.name), "connectionType": known(origin.connection.prefix { $0 != "-" }),
-            "connectionClient": known(origin.clientAddress), "connectionServer": .null,
+            "connectionClient": known(origin.clientAddress), "connectionServer": known(origin.serverAddress),
             "serverId": .string(origin.server.isEmpty ? store : origin.server), "databaseId": .string(store),
             "databaseName": .string(DatabaseName.standard), "txStartTime": Self.time(origin.startMilliseconds),
             "txCommitTime": Self.time(commitMilliseconds),

@@ -69,7 +69,7 @@ package struct ChangeSelectors: Sendable {
             return { $0.keys.map(\.values).has(all: wanted) }
         case "labels":
             let names = try field.strings()
-            return { $0.labels.has(all: names) }
+            return { ($0.labels + $0.finalLabels).has(all: names) }
         default: throw field.unknown(among: "elementId, key, labels")
         }
     }

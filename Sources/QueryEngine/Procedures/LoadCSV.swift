@@ -22,7 +22,7 @@ extension Procedure {
             let name = String(address.prefix { $0 != "?" })
             var records = try CSVRecords(
                 try documents.open(address, frame.control), name: name,
-                separator: try arguments.string(2).utf8.first ?? UInt8(ascii: ","))
+                separator: try arguments.string(2).unicodeScalars.first ?? ",")
             var header: CSVHeader?
             let file = Value.string(name)
             while let (line, fields) = try records.next() {

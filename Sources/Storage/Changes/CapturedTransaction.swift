@@ -115,6 +115,7 @@ struct CapturedTransaction: Sendable {
         }
         return Change.Identity(
             id: key.id, labels: entity.labels.map { label($0, of: key) },
+            finalLabels: after[key]?.labels.map { label($0, of: key) } ?? [],
             keys: rules.map { (label($0.token, of: key), values($0.keys, of: entity)) })
     }
 

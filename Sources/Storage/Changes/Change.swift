@@ -14,6 +14,8 @@ package struct Change: Sendable {
         package let id: UInt64
         /// For a relationship: its type alone.
         package let labels: [String]
+        /// The labels at the end of the transaction; none if the entity is deleted.
+        package let finalLabels: [String]
         /// One for each uniqueness constraint whose properties the entity has.
         package let keys: [(label: String, values: MapValue)]
     }

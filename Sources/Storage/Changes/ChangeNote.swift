@@ -8,6 +8,7 @@ package protocol TransactionAuthor: AnyObject, Sendable {
     /// The name of its connection, which begins with the protocol: `bolt-12`.
     var connection: String { get }
     var clientAddress: String { get }
+    var serverAddress: String { get }
     var metadata: MapValue? { get }
 }
 
@@ -16,6 +17,7 @@ package struct ChangeOrigin: Sendable {
     package var user = ""
     package var connection = ""
     package var clientAddress = ""
+    package var serverAddress = ""
     /// The member that ran the transaction.
     package var server = ""
     /// By that member's clock, since 1970.
@@ -28,7 +30,8 @@ extension ChangeOrigin {
     init(_ author: (any TransactionAuthor)?, server: String, startMilliseconds: Int64) {
         self.init(
             user: author?.user ?? "", connection: author?.connection ?? "", clientAddress: author?.clientAddress ?? "",
-            server: server, startMilliseconds: startMilliseconds, metadata: author?.metadata.map(Value.map) ?? .null)
+            serverAddress: author?.serverAddress ?? "", server: server, startMilliseconds: startMilliseconds,
+            metadata: author?.metadata.map(Value.map) ?? .null)
     }
 }
 
@@ -49,13 +52,18 @@ struct ChangeNote {
     var rules: [KeyRule] = []
     var before: [Command] = []
 
+    /// Joins the connection's name and the server's address in one field. Every release reads the protocol from that field,
+    /// up to the first hyphen.
+    private static let addressMark = "-@"
+
     init(mode: CaptureMode) { self.mode = mode }
 
     func encode() -> [UInt8] {
         var writer = ByteWriter(reservingByteCount: 128 + before.count * 40)
         writer.write(mode.rawValue)
         writer.write(string: origin.user)
-        writer.write(string: origin.connection)
+        writer.write(
+            string: origin.connection + (origin.serverAddress.isEmpty ? "" : Self.addressMark + origin.serverAddress))
         writer.write(string: origin.clientAddress)
         writer.write(string: origin.server)
         writer.write(origin.startMilliseconds)
@@ -77,6 +85,10 @@ struct ChangeNote {
         origin = try ChangeOrigin(
             user: reader.readString(), connection: reader.readString(), clientAddress: reader.readString(),
             server: reader.readString(), startMilliseconds: reader.read(), metadata: NestedValues.decode(&reader))
+        if let mark = origin.connection.firstRange(of: Self.addressMark) {
+            origin.serverAddress = String(origin.connection[mark.upperBound...])
+            origin.connection.removeSubrange(mark.lowerBound...)
+        }
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 10)) {
             let (isOfNodes, token) = try (reader.readBool(), reader.read(TokenID.self))
             var keys: [TokenID] = []

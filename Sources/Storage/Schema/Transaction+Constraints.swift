@@ -1,4 +1,4 @@
-internal import GraphModel
+package import GraphModel
 
 extension Transaction {
     /// Throws `.constraintViolation` when an entity that this transaction has changed lacks a property that it must
@@ -31,6 +31,26 @@ extension Transaction {
             }
         }
         return nil
+    }
+
+    /// Throws `.constraintViolation` when an entity has got a duplicate key since ``changeCount`` was `first`. This is
+    /// an early check: the commit makes the complete one.
+    package func checkUniqueness(since first: Int) throws(GraphError) {
+        guard changeCount > first else { return }
+        var key: [UInt8] = []
+        var holders: ContiguousArray<UInt64> = []
+        for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
+            var violation: GraphError?
+            forEachChange(since: first, index.entity, index.token, index.keys) { id in
+                key.removeAll(keepingCapacity: true)
+                appendKey(of: id, in: index, to: &key)
+                guard violation == nil, !key.isEmpty else { return }
+                holders.removeAll(keepingCapacity: true)
+                key.withUnsafeBytes { seek(index, $0, into: &holders) }
+                if let other = holders.first(where: { $0 != id }) { violation = self.violation(index.rule, id, other) }
+            }
+            if let violation { throw violation }
+        }
     }
 
     /// The keys that this transaction adds to the indexes of uniqueness constraints. Throws `.constraintViolation` when

@@ -73,7 +73,7 @@ extension Transaction {
     }
 
     /// Appends the key that an entity has in an index now; nothing when the index does not have the entity.
-    private func appendKey(of id: UInt64, in index: IndexView, to bytes: inout [UInt8]) {
+    func appendKey(of id: UInt64, in index: IndexView, to bytes: inout [UInt8]) {
         switch index.entity {
         case .node:
             guard hasLabel(index.token, NodeID(id)) else { return }

@@ -272,3 +272,37 @@ def test_a_consumer_that_is_killed_a_hundred_times_builds_the_same_graph(tmp_pat
             [[key, sorted(labels), *rest] for key, labels, *rest in http.rows(question)], sort_keys=True
         )
         assert whole(target) == whole(source)
+
+
+def test_ends_match_labels_before_and_after_and_the_server_is_named(tmp_path):
+    with (
+        Instance(PROGRAM, str(tmp_path)) as server,
+        neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}") as driver,
+    ):
+        http = server.connect()
+        http.rows(CAPTURE.format("DIFF"))
+        http.rows("CREATE (:Old)-[:R]->()")
+        start = current(http)
+        driver.execute_query("MATCH (a)-[r]->() SET a:New, r.x = 1 REMOVE a:Old")
+        for label, count in {"Old": 1, "New": 1, "Other": 0}.items():
+            assert len(events(http, start, [{"select": "r", "start": {"labels": [label]}}])) == count
+        metadata = http.rows("CALL db.cdc.query($start) YIELD metadata RETURN metadata", start=start)[0][0]
+        assert (metadata["connectionType"], metadata["connectionServer"]) == ("bolt", f"127.0.0.1:{server.bolt}")
+
+
+def test_an_id_ahead_of_a_restored_cluster_is_invalid(tmp_path):
+    (tmp_path / "live").mkdir()
+    members = Members(PROGRAM, str(tmp_path / "live"))
+    with members:
+        members.master().connect().rows(CAPTURE.format("DIFF"))
+    shutil.copytree(tmp_path / "live", tmp_path / "earlier")
+    with members:
+        http = members.master().connect()
+        for _ in range(30):
+            http.rows("CREATE ()")
+        ahead = current(http)
+    shutil.rmtree(tmp_path / "live")
+    (tmp_path / "earlier").rename(tmp_path / "live")
+    with members:
+        for member in members:
+            refusal(member.connect(), ahead)
