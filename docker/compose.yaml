@@ -3,7 +3,8 @@
 #     echo "CLUSTER_SECRET=$(openssl rand -hex 32)" > docker/.env      # once
 #     docker compose -f docker/compose.yaml up --build
 #
-# Clients log on as neo4j. One member makes the first password, says so in its log, and has it in /data/graph.db.password.
+# Clients log on as neo4j. NEO4J_AUTH=neo4j/PASSWORD in docker/.env gives the first password. Without it one member makes a
+# password, says so in its log, and has it in /data/graph.db.password.
 #
 # Writes at port 7480, reads at port 7481 of this machine. docker/as-processes runs the same without containers; it reads
 # a part of YAML only, and says so when a line is beyond it.
@@ -27,6 +28,8 @@ x-settings: &settings
   MARTLET_MARTLET_SHUTDOWN_DRAIN: 1s
   MARTLET_DBMS_SECURITY_AUTH_ENABLED: "true"
   MARTLET_MARTLET_SECURITY_SECRET_FILE: /run/secrets/cluster
+  # Without a value it is passed on from the environment.
+  NEO4J_AUTH:
 
 services:
   member1:

@@ -7,7 +7,8 @@
 # Clients within the namespace use http://martlet:7474 and bolt://martlet:7687. Every member takes writes and passes them on to
 # the master. The policy at the end keeps other namespaces out.
 #
-# Clients log on as neo4j. One member makes the first password, says so in its log, and has it in /data/graph.db.password.
+# Clients log on as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
+# password, says so in its log, and has it in /data/graph.db.password.
 #
 # For more than three members apply a second StatefulSet: a copy with another name, with `ordinals: {start: 3}` in its spec, and
 # without MARTLET_HA_COORDINATOR.
@@ -95,6 +96,8 @@ spec:
               value: "true"
             - name: MARTLET_MARTLET_SECURITY_SECRET_FILE
               value: /secrets/cluster
+            - name: NEO4J_AUTH
+              valueFrom: {secretKeyRef: {name: martlet, key: auth, optional: true}}
             # Until services no longer send requests here.
             - name: MARTLET_MARTLET_SHUTDOWN_DRAIN
               value: 5s

@@ -64,11 +64,14 @@ uint32_t martlet_crc32c_portable(uint32_t crc, const void *bytes, size_t length)
 #define HARDWARE __attribute__((target("sse4.2")))
 #define ADD_WORD(c, word) ((uint32_t)_mm_crc32_u64(c, word))
 #define ADD_BYTE(c, byte) _mm_crc32_u8(c, byte)
-#elif defined(__aarch64__) && defined(__ARM_FEATURE_CRC32)
-#include <arm_acle.h>
-#define HARDWARE
-#define ADD_WORD(c, word) __crc32cd(c, word)
-#define ADD_BYTE(c, byte) __crc32cb(c, byte)
+#define HAS_HARDWARE() __builtin_cpu_supports("sse4.2")
+#elif defined(__aarch64__)
+#include <sys/auxv.h>
+#define HARDWARE __attribute__((target("crc")))
+#define ADD_WORD(c, word) __builtin_arm_crc32cd(c, word)
+#define ADD_BYTE(c, byte) __builtin_arm_crc32cb(c, byte)
+// Bit 7 is HWCAP_CRC32.
+#define HAS_HARDWARE() (getauxval(AT_HWCAP) & (1 << 7))
 #endif
 
 #ifdef HARDWARE
@@ -108,10 +111,8 @@ HARDWARE static uint32_t crc32c_hardware(uint32_t crc, const uint8_t *p, size_t 
 #endif
 
 uint32_t martlet_crc32c(uint32_t crc, const void *bytes, size_t length) {
-#if defined(__x86_64__)
-    if (__builtin_cpu_supports("sse4.2")) return crc32c_hardware(crc, bytes, length);
-#elif defined(HARDWARE)
-    return crc32c_hardware(crc, bytes, length);
+#ifdef HARDWARE
+    if (HAS_HARDWARE()) return crc32c_hardware(crc, bytes, length);
 #endif
     return martlet_crc32c_portable(crc, bytes, length);
 }

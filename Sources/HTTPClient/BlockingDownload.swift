@@ -26,8 +26,12 @@ package final class BlockingDownload {
 
     /// - Parameters:
     ///   - security: for an `https://` address.
+    ///   - cookies: those of earlier redirects.
     ///   - checkIn: called every 20 ms of a wait, which ends when it throws.
-    package init(_ address: WebAddress, security: TLSClient?, checkIn: @escaping () throws(GraphError) -> Void) {
+    package init(
+        _ address: WebAddress, security: TLSClient?, cookies: CookieJar = CookieJar(),
+        checkIn: @escaping () throws(GraphError) -> Void
+    ) {
         self.address = address
         self.checkIn = checkIn
         let received = received
@@ -41,11 +45,12 @@ package final class BlockingDownload {
                 }
             }
             .connect(host: address.server.host, port: address.server.port)
-        channel.whenFailure { error in received.change { $0.failure = "\(error)" } }
-        channel.whenSuccess { channel in
+        channel.whenFailure { error in received.change { $0.failure = describe(networkError: error) } }
+        channel.whenSuccess { [cookie = cookies.field(for: address)] channel in
             var head = HTTPProbe.head(.GET, address.server, address.path, as: nil, accept: "*/*")
             head.headers.replaceOrAdd(name: "Host", value: address.authority)
             head.headers.add(name: "User-Agent", value: "Martlet/\(martletVersion)")
+            if let cookie { head.headers.add(name: "Cookie", value: cookie) }
             channel.write(HTTPClientRequestPart.head(head), promise: nil)
             channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
         }
@@ -63,6 +68,9 @@ package final class BlockingDownload {
         }
         throw fail("the answer was \(head.status.code), expected 200")
     }
+
+    /// The response's `Set-Cookie` fields, once ``redirection()`` has returned.
+    package var newCookies: [String] { received.withLock { $0.head?.headers["Set-Cookie"] ?? [] } }
 
     /// Fills the buffer. Returns how many bytes it holds, fewer than fit only at the end of the document.
     package func read(into buffer: UnsafeMutableRawBufferPointer) throws(GraphError) -> Int {
@@ -122,7 +130,7 @@ private final class Receiver: ChannelInboundHandler {
     func channelReadComplete(context: ChannelHandlerContext) { received.change { $0.isReading = false } }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        received.change { $0.failure = $0.failure ?? "\(error)" }
+        received.change { $0.failure = $0.failure ?? describe(networkError: error) }
         context.close(promise: nil)
     }
 

@@ -100,7 +100,7 @@ package final class BlockingHTTPClient: Sendable {
                 .connect(host: server.host, port: server.port).wait()
             return Connection(channel: channel, exchange: exchange)
         } catch {
-            throw GraphError(.network, "\(server): \(error)")
+            throw GraphError(.network, "\(server): \(describe(networkError: error))")
         }
     }
 }
@@ -131,7 +131,7 @@ private final class ExchangeHandler: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        exchange.change { $0.failure = $0.failure ?? "\(error)" }
+        exchange.change { $0.failure = $0.failure ?? describe(networkError: error) }
         context.close(promise: nil)
     }
 

@@ -97,7 +97,7 @@ package enum HTTPDownload {
                 return GraphError(.network, "\(target): the connection ended within the answer")
             }
         } catch {
-            throw GraphError(.network, "\(target): \(error)")
+            throw GraphError(.network, "\(target): \(describe(networkError: error))")
         }
         if let failure { throw failure }
     }

@@ -54,7 +54,7 @@ package enum HTTPProbe {
             }
             return try await exchange(head, target, body, timeout)
         } catch {
-            throw GraphError(.network, "\(target): \(error)")
+            throw GraphError(.network, "\(target): \(describe(networkError: error))")
         }
     }
 

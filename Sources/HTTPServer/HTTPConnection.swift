@@ -20,6 +20,8 @@ package final class HTTPConnection: @unchecked Sendable {
     package var shortcut: (any HTTPShortcut)?
     /// The client's address without a port, or that of the proxy before it; empty when it is not known.
     package private(set) var clientAddress = ""
+    /// This side of the connection, as `host:port`.
+    package private(set) var serverAddress = ""
 
     let limits: HTTPLimits
     /// Whether connections must end with their next answer.
@@ -62,6 +64,7 @@ package final class HTTPConnection: @unchecked Sendable {
     func open(_ context: ChannelHandlerContext) {
         self.context = context
         clientAddress = context.remoteAddress?.ipAddress ?? ""
+        serverAddress = context.localAddress?.hostAndPort ?? ""
         watchIdleness()
     }
 
@@ -88,7 +91,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     func fail(_ error: any Error) {
         switch error {
-        case is HTTPParserError: if refusal == nil { refusal = HTTPRefusal(error, limits) }
+        case is HTTPParserError, is TargetTooLong: if refusal == nil { refusal = HTTPRefusal(error, limits) }
         // An error that follows from the first one.
         case is ByteToMessageDecoderError: break
         default: close()

@@ -22,6 +22,8 @@ package struct HTTPLimits: Sendable {
     }
 }
 
+struct TargetTooLong: Error {}
+
 /// The answer to something that is not a valid request. It is the last one on its connection, because it is not known
 /// where the next request begins.
 struct HTTPRefusal: Error {
@@ -29,7 +31,11 @@ struct HTTPRefusal: Error {
     let message: String
 
     init(_ error: any Error, _ limits: HTTPLimits) {
-        if case HTTPParserError.headerOverflow = error {
+        if error is TargetTooLong {
+            status = HTTPResponse.Status(code: 414)
+            message =
+                "the target of the request has more than \(limits.headerFieldByteCount) bytes: send the data in a body"
+        } else if case HTTPParserError.headerOverflow = error {
             status = HTTPResponse.Status(code: 431)
             message = """
                 the header of the request is too long: at most \(limits.headerFieldCount) fields of \

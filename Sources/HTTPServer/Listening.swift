@@ -67,3 +67,8 @@ private func listenError(_ error: any Error, _ place: String) -> GraphError {
     }
     return GraphError(.network, "\(place) cannot be listened on: \(error)")
 }
+
+extension SocketAddress {
+    /// `host:port`, for people.
+    package var hostAndPort: String { "\(ipAddress ?? ""):\(port ?? 0)" }
+}

@@ -26,7 +26,14 @@ final class RequestDecoder: ByteToMessageDecoder {
     func decoderRemoved(context: ChannelHandlerContext) { parser.decoderRemoved(context: context) }
 
     func decode(context: ChannelHandlerContext, buffer: inout ByteBuffer) throws -> DecodingState {
-        let state = try parser.decode(context: context, buffer: &buffer)
+        let state: DecodingState
+        do { state = try parser.decode(context: context, buffer: &buffer) } catch HTTPParserError.headerOverflow {
+            // The parser keeps the bytes of the part that it is in, but does not say which part that is.
+            let lines = buffer.readableBytesView.split(separator: UInt8(ascii: "\n"))
+            let long = lines.first { $0.count > connection.limits.headerFieldByteCount }
+            let isTarget = long?.drop { (0x41...0x5A).contains($0) || $0 == 0x20 }.first == UInt8(ascii: "/")
+            throw isTarget ? TargetTooLong() : HTTPParserError.headerOverflow
+        }
         guard connection.incoming.hasOfferEnded else { return state }
         connection.incoming.hasOfferEnded = false
         parser.decoderRemoved(context: context)

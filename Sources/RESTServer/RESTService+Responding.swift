@@ -118,6 +118,7 @@ extension RESTService {
         _ head: HTTPRequest, _ found: Result<Found, GraphError>, _ incoming: Incoming, _ origin: Origin
     ) async -> Result<Answer, GraphError> {
         do throws(GraphError) {
+            if head.method == .options, head.path == "*" { return .success(Answer(.ok)) }
             let found = try found.get()
             let resource = table.resources[found.resource]
             guard let handler = found.route?.handler else {
@@ -126,6 +127,7 @@ extension RESTService {
                     .methodNotAllowed,
                     "\(head.method.rawValue) is not possible at \(resource.pattern); possible are \(resource.allowed)")
             }
+            try head.validateFields(for: resource, origin.connection)
             try originGuard.check(head)
             if resource.isDirectory, let answer = try redirection(head, to: resource, found.target, origin) {
                 return .success(answer)
@@ -182,7 +184,7 @@ extension RESTService {
         metrics.record(error)
         let path = head.path.prefix { $0 != "?" }
         let request = "\(head.method.rawValue) \(path)"
-        if error.code.httpStatus >= 500 && !error.isRetryable {
+        if error.code.httpStatus >= 500 && !error.isRetryable && error.code != .transferCoding {
             logger.error("\(request): \(error.code.name): \(error.message)")
         }
         var answer = Answer.error(error, request: request, isLegacy: path.hasPrefix("/db/data"))

@@ -116,8 +116,10 @@ extension EndToEnd {
                         if !bytes.isEmpty && !bytes.starts(with: "HTTP/1.".utf8) {
                             report("an answer that is not HTTP")
                         }
-                        if bytes.dropFirst(8).starts(with: " 5".utf8),
-                            !isFailedBatch(String(decoding: bytes, as: UTF8.self))
+                        let text = String(decoding: bytes, as: UTF8.self)
+                        // RFC 9112 asks for 501 when the transfer coding is unknown.
+                        if bytes.dropFirst(8).starts(with: " 5".utf8), !isFailedBatch(text),
+                            !text.contains("X-Error-Code: Neo.ClientError.Request.UnsupportedTransferCoding")
                         {
                             report("\(String(decoding: bytes.prefix(400), as: UTF8.self))")
                         }

@@ -74,7 +74,8 @@ class Service:
             if context != REPOSITORY or os.path.join(context, build["dockerfile"]) != os.path.join(HERE, "Dockerfile"):
                 raise Problem(f"compose.yaml: {self.name}: build does not lead to docker/Dockerfile")
             variables = {**image.env, **(self.entry.get("environment") or {})}
-            self.environment.update({name: self.localised(value) for name, value in variables.items()})
+            for name, value in variables.items():
+                self.environment[name] = os.environ.get(name, "") if value is None else self.localised(value)
             self.arguments = [image.path(image.entrypoint[0])] + image.entrypoint[1:] + image.command
             self.user, self.health = image.users.get(image.user), image.health
             for volume in image.volumes:

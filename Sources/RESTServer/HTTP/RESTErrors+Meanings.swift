@@ -13,6 +13,8 @@ extension ErrorCode {
         (.noSuchResource, "There is nothing at this address"),
         (.noSuchPath, "The search for one path found none"),
         (.methodNotAllowed, "The address does not take this method. `Allow` names those that it takes"),
+        (.preconditionFailed, "`If-Match` names an entity tag. The API has none"),
+        (.transferCoding, "`Transfer-Encoding` is not `chunked`"),
         (.foreignOrigin, "A page of another server sent the request. See `martlet.http.allowed_origins`"),
         (.consoleIsOff, "`org.neo4j.server.manage.console_engines` does not name the console"),
         (.notAcceptable, "The server has no answer of a type that `Accept` names"),

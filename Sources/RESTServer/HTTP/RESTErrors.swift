@@ -27,6 +27,10 @@ extension ErrorCode {
         ErrorCode.entityNotFound.name, httpStatus: 404, legacyException: "NotFoundException")
     static let methodNotAllowed = ErrorCode(
         "Neo.ClientError.Request.MethodNotAllowed", httpStatus: 405, legacyException: "MethodNotAllowedException")
+    static let preconditionFailed = ErrorCode(
+        "Neo.ClientError.Request.PreconditionFailed", httpStatus: 412, legacyException: "BadInputException")
+    static let transferCoding = ErrorCode(
+        "Neo.ClientError.Request.UnsupportedTransferCoding", httpStatus: 501, legacyException: "BadInputException")
     /// A browser sent it for another server's page.
     static let foreignOrigin = ErrorCode(
         "Neo.ClientError.Security.Forbidden", httpStatus: 403, legacyException: "SecurityException")

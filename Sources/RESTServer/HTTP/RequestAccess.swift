@@ -118,7 +118,7 @@ struct RequestAccess: Sendable {
     private static func origin(_ access: Access, _ connection: HTTPConnection) -> QueryOrigin {
         QueryOrigin(
             connection: "http", clientAddress: connection.clientAddress, user: access.user,
-            database: DatabaseName.standard, metadata: nil, access: access)
+            database: DatabaseName.standard, metadata: nil, access: access, serverAddress: connection.serverAddress)
     }
 
     /// Reads an `Authorization` header. Throws `.unauthorized` for one that says nothing.

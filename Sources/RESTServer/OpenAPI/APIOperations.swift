@@ -17,6 +17,7 @@ enum APIOperations {
         "GET /db/manage": APIOperation("Where the management is", .json("Object")),
         "GET /openapi.json": APIOperation("This description", .json("Object")),
         "GET /webadmin": APIOperation("The web administration, for people", .text(200, "text/html")),
+        "GET /browser": APIOperation("Redirects from the address of Neo4j Browser to that page", .empty(303)),
         "GET /webadmin/{file}": APIOperation("A file of that page", .text(200, "text/javascript")),
         "GET /webadmin/{directory}/{file}": APIOperation("A file of that page", .text(200, "text/javascript")),
         "GET /metrics": APIOperation("Counters in Prometheus' text format", .text(200)),

@@ -10,6 +10,7 @@ final class DiscoveryDocument: Sendable {
 
     func setBoltAddress(_ address: String?) { boltAddress.withLock { $0 = address } }
 
+    /// Every value is a string, as in Neo4j 1.8 and in Neo4j 5 Community: py2neo 1.5 takes each for an address.
     func write(to json: inout JSONWriter, _ base: BaseURI) {
         json.beginObject()
         json.field("management", base.text + "/db/manage/")
@@ -23,12 +24,6 @@ final class DiscoveryDocument: Sendable {
         json.field("transaction", base.text + "/db/{databaseName}/tx")
         json.field("neo4j_version", neo4jVersion)
         json.field("neo4j_edition", "community")
-        json.key("auth_config")
-        json.beginObject()
-        json.key("oidc_providers")
-        json.beginList()
-        json.endList()
-        json.endObject()
         json.endObject()
     }
 }

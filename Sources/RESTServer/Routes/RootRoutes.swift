@@ -17,9 +17,7 @@ struct RootRoutes: Sendable {
 
     private func discovery(_ call: Call) -> Answer {
         if call.head.headerFields[.accept]?.lowercased().contains("text/html") ?? false {
-            var answer = Answer(.seeOther)
-            answer.location = call.base.text + "/webadmin/"
-            return answer
+            return WebAdminRoutes.redirect(call)
         }
         var json = JSONWriter(call.layout)
         document.write(to: &json, call.base)

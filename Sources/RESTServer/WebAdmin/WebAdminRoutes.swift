@@ -36,9 +36,18 @@ struct WebAdminRoutes: Sendable {
         let page = Handler.own { call throws(GraphError) in try answer(call, ["index.html"]) }
         let file = Handler.own { call throws(GraphError) in try answer(call, call.parameters) }
         table.add("/webadmin", isStatus: true, isDirectory: true, [(.get, .anybody, page)])
+        // The address of Neo4j Browser.
+        table.add("/browser", isStatus: true, [(.get, .anybody, .own(Self.redirect))])
         // Two levels are all there are.
         table.add("/webadmin/{file}", isStatus: true, [(.get, .anybody, file)])
         table.add("/webadmin/{directory}/{file}", isStatus: true, [(.get, .anybody, file)])
+    }
+
+    /// Sends a browser to the page.
+    static func redirect(_ call: Call) -> Answer {
+        var answer = Answer(.seeOther)
+        answer.location = call.base.text + "/webadmin/"
+        return answer
     }
 
     private func answer(_ call: Call, _ path: [String]) throws(GraphError) -> Answer {

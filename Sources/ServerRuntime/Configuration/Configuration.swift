@@ -14,6 +14,7 @@ public struct Configuration: Sendable {
     }
 
     var entries: [String: Entry] = [:]
+    private(set) var initialPassword: Neo4jEnvironment.InitialPassword?
     private var isReadingTuning = false
     /// While `coord.cfg` is read.
     private var coordinatorFile: CoordinatorFile?
@@ -47,6 +48,9 @@ public struct Configuration: Sendable {
                 try readTuningBeside(file)
             }
         }
+        let neo4j = try Neo4jEnvironment(environment)
+        initialPassword = neo4j.initialPassword
+        for (key, text, variable) in neo4j.settings { try set(key, text, "environment variable \(variable)") }
         for setting in Settings.all {
             if let text = environment[setting.environmentName] {
                 try set(setting.name, text, "environment variable \(setting.environmentName)")
@@ -59,6 +63,9 @@ public struct Configuration: Sendable {
         {
             entries[Settings.backupEnabled.name] = nil
             warnings.append("\(entry.source): \(key) has no effect: a member of a cluster must serve store copies")
+        }
+        if initialPassword != nil, !value(Settings.authEnabled), let entry = entries[Settings.authEnabled.name] {
+            warnings.append("\(entry.source): \(Settings.authEnabled.name)=false, so NEO4J_AUTH has no effect")
         }
         if !keysWithoutMeaning.isEmpty {
             let keys = keysWithoutMeaning.sorted().joined(separator: ", ")

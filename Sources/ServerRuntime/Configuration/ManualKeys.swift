@@ -14,6 +14,13 @@ enum ManualKeys {
         case "clientPort": return [(Settings.coordinatorClientPort.name, text)]
         case "logging.threshold_for_rotation": return [(Settings.logByteCount.name, text)]
         case "dbms.directories.import": return [(Settings.importDirectory.name, text)]
+        case "server.http.listen_address":
+            // Neo4j 5 takes `host:port`, `:port` and `host`.
+            let colon = text.hasSuffix("]") ? text.endIndex : text.lastIndex(of: ":") ?? text.endIndex
+            let (host, port) = (text[..<colon].filter { !"[]".contains($0) }, text[colon...].dropFirst())
+            return [(Settings.webAddress.name, String(host)), (Settings.webPort.name, String(port))].filter {
+                !$0.1.isEmpty
+            }
         case "store_dir": return [(Settings.location.name, text)]
         case "ha.lock_read_timeout": return [(Settings.lockTimeout.name, text)]
         case "ha.zk_session_timeout":

@@ -44,6 +44,12 @@ package enum FirstUser {
             }
             return
         }
+        if let given = configuration.initialPassword, !fileSystem.exists(prepared) {
+            if try await add(try passwords.hash(given.text), mustChange: given.mustChange, to: database) {
+                logger.info("made the user \(name) with the password of NEO4J_AUTH")
+            }
+            return
+        }
         guard fileSystem.exists(prepared) else {
             let password = randomPassword()
             let path = configuration.path(Settings.location) + ".password"

@@ -25,7 +25,10 @@ class Documents(http.server.BaseHTTPRequestHandler):
             self.rfile.read()
             return
         body = b"1,2\n" * 300_000 if name == "long" else PEOPLE.encode()
-        self.send_response({"moved": 302, "missing": 404}.get(name, 200))
+        guarded = 200 if self.headers["Cookie"] == "visit=1" else 403
+        self.send_response({"moved": 302, "missing": 404, "guarded": guarded}.get(name, 200))
+        self.send_header("Set-Cookie", "visit=1; Path=/; HttpOnly")
+        self.send_header("Set-Cookie", "foreign=1; Domain=example.org")
         self.send_header("Location", query or "moved")
         self.send_header("Content-Length", str(len(body) + (name == "cut")))
         self.end_headers()
@@ -90,6 +93,23 @@ def refusal(session, address):
 def test_files_as_people_save_them(loader, directory, encoding, pack):
     (directory / "the people.csv").write_bytes(pack(PEOPLE.encode(encoding)))
     assert loader.run(READ, address="file:///the%20people.csv").values() == ROWS
+
+
+def test_a_redirect_may_set_a_cookie(loader, sites):
+    assert loader.run(READ, address=sites["plain"].url + "/moved?guarded").values() == ROWS
+    assert "403" in refusal(loader, sites["plain"].url + "/guarded")
+
+
+@pytest.mark.parametrize("mark", "¦→😀")
+def test_any_character_separates_fields(loader, directory, mark):
+    (directory / "marks.csv").write_text("".join(f'{i}{mark}§{mark}{mark}"a{mark}b"\n{mark}x\n' for i in range(20_000)))
+    query = f"LOAD CSV FROM 'file:///marks.csv' AS row FIELDTERMINATOR '{mark}' RETURN row[1..], count(*)"
+    assert loader.run(query).values() == [[["§", None, f"a{mark}b"], 20_000], [["x"], 20_000]]
+
+
+def test_periodic_commit_names_its_successor(loader):
+    with pytest.raises(Neo4jError, match="IN TRANSACTIONS"):
+        loader.run("USING PERIODIC COMMIT 1 " + READ, address="file:///a.csv")
 
 
 def test_rows_without_a_header_are_lists(loader, directory):
