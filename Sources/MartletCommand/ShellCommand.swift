@@ -14,7 +14,7 @@ struct ShellCommand: AsyncParsableCommand {
 
     @Option(
         name: [.short, .long, .customLong("uri")],
-        help: "bolt://host:port for one server, neo4j:// for a cluster, with +s for TLS. Also NEO4J_URI.")
+        help: "bolt://host:port for one server, neo4j:// for a cluster, with +s or +ssc for TLS. Also NEO4J_URI.")
     var address: String?
 
     @Option(name: .withOneOrTwoDashes("host"), help: "The server, without --address.")
@@ -31,6 +31,11 @@ struct ShellCommand: AsyncParsableCommand {
 
     @Option(name: .customLong("tls-ca"), help: "File with the authority of the server's certificate.")
     var authority: String?
+
+    enum Encryption: String, CaseIterable, ExpressibleByArgument { case `true`, `false`, `default` }
+
+    @Option(help: "true uses TLS also where the address does not ask for it.")
+    var encryption = Encryption.default
 
     @Option(name: .shortAndLong, help: "neo4j or system.")
     var database: String?
@@ -68,6 +73,9 @@ struct ShellCommand: AsyncParsableCommand {
     @Flag(help: "Whether a script stops at its first error.")
     var failing = Failing.failFast
 
+    @Flag(name: .customLong("prefer-cypher-18"), help: "A statement that is valid in both languages is Cypher 1.8.")
+    var prefersCypher18 = false
+
     @Flag(help: "Never prompt.")
     var nonInteractive = false
 
@@ -102,7 +110,9 @@ struct ShellCommand: AsyncParsableCommand {
         let server = try await openStore(copyingTo: scratch.map { $0.path + "/graph.db" })
         let named = address ?? environment["NEO4J_URI"] ?? environment["NEO4J_ADDRESS"] ?? "\(host):\(port)"
         var options = ShellOptions(
-            try server.map { .process($0.connect) } ?? Destination(named, authorityPath: authority))
+            try server.map { .process($0.connect) }
+                ?? Destination(named, authorityPath: authority, requiresTLS: encryption == .true))
+        options.prefersCypher18 = prefersCypher18
         options.user = username ?? environment["NEO4J_USERNAME"]
         options.password = password ?? environment["NEO4J_PASSWORD"]
         options.database = database

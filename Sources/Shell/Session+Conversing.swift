@@ -27,6 +27,8 @@ extension Session {
     func converse() throws {
         let editor = LineEditor(historyPath: connection.options.historyPath) { [unowned self] in completions(of: $0) }
         self.editor = editor
+        editor.setBracketedPaste(true)
+        defer { editor.setBracketedPaste(false) }
         if case .server(let server, _, _) = connection.options.destination { console.print("Connected to \(server).") }
         console.print(
             "Welcome to the Martlet shell! Enter 'help' for a list of commands. Cypher ends with a semicolon.")

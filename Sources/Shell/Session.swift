@@ -78,7 +78,9 @@ final class Session {
             try command.run(self, Words(arguments, for: command))
         case .statement(let text):
             // Bolt assumes openCypher.
-            let isOld = Dialect.detect(in: text) == .cypher18 && text.prefix(6).uppercased() != "CYPHER"
+            let dialect = Dialect.detect(
+                in: text, preferring: connection.options.prefersCypher18 ? .cypher18 : .cypher9)
+            let isOld = dialect == .cypher18 && text.prefix(6).uppercased() != "CYPHER"
             let printer = ResultPrinter(format, console)
             printer.end(
                 try connection.run(

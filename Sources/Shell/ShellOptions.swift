@@ -13,6 +13,8 @@ package struct ShellOptions: Sendable {
     package var password: String?
     package var database: String?
     package var isReadOnly = false
+    /// Whether a statement that is valid in both languages is Cypher 1.8.
+    package var prefersCypher18 = false
     /// nil reads the standard input.
     package var script: Script?
     /// Each as `:param` takes it.

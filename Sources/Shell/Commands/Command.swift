@@ -20,12 +20,19 @@ struct Command: Sendable {
 
     static let all = walking + editing + [index] + ofSession + ofServer
 
+    private static let aliases = ["man": "help", "quit": "exit", "params": "param"]
+    private static let scriptCommands = ["eval", "gsh", "jsh"]
+
+    /// Whether a word is a command's name, or is meant as one.
+    static func isName(_ word: String) -> Bool {
+        word.hasPrefix(":") || scriptCommands.contains(word) || (try? named(word)) != nil
+    }
+
     /// A colon before the name, as cypher-shell has it, is optional.
     static func named(_ word: String) throws -> Command {
         let name = String(word.trimmingPrefix(":"))
-        let usual = ["man": "help", "quit": "exit", "params": "param"][name] ?? name
-        if let command = all.first(where: { $0.name == usual }) { return command }
-        if ["eval", "gsh", "jsh"].contains(name) {
+        if let command = all.first(where: { $0.name == aliases[name] ?? name }) { return command }
+        if scriptCommands.contains(name) {
             throw ClientError(
                 "\(name) ran scripts in the server's Java machine, which Martlet does not have: use Cypher")
         }

@@ -71,7 +71,7 @@ extension Session {
         case "", "list": console.print(ValueText(row: Row(), isPlain: true).text(Value(fields: parameters)))
         case "clear": parameters = [:]
         default:
-            let map = text.hasPrefix("{") ? text : "{\(text.replacing("=>", with: ":", maxReplacements: 1))}"
+            let map = text.hasPrefix("{") ? text : "{\(text.replacing("=>", with: ":", maxReplacements: 1))\n}"
             for (name, value) in try connection.rows("RETURN \(map)", parameters).flatMap({ $0[0].entries }) {
                 parameters[name] = value
             }

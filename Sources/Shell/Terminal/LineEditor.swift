@@ -6,6 +6,7 @@ internal import Glibc
 final class LineEditor {
     private typealias Text = UnsafeMutablePointer<CChar>
     private typealias Reading = @convention(c) (UnsafePointer<CChar>) -> Text?
+    private typealias KeyReading = @convention(c) (UnsafeMutableRawPointer?) -> Int32
     private typealias Noting = @convention(c) (UnsafePointer<CChar>) -> Int32
     private typealias Completing = @convention(c) (UnsafePointer<CChar>, Int32) -> Text?
 
@@ -19,6 +20,8 @@ final class LineEditor {
     nonisolated(unsafe) private static var complete: (String) -> [String] = { _ in [] }
     // Safety: only libedit's callback uses it, on the thread `martlet-shell`.
     nonisolated(unsafe) private static var candidates: [String] = []
+    // Safety: only libedit's callback uses it, on the thread `martlet-shell`.
+    nonisolated(unsafe) private static var keys = KeyReader()
 
     /// - Parameter complete: gives the words that begin with a text.
     init(historyPath: String?, complete: @escaping (String) -> [String]) {
@@ -28,6 +31,8 @@ final class LineEditor {
             if count == 0 { LineEditor.candidates = LineEditor.complete(String(cString: beginning)) }
             return LineEditor.candidates.popLast().flatMap { strdup($0) }
         }
+        let key: KeyReading = { _ in LineEditor.keys.next() ?? -1 }
+        symbol("rl_getc_function")?.storeBytes(of: key, as: KeyReading.self)
         symbol("rl_completion_entry_function")?.storeBytes(of: next, as: Completing.self)
         symbol("rl_basic_word_break_characters")?.storeBytes(of: strdup(" \t\n()[]{}:.,=<>|&;"), as: Text?.self)
         let stored = String(decoding: historyPath.flatMap { try? readStream($0) } ?? [], as: UTF8.self)
@@ -35,6 +40,14 @@ final class LineEditor {
     }
 
     private func symbol(_ name: String) -> UnsafeMutableRawPointer? { library.flatMap { dlsym($0, name) } }
+
+    /// Asks the terminal to mark pasted text, or no longer to.
+    func setBracketedPaste(_ isOn: Bool) {
+        guard symbol("rl_getc_function") != nil, isatty(STDOUT_FILENO) == 1,
+            processEnvironment()["TERM"] ?? "dumb" != "dumb"
+        else { return }
+        StandardStream.output.write(isOn ? KeyReader.enableBracketedPaste : KeyReader.disableBracketedPaste)
+    }
 
     /// nil after Ctrl-D.
     func line(_ prompt: String) throws(Interruption) -> String? {

@@ -70,4 +70,38 @@ def test_random_lines_never_end_the_shell(shell):
     names = "cd ls set rm mv mknode mkrel rmnode rmrel trav index export :param help".split()
     words = "-a -r -f -t -c -cvt -g -i -d --np -- - 0 1 -1 99999999999999999999 .. a a:b int[] ' \" [ { } , : = \\ é * ''".split()
     lines = [" ".join([chance.choice(names), *chance.choices(words, k=chance.randrange(5))]) for _ in range(3000)]
+    # A parameter goes on in the next line while a quote or a bracket is open. These two lines close either.
+    lines = [line + "\n// ' //\n// \" //\n;" * line.startswith(":param") for line in lines]
     assert shell.using("--fail-at-end").run("\n".join([*lines, "RETURN 42"])).stdout.endswith(b"42\n")
+
+
+@pytest.mark.parametrize("first", ["MACTH (u:N {id: 1})", "(u:N {id: 1})", "'a;\n'", "ÄTCH (u)"])
+def test_no_part_of_a_refused_statement_runs(shell, first):
+    shell("CREATE (:N {id: 1}), (:N {id: 2})")
+    done = shell.using("--fail-at-end").run(f"{first}\nMATCH (u)\nDETACH DELETE u;\n{COUNT};")
+    assert done.stderr.count(b"error") == 1 and done.stdout.split()[-1] == b"2"
+
+
+def test_statements_are_opencypher_unless_only_the_old_language_has_them(shell):
+    assert shell("CREATE (n {a: 1}) RETURN null = null, n.b, size('😀')")[1] == "NULL, NULL, 1"
+    assert shell("CREATE n = {a: 1} RETURN n.a; START n = node(0) RETURN null = null")[1::2] == ["1", "TRUE"]
+    assert shell.using("--prefer-cypher-18")("CREATE (n) RETURN null = null")[1] == "TRUE"
+    assert "1.8" not in shell.error("CREATE DATABASE movies")
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        ":param {\n  // it's a root }\n  root: 'file:///',\n  n: [\n7]\n};\nRETURN $n[0]",
+        ":params{n:\n7}\nRETURN $n",
+        ":param n => 7 // seven\nRETURN $n",
+        ":auto UNWIND [7] AS i CALL (i) { CREATE () } IN TRANSACTIONS\nRETURN i;",
+        "\u00a0RETURN\u00a07;\u2003\n",
+    ],
+)
+def test_scripts_for_neo4j_browser_and_cypher_shell(shell, script):
+    assert shell(script)[1:] == ["7"]
+
+
+def test_the_option_for_encryption_is_taken(shell):
+    assert shell.using("--encryption", "false")("RETURN 7") == ["7", "7"]

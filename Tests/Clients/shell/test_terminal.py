@@ -74,3 +74,8 @@ def test_the_graph_cannot_steer_the_terminal(shell):
         for line in ["ls", "rmnode", *(f":format {form} && MATCH (n) RETURN n, n.name;" for form in "vpcj")]:
             shown = "".join(terminal.enter(line))
             assert "]0;x" in shown and not re.search("[\x07\x1b\x9b]", shown + terminal.prompt)
+
+
+@pytest.mark.parametrize("paste", ['\x1b[200~RETURN\tsize("x\té")\n\tAS s;\x1b[201~', 'RETURN size("x\té") AS s;'])
+def test_pasted_tabs_are_text(terminal, paste):
+    assert "| 3 |" in terminal.enter(paste)
