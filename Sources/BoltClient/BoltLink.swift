@@ -32,6 +32,10 @@ package final class BoltLink {
     package var checkIn: () throws -> Void = {}
     /// Whether dates with a time zone come as instants. A server of version 4.4 says so when it is greeted.
     private var usesUTC = true
+    /// How long the server may be silent while a response is due, if it has said so.
+    private var receiveTimeoutSeconds: Int64?
+    /// See ``PackStreamReader/replaceUnsupported``.
+    package var replaceUnsupported: ((GraphError) -> Value)?
 
     package typealias EntityReader = (_ tag: UInt8, _ fields: [Value]) throws(GraphError) -> Value
 
@@ -80,16 +84,22 @@ package final class BoltLink {
 
     /// Logs on; without a password as nobody.
     ///
-    /// - Parameter program: this client's name.
-    package func greet(as user: String?, password: String?, program: String) throws {
+    /// - Parameters:
+    ///   - program: this client's name.
+    ///   - routing: the routing context, which lets a Neo4j server forward queries to another one.
+    package func greet(as user: String?, password: String?, program: String, routing: Value? = nil) throws {
         var hello: [String: Value] = ["user_agent": .string("\(program)/\(martletVersion)"), "scheme": .string("none")]
         if let password {
             hello["scheme"] = .string("basic")
             (hello["principal"], hello["credentials"]) = (.string(user ?? "neo4j"), .string(password))
         }
         if !usesUTC { hello["patch_bolt"] = .list([.string("utc")]) }
+        hello["routing"] = routing
         send(.hello, Value(fields: hello))
-        if try answer()[field: "patch_bolt"].strings.contains("utc") { usesUTC = true }
+        let response = try answer()
+        if response[field: "patch_bolt"].strings.contains("utc") { usesUTC = true }
+        let timeout = response[field: "hints"][field: "connection.recv_timeout_seconds"].integer
+        receiveTimeoutSeconds = timeout > 0 ? timeout : nil
     }
 
     /// Runs a statement and takes its rows in portions. Returns the summary. After a throw, call ``reset()``.
@@ -124,7 +134,7 @@ package final class BoltLink {
     package func answer(entities: EntityReader? = nil, _ take: ([Value]) throws -> Void = { _ in }) throws -> Value {
         while true {
             var reader = PackStreamReader(try nextMessage(), usesUTC: usesUTC)
-            reader.readEntity = entities
+            (reader.readEntity, reader.replaceUnsupported) = (entities, replaceUnsupported)
             let (tag, fieldCount) = try reader.message()
             let content = fieldCount > 0 ? try reader.value() : .null
             switch tag {
@@ -145,6 +155,8 @@ package final class BoltLink {
 
     private func nextMessage() throws -> ByteBuffer {
         if writer.byteCount > 0 { channel.writeAndFlush(writer.take(), promise: nil) }
+        // Counts waits, not time: this process may have been suspended.
+        var silentMilliseconds: Int64 = 0
         while true {
             if let message = try chunks.next() {
                 if message.getInteger(at: message.readerIndex + 1) != Self.record { unansweredCount -= 1 }
@@ -155,7 +167,15 @@ package final class BoltLink {
                 defer { received.bytes = ByteBuffer() }
                 return received.bytes.readableBytes > 0 || received.end != nil ? received : nil
             }
-            guard var news else { continue }
+            guard var news else {
+                silentMilliseconds += 20
+                if let limit = receiveTimeoutSeconds, silentMilliseconds / 1000 >= limit {
+                    received.withLock { $0.end = "the server has sent nothing for \(limit) s, its own timeout" }
+                    channel.close(promise: nil)
+                }
+                continue
+            }
+            silentMilliseconds = 0
             if news.bytes.readableBytes == 0, let end = news.end {
                 throw ClientError("\(end): the last statement may or may not have taken effect")
             }
@@ -175,7 +195,7 @@ private final class Receiver: ChannelInboundHandler {
         received.change { _ = $0.bytes.writeImmutableBuffer(unwrapInboundIn(data)) }
     }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { end("\(error)") }
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { end(describe(networkError: error)) }
 
     func channelInactive(context: ChannelHandlerContext) { end("the server has closed the connection") }
 

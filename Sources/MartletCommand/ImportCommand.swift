@@ -52,8 +52,13 @@ struct ImportCommand: AsyncParsableCommand {
             valueName: "NAME|Label.property[,…]"))
     var key: String?
 
-    @Flag(name: .customLong("integer-ids"), help: "With --upsert: ids are integers in the graph, not strings.")
+    @Flag(name: .customLong("integer-ids"), help: "Ids are integers in the graph, not strings.")
     var integerIDs = false
+
+    @Option(name: .customLong("id-type"), help: "string, or integer for --integer-ids.")
+    var idType = "string"
+
+    private var idsAreIntegers: Bool { integerIDs || idType.lowercased() == "integer" }
 
     @Option(name: .customLong("batch"), help: "With --upsert: rows in one transaction.")
     var batch = 20_000
@@ -133,7 +138,9 @@ struct ImportCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("bad-tolerance"),
-        help: "More bad rows than this end the import. (default: 1000, and no more than a tenth of ten rows or more)")
+        help:
+            "More bad rows than this end the import. (default: 1000, and no more than a tenth of ten rows or more, repeated ids aside)"
+    )
     var badTolerance: Int?
 
     @OptionGroup(title: "From Neo4j")
@@ -156,6 +163,9 @@ struct ImportCommand: AsyncParsableCommand {
             throw ValidationError("--neo4j and --from-bolt go with --into, and with no other files")
         }
         if !(1...1_000_000).contains(batch) { throw ValidationError("--batch \(batch): expected 1 to 1000000") }
+        if !["string", "integer"].contains(idType.lowercased()) {
+            throw ValidationError("--id-type \(idType): expected string or integer")
+        }
         if retrySeconds < 0 { throw ValidationError("--retry-for \(retrySeconds): expected 0 or more") }
     }
 
@@ -176,6 +186,7 @@ struct ImportCommand: AsyncParsableCommand {
         var options = ImportTool.Options()
         options.directory = into ?? ""
         options.files = files
+        options.idsAreIntegers = idsAreIntegers
         options.memory = maxMemory
         options.badRowsPath = badRows
         if let badTolerance { (options.badRowCountMaximum, options.badRowShareMaximum) = (badTolerance, 1) }
@@ -206,7 +217,7 @@ struct ImportCommand: AsyncParsableCommand {
         options.addresses = addresses.split(separator: ",").map(String.init)
         options.files = files
         options.key = key
-        options.idsAreIntegers = integerIDs
+        options.idsAreIntegers = idsAreIntegers
         options.batchRowCount = batch
         options.patience = Milliseconds(UInt64(retrySeconds) * 1000)
         options.badRowsPath = badRows

@@ -20,7 +20,7 @@ struct Neo4jOptions: ParsableArguments {
     @Option(
         name: .customLong("from-bolt"),
         help: ArgumentHelp(
-            "bolt://host:port or neo4j://host:port, with +s for TLS. NEO4J_USERNAME and NEO4J_PASSWORD name the user.",
+            "bolt://host:port or neo4j://host:port, with +s or +ssc for TLS. NEO4J_USERNAME and NEO4J_PASSWORD name the user.",
             valueName: "URI"))
     var address: String?
 
@@ -43,11 +43,13 @@ struct Neo4jOptions: ParsableArguments {
 
     func run(into directory: String, memory: String, asJSON: Bool) throws {
         let environment = processEnvironment()
+        // Not `try a ?? .b(c())`: Swift 6.3 overlooks a throwing call in that place, and the error then crashes.
         let source: Neo4jImportTool.Source =
-            try path.map { .files($0) }
-            ?? .server(
-                Destination(address ?? "", authorityPath: authority), user: environment["NEO4J_USERNAME"],
-                password: environment["NEO4J_PASSWORD"])
+            if let path { .files(path) } else {
+                .server(
+                    try Destination(address ?? "", authorityPath: authority), user: environment["NEO4J_USERNAME"],
+                    password: environment["NEO4J_PASSWORD"])
+            }
         var options = Neo4jImportTool.Options(source, into: directory)
         (options.database, options.memory) = (database, memory)
         if let settings {

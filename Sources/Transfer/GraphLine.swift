@@ -87,12 +87,22 @@ package enum GraphLine {
             do throws(BadField) { value = try ImportColumn.value(json, type: type) } catch {
                 throw BadField(text: "property \"\(name)\": \(error.text)")
             }
-            guard value.isStorable else {
+            guard let value = value.asProperty ?? withPoints(value).asProperty else {
                 throw BadField(text: "property \"\(name)\" is a \(json.kindName) that no property can hold")
             }
             result.append((name, value))
         }
         return result
+    }
+
+    /// APOC writes a point as an object with `crs`, and null for a third coordinate that it lacks.
+    private static func withPoints(_ value: Value) -> Value {
+        if case .list(let list) = value { return .list(list.elements.map(withPoints)) }
+        guard case .map(let map) = value, map["crs"] != nil else { return value }
+        let fields = map.entries.filter { !$0.value.isNull }.map { key, field in
+            if case .float(let number) = field { "\(key): \(number)" } else { "\(key): \(text(field) ?? "")" }
+        }
+        return PointValue("{\(fields.joined(separator: ", "))}").map(Value.point) ?? value
     }
 
     /// An id may be a number, too.

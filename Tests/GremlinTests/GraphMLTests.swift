@@ -1,5 +1,6 @@
 import GraphModel
 import Gremlin
+import Storage
 import Testing
 
 @Suite struct GraphMLTests {
@@ -41,6 +42,25 @@ import Testing
         let second = try TestGraph()
         _ = try run(Self.load + "null", output, in: second)
         #expect(try second.run(counts) == expected)
+    }
+
+    @Test func labelsTypesListsAndIDsOfLaterProgramsAreKept() throws {
+        let document = Self.document(
+            keys:
+                #"<key id="labels"/><key id="label"/><key id="labelV"/><key id="labelE"/><key id="l" attr.list="long"/>"#,
+            """
+            <node id="a" labels=":A:B"><data key="labels">:A:B</data><data key="l">[1,2]</data></node>
+            <node id="b"><data key="labelV">C</data><data key="labels">red, green</data></node>
+            <edge source="a" target="b" label="R"><data key="label">R</data></edge>
+            <edge source="a" target="b"><data key="labelE">S</data></edge>
+            """)
+        let graph = try TestGraph()
+        let script =
+            "g.loadGraphML('\(Self.address)', 'name'); [g.V.name.toList(), g.E.label.toList(), g.v(0).l, g.V.labels.toList()]"
+        #expect(try run(script, document, in: graph) == #"[["a", "b"], ["R", "S"], [1, 2], [null, "red, green"]]"#)
+        let reading = graph.store.beginRead()
+        let labels = [0, 1].map { reading.labels(of: NodeID($0)).map { reading.name(.label, $0) } }
+        #expect(labels == [["A", "B"], ["C"]])
     }
 
     @Test func valuesHaveTheTypesOfTheirKeys() throws {

@@ -96,7 +96,12 @@ import Testing
         cases.add("a space behind each separator", separated(", "))
         cases.add("spaces in the header", "name,born:int", " name , born : int ")
         cases.add("spaces around numbers and dates", "1815,2024-02-29", " 1815 ,\t2024-02-29 ")
-        cases.add("spaces around ids", "\n1,", "\n 1 ,")
+        cases.add("a title that is found", "id:ID", "Our people\n\nid:ID", note: "the header is in line 3")
+        cases.add("two rows of header", "id:ID", "Person,,,\nid:ID", note: "the header is in line 2")
+        cases.add("a code fence", "id:ID", "```csv\nid:ID", note: "the header is in line 2")
+        cases.add("the day first, inferred", "2024-02-29", "29/02/2024", note: "read as DD/MM/YYYY")
+        cases.add("the month first, inferred", "2024-02-29", "2/29/2024", note: "read as MM/DD/YYYY")
+        cases.add("the month's name, inferred", "2024-02-29", "29 Feb 2024", note: "read as DD MMM YYYY")
         cases.add("a separator at the end of each line", "\n", ",\n", note: "column 5 has no name")
         cases.add("a separator at the end of a row", "2024-02-29", "2024-02-29,")
         cases.add("lines without anything", "\n2", "\n\n  \n,,,\n , , ,\n2")
@@ -220,9 +225,6 @@ import Testing
     }
 
     @Test func headersFurtherDownAreFound() throws {
-        try refuse("a title", "Our people\n\n" + Self.table, "line 3", "--skip-rows 2")
-        try refuse("two rows of header", "Person,,,\n" + Self.table, "line 2", "--skip-rows 1")
-        try refuse("a code fence", "```csv\n" + Self.table, "--skip-rows 1")
         try refuse(
             "a title above a table without ids", "Our people\nname,born:int\nAnn,1815\nBob,1906\n", "--skip-rows 1")
         try refuse("a header without names", "\"\",\"\"\n1,2\n", "names no column")
@@ -266,10 +268,8 @@ import Testing
             "--number-format 1,234.5 or --number-format 1.234,5")
         try refuse("full-width 1.000", number("１．０００"), "--number-format 1,234.5 or --number-format 1.234,5")
         try refuse("1.815,5", number("1.815,5"), "as in --number-format 1.234,5")
-        try refuse("29/02/2024", date("29/02/2024"), "\"29/02/2024\"", "--date-format \"DD/MM/YYYY\"")
-        try refuse("2/29/2024", date("2/29/2024"), "--date-format \"MM/DD/YYYY\"")
+        try refuse("29/02/24", date("29/02/24"), "\"29/02/24\"", "--date-format \"DD/MM/YY\"")
         try refuse("1/2/2024", date("1/2/2024"), "--date-format \"DD/MM/YYYY\" or --date-format \"MM/DD/YYYY\"")
-        try refuse("29 Feb 2024", date("29 Feb 2024"), "--date-format \"DD MMM YYYY\"")
         try refuse("45351", date("45351"), "2024-02-29", "--date-format serial")
         try refuse("nothing but bad rows", "id:ID,n:int\n1,a\n2,b\n", "no row could be taken", "2 rows as in/t.csv:2")
     }

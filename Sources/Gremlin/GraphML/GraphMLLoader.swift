@@ -1,9 +1,11 @@
 internal import GraphModel
+internal import JSON
 internal import Storage
 
 /// Adds the vertices and edges of a GraphML document (graphml.graphdrawing.org) to the graph.
 ///
-/// - Ids in the document only connect its edges with its vertices.
+/// - Ids in the document connect its edges with its vertices. Those of vertices become a property only on request.
+/// - Labels, types and lists are read as APOC and TinkerPop 3 write them.
 /// - An undirected edge goes from its source to its target.
 /// - Nested graphs, hyperedges and ports are refused.
 /// - As in Blueprints, an edge without a label gets the label `_default`, and data of undeclared keys is left out.
@@ -12,6 +14,7 @@ struct GraphMLLoader {
     private struct Key {
         let name: String
         let type: String
+        var isList = false
         var defaultValue: Value?
     }
 
@@ -20,6 +23,32 @@ struct GraphMLLoader {
         let attributes: [String: String]
         let isEdge: Bool
         var properties: [(key: String, value: Value)] = []
+
+        /// A node's labels. The data that names them is no property.
+        mutating func takeLabels() -> [String] {
+            let attribute = attributes["labels"]
+            let data = take("labels") { $0 == attribute || attribute == nil && $0.hasPrefix(":") }
+            var seen: Set<CodeUnitKey> = []
+            return (attribute ?? data ?? take("labelV") ?? "").split(separator: ":").map(String.init)
+                .filter { seen.insert(CodeUnitKey($0)).inserted }
+        }
+
+        /// An edge's type. Without the attribute, the data `label` may be a caption, and so stays a property.
+        mutating func takeType() -> String? {
+            guard let attribute = attributes["label"] else { return take("labelE") ?? string("label") }
+            return take("label") { $0 == attribute } ?? attribute
+        }
+
+        private func string(_ key: String) -> String? {
+            guard case .string(let text)? = properties.first(where: { $0.key == key })?.value else { return nil }
+            return text.text.isEmpty ? nil : text.text
+        }
+
+        private mutating func take(_ key: String, if fits: (String) -> Bool = { _ in true }) -> String? {
+            guard let text = string(key), fits(text) else { return nil }
+            properties.removeAll { $0.key == key }
+            return text
+        }
     }
 
     private struct Edge {
@@ -33,6 +62,8 @@ struct GraphMLLoader {
     private static let defaultLabel = "_default"
 
     private let interpreter: Interpreter
+    /// The property that keeps the id of a vertex, unless its data has that key.
+    private let idKey: String?
     private var scanner: XMLScanner
     /// The keys declared for nodes, by their ids. `edgeKeys` has those for edges.
     private var nodeKeys: [CodeUnitKey: Key] = [:]
@@ -41,7 +72,8 @@ struct GraphMLLoader {
     /// All edges. They are created at the end, because an edge may come before its vertices.
     private var edges: [Edge] = []
 
-    init(_ document: [UInt8], _ interpreter: Interpreter) throws(GraphError) {
+    init(_ document: [UInt8], idKey: String?, _ interpreter: Interpreter) throws(GraphError) {
+        self.idKey = idKey
         self.interpreter = interpreter
         scanner = try XMLScanner(document)
     }
@@ -98,6 +130,7 @@ struct GraphMLLoader {
     private mutating func readKey(_ attributes: [String: String]) throws(GraphError) {
         guard let id = attributes["id"] else { throw scanner.fail("a <key> without an id") }
         var key = Key(name: attributes["attr.name"] ?? id, type: attributes["attr.type"] ?? "string")
+        key.isList = attributes["attr.list"] != nil
         while case .start(let name, _) = try nextTag() {
             if name == "default" {
                 if let text = try content() { key.defaultValue = try value(text, key) }
@@ -151,14 +184,19 @@ struct GraphMLLoader {
             return value
         }
         if element.isEdge {
+            let type = element.takeType()
             edges.append(
                 Edge(
                     source: try attribute("source"), target: try attribute("target"),
-                    label: element.attributes["label"] ?? Self.defaultLabel, properties: element.properties,
+                    label: type ?? Self.defaultLabel, properties: element.properties,
                     id: element.attributes["id"] ?? "\(edges.count + 1)"))
         } else {
             let id = try attribute("id")
-            let vertex = try interpreter.transaction.createNode(labels: [], properties: element.properties)
+            let labels = element.takeLabels()
+            if let idKey, !element.properties.contains(where: { codeUnitsEqual($0.key, idKey) }) {
+                element.properties.append((idKey, .string(id)))
+            }
+            let vertex = try interpreter.transaction.createNode(labels: labels, properties: element.properties)
             guard vertices.updateValue(vertex, forKey: CodeUnitKey(id)) == nil else {
                 throw scanner.fail("the node \"\(id)\" is there twice")
             }
@@ -182,6 +220,9 @@ struct GraphMLLoader {
     private func value(_ text: String, _ key: Key) throws(GraphError) -> Value {
         func wrong() -> GraphError {
             scanner.fail("\"\(text)\" is no \(key.type), which \"\(key.name)\" is declared to be")
+        }
+        if key.isList, let list = (try? JSONParser.parse(Array(text.utf8)))?.asProperty, case .list = list {
+            return list
         }
         let trimmed = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         switch key.type {

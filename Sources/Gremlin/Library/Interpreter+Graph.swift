@@ -39,7 +39,7 @@ extension Interpreter {
                     "loadGraphML is refused (\(place)): what it loads must stand in the script as one text without parts to fill in, in a request of its own; or send the vertices and edges as parameters"
                 )
             }
-            var loader = try GraphMLLoader(document, self)
+            var loader = try GraphMLLoader(document, idKey: arguments.count > 1 ? try text(arguments[1]) : nil, self)
             try loader.load()
             return .null
         default: return nil

@@ -29,7 +29,7 @@ extension BulkImporter {
                 earlierByteCount: stageDoneByteCount), fileSystem)
         do throws(GraphError) {
             let path = input.paths.first ?? ""
-            let (first, columns) = try reader.header(path)
+            let (first, columns) = try reader.header(path, options)
             var properties: [(column: Int, key: TokenID)] = []
             for (index, column) in columns.enumerated() {
                 switch column.role {

@@ -14,7 +14,9 @@ struct LastLabels {
 extension BulkImporter {
     /// The columns of a group of nodes by their role.
     private struct NodeColumns {
-        var id: Int?
+        /// Several columns make one id, as in Neo4j 5: their texts are concatenated.
+        var ids: [Int] = []
+        var hasIntegerID = false
         var space = ""
         var labels: [Int] = []
         var fileLabels: [TokenID] = []
@@ -31,15 +33,22 @@ extension BulkImporter {
             case .startID, .endID, .type:
                 throw GraphError(.argumentError, "\(path): a file of nodes has no :START_ID, :END_ID or :TYPE column")
             case .id(let space):
-                guard roles.id == nil else { throw GraphError(.argumentError, "\(path): two columns are an :ID") }
-                roles.id = index
+                guard roles.ids.isEmpty || codeUnitsEqual(space, roles.space) else {
+                    throw GraphError(.argumentError, "\(path): two columns are an :ID, but of different id spaces")
+                }
+                roles.hasIntegerID = roles.ids.isEmpty && column.hasIntegers
+                roles.ids.append(index)
                 roles.space = space
+                if let label = column.label.map({ token(.label, $0) }), !roles.fileLabels.contains(label) {
+                    roles.fileLabels.append(label)
+                }
             case .label: roles.labels.append(index)
             case .ignore, .property: break
             }
         }
         var ids = idSpaces.removeValue(forKey: CodeUnitKey(roles.space)) ?? ImportIDMap()
         defer { idSpaces[CodeUnitKey(roles.space)] = ids }
+        if roles.hasIntegerID { ids.hasIntegers = true }
         var scratch = ByteWriter()
         var last = LastLabels(set: labelSet(roles.fileLabels))
         try forEachBatch(group, stage: "nodes", rowCount: { statistics.nodeCount }) {
@@ -68,7 +77,7 @@ extension BulkImporter {
         }
     }
 
-    /// Adds the node of a row. Returns the reason when the row must be left out.
+    /// Adds the node of a row. Returns the reason when the row must be left out. A repeated id is reported here.
     private func add(
         _ row: Int, of batch: CSVBatch, _ bytes: UnsafeBufferPointer<UInt8>, _ group: ImportGroup, _ roles: NodeColumns,
         _ ids: inout ImportIDMap, _ scratch: inout ByteWriter, _ lastLabels: inout LastLabels
@@ -87,7 +96,7 @@ extension BulkImporter {
                     scratch.write(key)
                     ValueCodec.encode(number, into: &scratch)
                 } else if group.arePlainTexts[column], field.isASCII {
-                    let text = column == roles.id ? field.name : field.bytes
+                    let text = field.bytes
                     // These are the bytes that `append` would write, but no string is made first.
                     scratch.write(key)
                     scratch.write(ValueCodec.stringTag)
@@ -123,12 +132,24 @@ extension BulkImporter {
         guard statistics.nodeCount < Int(UInt32.max) else {
             throw GraphError(.argumentError, "\(group.paths[batch.file]): an import holds at most \(UInt32.max) nodes")
         }
-        if let column = roles.id {
-            let id = batch.field(row, column, bytes).name
-            if id.isEmpty { return "the :ID field is empty" }
-            guard ids.insert(id, UInt32(statistics.nodeCount)) else {
-                return
-                    "id \"\(String(decoding: id, as: UTF8.self))\" occurs twice\(roles.space.isEmpty ? "" : " in id space \(roles.space)")"
+        if let column = roles.ids.first {
+            let (field, node) = (batch.field(row, column, bytes), UInt32(statistics.nodeCount))
+            if roles.ids.allSatisfy({ batch.field(row, $0, bytes).name.isEmpty }) { return "the :ID field is empty" }
+            let isNew: Bool
+            if roles.hasIntegerID {
+                guard let number = Int64(ascii: field.name) else { return "the :ID \"\(field.text)\" is no integer" }
+                isNew = ids.insert(number, node)
+            } else if roles.ids.count == 1 {
+                isNew = ids.insert(field, node)
+            } else {
+                isNew = batch.joined(row, roles.ids, bytes).withUnsafeBufferPointer { ids.insert($0, node) }
+            }
+            guard isNew else {
+                let id = String(decoding: batch.joined(row, roles.ids, bytes), as: UTF8.self)
+                let space = roles.space.isEmpty ? "" : " in id space \(roles.space)"
+                try bad(
+                    group.paths[batch.file], batch.lines[row], "id \"\(id)\" occurs twice\(space)", isRepeatedID: true)
+                return nil
             }
         }
         if roles.labels.count == 1, set != lastLabels.set || lastLabels.text.isEmpty {

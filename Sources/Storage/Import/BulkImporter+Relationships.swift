@@ -27,8 +27,9 @@ extension BulkImporter {
 
     /// The columns of a group of relationships by their role.
     private struct RelationshipColumns {
-        var start = 0
-        var end = 0
+        /// Several columns for a composite id.
+        var start: [Int] = []
+        var end: [Int] = []
         var type: Int?
         var startSpace = ""
         var endSpace = ""
@@ -36,20 +37,18 @@ extension BulkImporter {
 
     private func relationshipColumns(_ group: ImportGroup, _ input: Input) throws(GraphError) -> RelationshipColumns {
         let path = group.paths[0]
-        var start: Int?
-        var end: Int?
         var roles = RelationshipColumns()
         for (index, column) in group.columns.enumerated() {
             switch column.role {
-            case .startID(let space): (start, roles.startSpace) = (index, space)
-            case .endID(let space): (end, roles.endSpace) = (index, space)
+            case .startID(let space): (roles.start, roles.startSpace) = (roles.start + [index], space)
+            case .endID(let space): (roles.end, roles.endSpace) = (roles.end + [index], space)
             case .type: roles.type = index
             case .id, .label:
                 throw GraphError(.argumentError, "\(path): a file of relationships has no :ID or :LABEL column")
             case .ignore, .property: break
             }
         }
-        guard let start, let end else {
+        guard !roles.start.isEmpty, !roles.end.isEmpty else {
             throw GraphError(.argumentError, "\(path): the header must have a :START_ID and an :END_ID column")
         }
         guard roles.type != nil || !input.names.isEmpty else {
@@ -57,7 +56,6 @@ extension BulkImporter {
                 .argumentError,
                 "\(path): the header has no :TYPE column, so name the type on the command line as TYPE=FILE")
         }
-        (roles.start, roles.end) = (start, end)
         return roles
     }
 
@@ -109,7 +107,7 @@ extension BulkImporter {
         _ types: inout RelationshipTypeCache, _ stage: inout RelationshipStage, _ counts: inout Counts
     ) throws(GraphError) -> String? {
         let fieldCount = batch.fieldCount(row)
-        if fieldCount <= max(roles.start, roles.end) {
+        if fieldCount <= max(roles.start[0], roles.end[0]) {
             return "\(fieldCount) fields, the header has \(group.columns.count)"
         }
         if let problem = batch.surplus(row, bytes, columnCount: group.columns.count, nameless: group.nameless) {
@@ -117,9 +115,9 @@ extension BulkImporter {
         }
         let (start, end) = nodes
         if max(start, end) == ImportIDMap.noNode {
-            let (name, column) = start == ImportIDMap.noNode ? (":START_ID", roles.start) : (":END_ID", roles.end)
+            let (name, columns) = start == ImportIDMap.noNode ? (":START_ID", roles.start) : (":END_ID", roles.end)
             return
-                "no node has the \(name) \"\(String(decoding: batch.field(row, column, bytes).name, as: UTF8.self))\""
+                "no node has the \(name) \"\(String(decoding: batch.joined(row, columns, bytes), as: UTF8.self))\""
         }
         var type = fileType
         if let column = roles.type {
@@ -168,10 +166,17 @@ extension BulkImporter {
 
 extension CSVBatch {
     /// The nodes that a column names. In a short loop of their own, the look-ups wait for memory at the same time.
-    fileprivate func nodes(_ column: Int, _ ids: ImportIDMap) -> ContiguousArray<UInt32> {
+    fileprivate func nodes(_ columns: [Int], _ ids: ImportIDMap) -> ContiguousArray<UInt32> {
         var nodes: ContiguousArray<UInt32> = []
         nodes.overwrite(count: rowCount) { nodes in
             withBytes { bytes in
+                guard columns.count == 1, let column = columns.first else {
+                    for row in nodes.indices {
+                        nodes[row] =
+                            joined(row, columns, bytes).withUnsafeBufferPointer { ids.find($0) } ?? ImportIDMap.noNode
+                    }
+                    return
+                }
                 for row in nodes.indices {
                     nodes[row] = ids.find(field(row, column, bytes), in: bytes) ?? ImportIDMap.noNode
                 }

@@ -43,7 +43,8 @@ public final class BulkImporter {
         /// The import fails when there are more bad rows than this.
         public var badRowCountMaximum = 1000
         /// The import also fails when a larger share than this of an input's rows is bad (0 to 1). Then something is
-        /// wrong with the whole file. Inputs with fewer than ten rows fail only when all rows are bad.
+        /// wrong with the whole file. Inputs with fewer than ten rows fail only when all rows are bad. Rows that
+        /// repeat an id do not count here.
         public var badRowShareMaximum = 0.1
         /// How much memory the process may use for the import, in bytes; at least 128 MiB are sensible. A single range
         /// of nodes with its adjacency, a range of relationships or a row can need more than that by itself.
@@ -283,10 +284,13 @@ public final class BulkImporter {
     /// Records a bad row. Throws when there are too many of them.
     ///
     /// - Parameter rowCount: more than one when an open quote made other rows part of this one.
-    func bad(_ path: String, _ line: UInt64, _ what: String, rowCount: Int = 1) throws(GraphError) {
+    func bad(_ path: String, _ line: UInt64, _ what: String, rowCount: Int = 1, isRepeatedID: Bool = false)
+        throws(GraphError)
+    {
         statistics.badRowCount += rowCount
         let row = BadRow(path: path, line: line, reason: what)
-        tally.add(row, rowCount: rowCount)
+        // Files made from a join repeat their nodes. That is no sign of a wrong format.
+        if !isRepeatedID { tally.add(row, rowCount: rowCount) }
         onBadRow(row)
         if statistics.badRowCount > options.badRowCountMaximum {
             throw GraphError(

@@ -47,7 +47,7 @@ struct CSVField {
     var isMissing: Bool { bytes.isEmpty && !isQuoted }
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    /// The content as an id, a label or a type. White space around it counts only when the field is quoted.
+    /// The content as a label or a type. White space around it counts only when the field is quoted.
     @inline(__always)
     var name: UnsafeBufferPointer<UInt8> {
         guard let first = bytes.first, let last = bytes.last, first <= 0x20 || last <= 0x20, !isQuoted else {
@@ -102,6 +102,11 @@ extension CSVBatch {
 
     @inline(__always)
     func fieldCount(_ row: Int) -> Int { Int(rowFields[row + 1] - rowFields[row]) }
+
+    /// The fields of a composite id, one behind the other.
+    func joined(_ row: Int, _ columns: [Int], _ bytes: UnsafeBufferPointer<UInt8>) -> [UInt8] {
+        columns.flatMap { field(row, $0, bytes).bytes }
+    }
 
     /// A field of a row. When the row is too short, the field is missing.
     @inline(__always)

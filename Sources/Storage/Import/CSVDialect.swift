@@ -10,6 +10,8 @@ struct CSVDialect: Sendable {
     /// How many lines come before the header or the first row, and how many bytes these have.
     private(set) var skippedLineCount = 0
     private(set) var skippedByteCount = 0
+    /// How many lines were taken for a title without the user's word.
+    private var titleLineCount = 0
     /// Messages for the user about an unusual layout.
     private(set) var notes: [String] = []
     /// The header at the beginning of the file; nil when there is none, or when it goes on in the next line.
@@ -21,9 +23,9 @@ struct CSVDialect: Sendable {
         /// Whether to use ``separator`` even when the header makes more sense with another one.
         let separatorIsGiven: Bool
         let quote: UInt8?
-        let skippedLineCount: Int
+        var skippedLineCount: Int
         /// Whether the user did not say which line is the header.
-        let guessesHeader: Bool
+        var guessesHeader: Bool
     }
 
     private struct Line {
@@ -53,7 +55,7 @@ struct CSVDialect: Sendable {
         let lines = Self.lines(head, wishes.skippedLineCount + Self.lineCountMaximum)
         var other: Int?
         // The lines above the first file's header may be missing in this one.
-        for start in wishes.skippedLineCount > 0 ? [wishes.skippedLineCount, 0] : [0] {
+        for start in wishes.skippedLineCount > 0 ? [wishes.skippedLineCount, 0] : [0, table.titleLineCount] {
             var number = start
             var possible = [table.separator]
             if !wishes.separatorIsGiven { possible += Self.separators.map { $0.byte } }
@@ -70,6 +72,7 @@ struct CSVDialect: Sendable {
                     (separator, self.header) = (byte, header)
                     skipsBlanks = header.columns.count > 1 && Self.hasBlanks(line, behindEach: byte, wishes.quote)
                     skip(number + 1, lines, head)
+                    if start > 0, wishes.guessesHeader { noteTitle(number, path) }
                     if byte != table.separator { noteSeparator(path) }
                     return
                 }
@@ -90,7 +93,7 @@ struct CSVDialect: Sendable {
 
     /// The layout of the first file of a table. It begins with the header, or has other lines above it.
     ///
-    /// - Throws: `.argumentError` when a line further down looks more like the header. The message names it.
+    /// - Throws: `.argumentError` when a line further down looks more like the header, and has no ids. The message names it.
     init(_ head: ArraySlice<UInt8>, _ wishes: Wishes, path: String) throws(GraphError) {
         separator = wishes.separator
         guard (0...Self.skippedLineCountMaximum).contains(wishes.skippedLineCount) else {
@@ -126,11 +129,34 @@ struct CSVDialect: Sendable {
         self.header = Header(header.bytes, separator, wishes.quote)
         if wishes.guessesHeader, let line = Self.likelierHeader(lines, fields, separator, wishes) {
             let number = skippedLineCount + line + 1
+            var below = wishes
+            (below.skippedLineCount, below.guessesHeader) = (number - 1, false)
+            if let table = try? CSVDialect(head, below, path: path), table.header?.roles.isEmpty == false,
+                !Self.mayBeRow(lines[...line].map { Self.fields($0.bytes, table.separator, wishes.quote) })
+            {
+                self = table
+                noteTitle(number - 1, path)
+                return
+            }
             throw GraphError(
                 .argumentError,
                 "\(path):\(skippedLineCount + 1): this line is taken for the header, but line \(number) looks like it: leave out what is above, with --skip-rows \(number - 1), or say with --skip-rows 0 that this is the header"
             )
         }
+    }
+
+    /// Whether the last of some lines may also be a row with a value like `a:ID`, because those above make a full table.
+    private static func mayBeRow(_ lines: [[String]]) -> Bool {
+        guard let first = lines.first, let last = lines.last, areColumns(first), !first.contains("") else {
+            return false
+        }
+        return lines.allSatisfy { $0.count == last.count } && !haveRole([last[0]])
+            && last.count { $0.contains(":") } == 1
+    }
+
+    private mutating func noteTitle(_ count: Int, _ path: String) {
+        titleLineCount = count
+        notes.append("\(path): the header is in line \(count + 1); what is above it is left out")
     }
 
     private mutating func noteSeparator(_ path: String) {
@@ -254,7 +280,7 @@ struct CSVDialect: Sendable {
     private static func likelierHeader(_ lines: [Line], _ header: [String], _ separator: UInt8, _ wishes: Wishes)
         -> Int?
     {
-        if haveRole(header) { return nil }
+        if haveRole(header), areColumns(header) || haveRole(header, inCapitals: true) { return nil }
         let possible = wishes.separatorIsGiven ? [separator] : separators.map { $0.byte }
         for (number, line) in lines.enumerated().dropFirst() {
             for byte in possible {
@@ -288,7 +314,7 @@ extension CSVDialect {
         let columns: [[UInt8]]
         /// Which of `:ID`, `:START_ID` and `:END_ID` the line has, written in capitals. They show whether a file has
         /// nodes or relationships.
-        private let roles: [String]
+        fileprivate let roles: [String]
         let text: String
 
         /// Whether an equal line further down must be a repeated header. A list of words may contain its own heading.

@@ -12,6 +12,9 @@ package struct CSVRecords {
     /// The beginning of a row that is not complete yet.
     private var rest: [UInt8] = []
     private var batch = CSVBatch(file: 0, bytes: [])
+    /// A separator of several bytes. The tokenizer sees ``substitute`` in its place, which UTF-8 does not have.
+    private let longSeparator: [UInt8]?
+    private static let substitute: UInt8 = 0xFF
     private var row = 0
     private var isAtEnd = false
     private static let blockByteCount = 64 << 10
@@ -19,10 +22,11 @@ package struct CSVRecords {
 
     /// - Parameter name: what messages call the document.
     /// - Throws: what ``next()`` throws.
-    package init(_ bytes: @escaping DocumentBytes, name: String, separator: UInt8) throws(GraphError) {
+    package init(_ bytes: @escaping DocumentBytes, name: String, separator: Unicode.Scalar) throws(GraphError) {
         let quote = UInt8(ascii: "\"")
         self.name = name
-        tokenizer = CSVTokenizer(separator: separator, quote: quote)
+        longSeparator = separator.isASCII ? nil : Array(separator.utf8)
+        tokenizer = CSVTokenizer(separator: separator.isASCII ? UInt8(ascii: separator) : Self.substitute, quote: quote)
         text = try ImportText(
             try ImportSource(bytes, name: name, blockByteCount: Self.blockByteCount), name: name, encoding: nil,
             quote: quote)
@@ -45,13 +49,30 @@ package struct CSVRecords {
         try batch.withBytes { bytes throws(GraphError) in
             for column in 0..<batch.fieldCount(row) {
                 let field = batch.field(row, column, bytes)
-                guard let text = String(validating: field.bytes, as: UTF8.self) else {
+                guard let text = string(field) else {
                     throw fail(line, "field \(column + 1) is not UTF-8: save the file as UTF-8")
                 }
                 fields.append(field.isMissing ? .null : .string(text))
             }
         }
         return (line, fields)
+    }
+
+    private func string(_ field: CSVField) -> String? {
+        guard let longSeparator, field.isQuoted else { return String(validating: field.bytes, as: UTF8.self) }
+        return String(validating: Array(field.bytes).replacing([Self.substitute], with: longSeparator), as: UTF8.self)
+    }
+
+    private mutating func append(_ bytes: ArraySlice<UInt8>) {
+        guard let longSeparator else { return rest += bytes }
+        for byte in bytes {
+            // The document's own invalid byte stays invalid.
+            rest.append(min(byte, Self.substitute - 1))
+            if byte == longSeparator.last, rest.suffix(longSeparator.count).elementsEqual(longSeparator) {
+                rest.removeLast(longSeparator.count)
+                rest.append(Self.substitute)
+            }
+        }
     }
 
     private mutating func readBlock() throws(GraphError) {
@@ -64,7 +85,7 @@ package struct CSVRecords {
             try text.read(into: UnsafeMutableRawBufferPointer(buffer))
         }
         isAtEnd = count < block.count
-        rest += block[..<count]
+        append(block[..<count])
         batch = tokenizer.rows(of: &rest, file: 0, isAtEnd: isAtEnd)
         row = 0
     }

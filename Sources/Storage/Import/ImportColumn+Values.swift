@@ -44,7 +44,7 @@ extension ImportColumn {
     /// The value of a field. nil when there is nothing between the separators, or a text that stands for a missing
     /// value, such as `NULL`. Empty quotes are an empty string or array.
     func value(_ field: CSVField, arraySeparator: UInt8, _ rules: ImportValueRules) throws(BadField) -> Value? {
-        let bytes = isProperty ? field.bytes : field.name
+        let bytes = if case .type = role { field.name } else { field.bytes }
         if bytes.isEmpty {
             guard field.isQuoted, isArray || kind == .string else { return nil }
             // Some programs put quotes around missing values too. The user has named the empty text as one.
@@ -221,15 +221,28 @@ extension ImportColumn {
             }
             if rules.numberFormat == nil { advice = ImportNumberFormat.advice(text) }
         case .temporal(let sort):
-            if let temporal = Temporal(imported: text, sort, rules, defaults?.zone), let value = TemporalValue(temporal)
-            {
-                return .temporal(value)
+            var formats = rules.dateFormat.map { [$0] } ?? []
+            func read(in zone: ImportZone?) -> TemporalValue? {
+                Temporal(imported: text, sort, formats, rules, zone).flatMap { TemporalValue($0) }
+            }
+            if let value = read(in: defaults?.zone) { return .temporal(value) }
+            if let dates, !ImportDateFormat.yearFirst.contains(where: { $0.read(text[...]) != nil }) {
+                formats = dates.inference.formats(ofColumn: dates.index)
+                if let value = read(in: defaults?.zone) { return .temporal(value) }
+            }
+            if defaults?.zone == nil, read(in: .offset(0)) != nil {
+                throw BadField(
+                    text:
+                        "\(unfitting(bytes).text): it has no zone. Name one in the header, as in \(name):\(typeName){timezone:UTC}"
+                )
             }
             if case .named(let zone)? = defaults?.zone, rules.zoneOffset?(zone, 0) == nil {
                 throw BadField(
                     text: "column \"\(name)\" has the time zone \(zone), which is unknown here", endsImport: true)
             }
-            if rules.dateFormat == nil, sort.hasDate { advice = ImportDateFormat.advice(text) }
+            if rules.dateFormat == nil, sort.hasDate, formats.allSatisfy({ $0.date(text) == nil }) {
+                advice = ImportDateFormat.advice(text)
+            }
         case .string, .boolean, .point: break
         }
         let problem = unfitting(bytes)

@@ -113,6 +113,11 @@ public struct ImportDateFormat: Sendable, Equatable {
         return (Self.iso(year, month, day), rest)
     }
 
+    /// The valid date at the beginning of a text, in ISO 8601 form.
+    func date(_ text: [UInt8]) -> [UInt8]? {
+        read(text[...]).flatMap { Temporal(utf8: $0.iso[...], .date) == nil ? nil : $0.iso }
+    }
+
     private static func month(_ word: ArraySlice<UInt8>) -> Int? {
         let names = [
             "january", "february", "march", "april", "may", "june", "july", "august", "september", "october",

@@ -3,13 +3,15 @@
 public struct ImportFormat: Sendable {
     /// The encoding of the files. With nil it is UTF-8, or UTF-16 if the file shows it. A byte order mark always wins.
     public var encoding: TextEncoding?
-    /// The number of lines above the header that are not part of the table, 0 to 1,000,000. With nil there are none,
-    /// and the import fails when the header seems to be further down.
+    /// The number of lines above the header that are not part of the table, 0 to 1,000,000. With nil these are the
+    /// lines above a header with ids. The import fails when another header seems to be further down.
     public var skippedLineCount: Int?
     /// Texts that stand for a missing value in properties of every type. With nil these are ``defaultNullValues``, and
     /// only for types other than strings.
     public var nullValues: [String]?
-    /// The format of dates that are not written like `2024-02-29`.
+    /// Whether ids are integers where the header names no `id-type`.
+    public var idsAreIntegers = false
+    /// The format of dates that are not written like `2024-02-29`. With nil it is inferred for each column.
     public var dateFormat: ImportDateFormat?
     /// The format of numbers that are not written like `1234.5`.
     public var numberFormat: ImportNumberFormat?

@@ -7,7 +7,7 @@ internal import GraphModel
 /// - `type[]` is an array with separators between its elements. `type[json]` is an array written as JSON, so its
 ///   elements may contain any character.
 /// - Options may follow the type: `{timezone: …}` for times without an offset, `{crs: …}` for points that name no
-///   coordinate system. Other options are ignored.
+///   coordinate system, `{id-type: long}` and `{label: …}` for ids. Other options are ignored, with a note.
 /// - A column with neither name nor type is left out.
 package struct ImportColumn: Sendable {
     package enum Role: Equatable, Sendable {
@@ -46,6 +46,14 @@ package struct ImportColumn: Sendable {
     let defaults: ImportDefaults?
     /// Whether the header has no text for this column.
     let isNameless: Bool
+    /// A label for all nodes of the file.
+    package var label: String?
+    /// Options of the header that mean nothing here.
+    var ignoredOptions: [String] = []
+    /// Where a column of dates learns its formats, and its index there.
+    var dates: (inference: DateInference, index: Int)?
+    var hasDates: Bool { if case .temporal(let sort) = kind { sort.hasDate } else { false } }
+    package var hasIntegers: Bool { kind == .integer }
     /// Whether the column holds values of a property, not ids, labels or types.
     var isProperty: Bool { if case .property = role { true } else { false } }
 
@@ -58,7 +66,7 @@ package struct ImportColumn: Sendable {
 
     /// - Parameter header: the column's text in the header. Spaces around the name and type are ignored unless the text
     ///   was quoted.
-    init(_ header: String, isQuoted: Bool = false, path: String) throws(GraphError) {
+    init(_ header: String, isQuoted: Bool = false, idsAreIntegers: Bool = false, path: String) throws(GraphError) {
         let (whole, options) = Self.cutOptions(header)
         let rest = isQuoted ? whole : whole.withoutBlanks
         let colon = rest.lastIndex(of: ":")
@@ -89,10 +97,17 @@ package struct ImportColumn: Sendable {
         isJSON = type.hasSuffix("[json]")
         isArray = isJSON || type.hasSuffix("[]")
         if isArray { type.removeLast(isJSON ? "[json]".count : "[]".count) }
+        let idKind = options["id-type"].map { Self.kinds[$0.lowercased()] } ?? (idsAreIntegers ? .integer : .string)
+        let id: Kind = idKind == .integer || idKind == .byte ? .integer : .string
+        label = type.uppercased() == "ID" ? options["label"] : nil
+        let used = [
+            "timezone", "crs", id == .integer || idKind == .string ? "id-type" : "", label == nil ? "" : "label",
+        ]
+        ignoredOptions = options.filter { !used.contains($0.key) }.map { "\($0):\($1)" }.sorted()
         switch type.uppercased() {
-        case "ID": (role, kind) = (.id(space: space), .string)
-        case "START_ID": (role, kind) = (.startID(space: space), .string)
-        case "END_ID": (role, kind) = (.endID(space: space), .string)
+        case "ID": (role, kind) = (.id(space: space), id)
+        case "START_ID": (role, kind) = (.startID(space: space), id)
+        case "END_ID": (role, kind) = (.endID(space: space), id)
         case "LABEL": (role, kind) = (.label, .string)
         case "TYPE": (role, kind) = (.type, .string)
         case "IGNORE": (role, kind) = (.ignore, .string)
@@ -112,9 +127,11 @@ package struct ImportColumn: Sendable {
 
     /// Splits `{key: value, …}` off the end of a column's header, and returns the rest and the options.
     private static func cutOptions(_ header: String) -> (rest: String, options: [String: String]) {
-        // A name may contain braces too. Options are the last braces, and stand behind a colon.
-        guard header.withoutBlanks.hasSuffix("}"), let open = header.lastIndex(of: "{"), header[..<open].contains(":"),
-            let close = header.lastIndex(of: "}"), open < close
+        // A name may contain braces too. Options are the last braces, and stand behind a colon. An id space may follow them.
+        guard let open = header.lastIndex(of: "{"), header[..<open].contains(":"),
+            let close = header.lastIndex(of: "}"), open < close,
+            case let space = String(header[close...].dropFirst()).withoutBlanks,
+            space.isEmpty || space.hasPrefix("(") && space.hasSuffix(")")
         else { return (header, [:]) }
         var options: [String: String] = [:]
         for part in header[header.index(after: open)..<close].split(separator: ",") {
@@ -122,7 +139,7 @@ package struct ImportColumn: Sendable {
             let value = String(part[part.index(after: colon)...]).withoutBlanks
             options[String(part[..<colon]).withoutBlanks.lowercased()] = value.filter { $0 != "'" && $0 != "\"" }
         }
-        return (String(header[..<open]), options)
+        return (String(header[..<open]) + space, options)
     }
 }
 
@@ -141,7 +158,8 @@ final class ImportDefaults: Sendable {
 
 extension String {
     /// The text without spaces and tabs at both ends.
-    var withoutBlanks: String {
+    package var withoutBlanks: String {
+        if utf8.first ?? 0 > 0x20, utf8.last ?? 0 > 0x20 { return self }
         var rest = self[...]
         while rest.first == " " || rest.first == "\t" { rest.removeFirst() }
         while rest.last == " " || rest.last == "\t" { rest.removeLast() }

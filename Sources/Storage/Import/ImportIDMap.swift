@@ -11,6 +11,8 @@ struct ImportIDMap: Sendable {
     /// far above the number of ids so far.
     private var dense: ContiguousArray<UInt32> = []
     private(set) var count = 0
+    /// Whether a file has declared its ids as integers. Then `007` finds 7.
+    var hasIntegers = false
     /// No node of an import has this id.
     static let noNode = UInt32.max
 
@@ -39,6 +41,16 @@ struct ImportIDMap: Sendable {
         return true
     }
 
+    /// The same for a field. Blanks around it belong to the id, which is also noted without them.
+    mutating func insert(_ field: CSVField, _ node: UInt32) -> Bool {
+        guard insert(field.bytes, node) else { return false }
+        let trimmed = field.bytes.withoutBlanks
+        if trimmed.count < field.bytes.count, field.isQuoted || !insert(key(trimmed, .padded), node) {
+            _ = insert(key(trimmed, .ambiguous), node)
+        }
+        return true
+    }
+
     mutating func insert(_ number: Int64, _ node: UInt32) -> Bool {
         if find(number) != nil { return false }
         count += 1
@@ -53,12 +65,22 @@ struct ImportIDMap: Sendable {
     @inline(__always)
     func find(_ field: CSVField, in block: UnsafeBufferPointer<UInt8>) -> UInt32? {
         if let number = ShortNumber(field.bytes, in: block)?.integer, field.bytes[0] != UInt8(ascii: "0") {
-            return find(number)
+            return find(number) ?? findLoosely(field)
         }
-        return find(field.name)
+        return find(field.bytes) ?? findLoosely(field)
     }
 
-    private func find(_ id: UnsafeBufferPointer<UInt8>) -> UInt32? {
+    /// For a field that is no id as it stands: the node whose id differs only by blanks around it, if there is just one.
+    @inline(never)
+    private func findLoosely(_ field: CSVField) -> UInt32? {
+        if hasIntegers, let number = Int64(ascii: field.name) { return find(number) }
+        let plain = find(field.name)
+        if slots.isEmpty { return plain }
+        let padded = find(key(field.name, .padded))
+        return find(key(field.name, .ambiguous)) == nil && (plain == nil || padded == nil) ? plain ?? padded : nil
+    }
+
+    func find(_ id: UnsafeBufferPointer<UInt8>) -> UInt32? {
         if let number = Self.canonical(id) { return find(number) }
         return slots.isEmpty ? nil : find(key(id))
     }
@@ -86,6 +108,14 @@ struct ImportIDMap: Sendable {
     private static let nodeBits: UInt64 = 0xFFFF_FFFF
 
     private static func key(_ number: Int64) -> Key { (UInt64(bitPattern: number), 1 << 62) }
+
+    /// Entries beside the ids, under a trimmed id: the node whose id has blanks, and a mark that blanks tell nodes apart.
+    private enum Alias: UInt64 { case padded = 1, ambiguous }
+
+    private func key(_ trimmed: UnsafeBufferPointer<UInt8>, _ alias: Alias) -> Key {
+        let (low, high) = key(trimmed)
+        return (low &+ alias.rawValue, high)
+    }
 
     /// Two 64-bit hashes by folded multiplication, of which the second keeps 31 bits.
     /// - Source: the mixing step of wyhash (Wang Yi, public domain).

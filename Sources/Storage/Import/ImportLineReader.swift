@@ -9,7 +9,11 @@ package final class ImportLineReader {
         package let file: Int
         /// The number of the line in its file. The first is 1.
         package let number: UInt64
-        package let bytes: [UInt8]
+        package var bytes: [UInt8]
+
+        package init(file: Int, number: UInt64, bytes: [UInt8]) {
+            (self.file, self.number, self.bytes) = (file, number, bytes)
+        }
     }
 
     /// The size of all files on disk, in bytes. Standard input counts as 0.

@@ -38,10 +38,12 @@ final class ImportReader: Sendable {
 
     private let state: Monitor<State>
     private let thread: DedicatedThread
+    private let options: Options
+    private let fileSystem: any FileSystem
 
     init(_ options: Options, _ fileSystem: any FileSystem) {
         let state = Monitor(State())
-        self.state = state
+        (self.state, self.options, self.fileSystem) = (state, options, fileSystem)
         thread = DedicatedThread(name: "import-read") {
             let failure = Self.read(options, fileSystem, state)
             state.withLock { state in
@@ -75,7 +77,9 @@ final class ImportReader: Sendable {
     var notes: [String] { state.withLock { $0.notes } }
 
     /// Reads the header. Returns its columns, and the batch of rows that was read with it; the header is row 0 there.
-    func header(_ path: String) throws(GraphError) -> (first: CSVBatch, columns: [ImportColumn]) {
+    func header(_ path: String, _ settings: BulkImporter.Options) throws(GraphError) -> (
+        first: CSVBatch, columns: [ImportColumn]
+    ) {
         guard let first = try next() else {
             throw GraphError(.argumentError, "\(path): the file is empty, a header is expected")
         }
@@ -90,8 +94,17 @@ final class ImportReader: Sendable {
                 names.append((field.text, field.isQuoted))
             }
         }
-        let columns = try names.map { name throws(GraphError) in
-            try ImportColumn(name.text, isQuoted: name.isQuoted, path: path)
+        var columns = try names.map { name throws(GraphError) in
+            try ImportColumn(
+                name.text, isQuoted: name.isQuoted, idsAreIntegers: settings.format.idsAreIntegers, path: path)
+        }
+        let note: @Sendable (String) -> Void = { [state] text in state.withLock { $0.notes.append("\(path): \(text)") }
+        }
+        for option in columns.flatMap(\.ignoredOptions) { note("{\(option)} in the header has no effect") }
+        if settings.format.dateFormat == nil {
+            let inference = DateInference(
+                columns, arraySeparator: settings.arraySeparator, scan: rescan(first), note: note)
+            for index in columns.indices where columns[index].hasDates { columns[index].dates = (inference, index) }
         }
         let nameless = columns.indices.filter { columns[$0].isNameless }.map { "\($0 + 1)" }
         if nameless.count == columns.count {
@@ -101,10 +114,20 @@ final class ImportReader: Sendable {
             )
         }
         if !nameless.isEmpty {
-            let note = "\(path): column \(nameless.joined(separator: ", ")) has no name in the header and is left out"
-            state.withLock { $0.notes.append(note) }
+            note("column \(nameless.joined(separator: ", ")) has no name in the header and is left out")
         }
         return (first, columns)
+    }
+
+    /// A second pass over the files. Of a pipe only the first batch can be seen again.
+    private func rescan(_ first: CSVBatch) -> DateInference.Scan {
+        { [options, fileSystem] body in
+            if options.paths.contains(where: { isReadOnce($0, fileSystem) }) { return body(first) }
+            let reader = ImportReader(options, fileSystem)
+            defer { reader.stop() }
+            // The first pass meets the same error, and reports it.
+            while let batch = try? reader.next() { body(batch) }
+        }
     }
 
     /// Ends the thread, even if not all rows were taken.

@@ -13,6 +13,8 @@ package final class ImportRowReader {
         package let problem: BadField?
         /// The number of other rows that an open quote made part of this one.
         package let lostRowCount: Int
+        /// Whether the ids of a relationship's ends are in quotes, so that blanks surely belong to them.
+        package let hasQuotedEnds: Bool
     }
 
     package let columns: [ImportColumn]
@@ -51,7 +53,7 @@ package final class ImportRowReader {
                 earlierByteCount: 0), fileSystem)
         self.reader = reader
         do throws(GraphError) {
-            let (batch, columns) = try reader.header(paths.first ?? "")
+            let (batch, columns) = try reader.header(paths.first ?? "", options)
             self.columns = columns
             nameless = columns.indices.filter { columns[$0].isNameless }
             first = (batch, 1)
@@ -87,6 +89,12 @@ package final class ImportRowReader {
         var rows: [Row] = []
         rows.reserveCapacity(batch.rowCount - firstRow)
         var malformed = batch.malformed[...]
+        let ends = columns.indices.filter {
+            switch columns[$0].role {
+            case .startID, .endID: true
+            default: false
+            }
+        }
         batch.withBytes { bytes in
             for row in firstRow..<batch.rowCount {
                 var problem: BadField?
@@ -107,7 +115,8 @@ package final class ImportRowReader {
                 rows.append(
                     Row(
                         file: batch.file, line: batch.lines[row], values: values, problem: problem,
-                        lostRowCount: lostRowCount))
+                        lostRowCount: lostRowCount,
+                        hasQuotedEnds: ends.contains { batch.field(row, $0, bytes).isQuoted }))
             }
         }
         return rows

@@ -21,6 +21,16 @@ struct ImportSource {
     /// How many bytes of the file have been read so far.
     var consumedByteCount: UInt64 { offset }
 
+    /// Files that are no text, by their first bytes.
+    private static let otherFormats: [[UInt8]: String] = [
+        [0x50, 0x4B, 0x03, 0x04]: "a ZIP archive: unpack it; or, if it is a spreadsheet, save it as CSV",
+        [0xD0, 0xCF, 0x11, 0xE0]: "an Office document: save it as CSV",
+        [0x28, 0xB5, 0x2F, 0xFD]: "compressed with zstd: unpack it, or use gzip",
+        [0xFD, 0x37, 0x7A, 0x58]: "compressed with xz: unpack it, or use gzip",
+        [0x42, 0x5A, 0x68, 0x39]: "compressed with bzip2: unpack it, or use gzip",
+        [0x37, 0x7A, 0xBC, 0xAF]: "a 7z archive: unpack it",
+    ]
+
     /// The size of several files on disk together, in bytes. Throws when one does not exist.
     static func byteCount(_ paths: [String], _ fileSystem: any FileSystem) throws(FileError) -> UInt64 {
         var byteCount: UInt64 = 0
@@ -61,10 +71,11 @@ struct ImportSource {
     init(_ bytes: @escaping DocumentBytes, name: String, blockByteCount: Int) throws(GraphError) {
         path = name
         origin = bytes
-        var magic: [UInt8] = [0, 0]
+        var magic: [UInt8] = [0, 0, 0, 0]
         let count = try magic.withUnsafeMutableBufferPointer { buffer throws(GraphError) in try bytes(.init(buffer)) }
         ahead = Array(magic[..<count])
-        if ahead == [0x1F, 0x8B] {
+        if let kind = Self.otherFormats[ahead] { throw GraphError(.externalResource, "\(name) is \(kind)") }
+        if ahead.starts(with: [0x1F, 0x8B]) {
             inflater = Inflater()
             packed = [UInt8](repeating: 0, count: max(blockByteCount / 4, 4096))
         }

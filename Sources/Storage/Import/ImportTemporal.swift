@@ -30,7 +30,10 @@ extension Temporal {
     /// Reads dates and times in forms that people and spreadsheets use, if they can mean only one thing or the user has
     /// named the format. Among them are: the year first with any separator, a space instead of `T`, an hour of one
     /// digit, and midnight behind a date.
-    init?(imported text: [UInt8], _ sort: Sort, _ rules: ImportValueRules, _ zone: ImportZone?) {
+    init?(
+        imported text: [UInt8], _ sort: Sort, _ formats: [ImportDateFormat], _ rules: ImportValueRules,
+        _ zone: ImportZone?
+    ) {
         guard sort.hasDate else {
             var time = text[...]
             // A spreadsheet stores a time without a date as a fraction of day 0.
@@ -52,8 +55,7 @@ extension Temporal {
             }
             return
         }
-        let formats = (rules.dateFormat.map { [$0] } ?? []) + ImportDateFormat.yearFirst
-        for format in formats {
+        for format in formats + ImportDateFormat.yearFirst {
             guard let (date, rest) = format.read(text[...]) else { continue }
             let time = Self.timeText(rest)
             let isMidnight = time.allSatisfy { "0:.Z+".utf8.contains($0) }
@@ -98,9 +100,16 @@ extension Temporal {
     /// Normalises the time behind a date: two digits for the hour and no spaces. `9:05 +01:00` becomes `09:05+01:00`.
     private static func timeText(_ text: ArraySlice<UInt8>) -> [UInt8] {
         var rest = text
-        if let first = rest.first, first | 0x20 == UInt8(ascii: "t") { rest = rest.dropFirst() }
+        if let first = rest.first, first | 0x20 == UInt8(ascii: "t") || first == UInt8(ascii: ",") {
+            rest = rest.dropFirst()
+        }
         var time = rest.filter { $0 != 0x20 }
         if time.count > 1, time[1] == UInt8(ascii: ":") { time.insert(UInt8(ascii: "0"), at: 0) }
+        if let half = ["am": 0, "pm": 12][String(decoding: time.suffix(2), as: UTF8.self).lowercased()],
+            let hour = Int(String(decoding: time.prefix(2), as: UTF8.self)), (1...12).contains(hour)
+        {
+            time = Array("\(100 + hour % 12 + half)".utf8.dropFirst()) + time.dropFirst(2).dropLast(2)
+        }
         for name in ["UTC", "GMT"] where time.count > 3 && time.suffix(3).elementsEqual(name.utf8) {
             time.replaceSubrange((time.count - 3)..., with: [UInt8(ascii: "Z")])
         }

@@ -17,7 +17,7 @@ struct ConvertedLines {
         if inputs.isEmpty { return nil }
         var paths: [String] = []
         for text in inputs { paths += try ImportTool.input(text, "--json-lines").paths }
-        let reader = try ImportLineReader(paths, encoding: encoding)
+        let reader = try GraphObjectReader(paths, encoding: encoding)
         directory = store + ".json-lines"
         var export = try CSVExport(directory, isPacked: true)
         do throws(GraphError) {
@@ -32,7 +32,7 @@ struct ConvertedLines {
     }
 
     private static func convert(
-        _ reader: ImportLineReader, _ paths: [String], _ export: inout CSVExport, _ progress: ProgressDisplay
+        _ reader: GraphObjectReader, _ paths: [String], _ export: inout CSVExport, _ progress: ProgressDisplay
     ) throws(GraphError) {
         var ends = ExportEnds()
         var count = 0
@@ -52,7 +52,7 @@ struct ConvertedLines {
             }
             count += lines.count
             progress.update(
-                stage: "JSON Lines", part: Double(reader.consumedByteCount) / Double(max(1, reader.byteCount)),
+                stage: "JSON Lines", part: reader.progress,
                 rowCount: count)
         }
         try ends.require()

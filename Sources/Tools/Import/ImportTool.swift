@@ -15,6 +15,7 @@ package enum ImportTool {
         package var badRowCountMaximum = 1000
         /// A larger part than this of ten or more rows of an input being bad ends the import, too. 0 to 1.
         package var badRowShareMaximum = 0.1
+        package var idsAreIntegers = false
         package var asJSON = false
         package init() {}
     }
@@ -67,6 +68,7 @@ package enum ImportTool {
         var result = try options.files.options()
         result.memoryByteCountMaximum = try memory(options.memory)
         if result.memoryByteCountMaximum >= 1 << 30 { reuseLargeBlocks() }
+        result.format.idsAreIntegers = options.idsAreIntegers
         result.badRowCountMaximum = options.badRowCountMaximum
         result.badRowShareMaximum = options.badRowShareMaximum
         return result
@@ -124,7 +126,7 @@ package enum ImportTool {
                     .configuration,
                     "\(option) \(text): expected FILE, or NAME=FILE, or several files with commas between")
             }
-            return BulkImporter.Input(paths: paths)
+            return BulkImporter.Input(paths: paths.flatMap(expandFilePattern))
         }
         let names = text[..<equals].split(separator: ":", omittingEmptySubsequences: false).map(String.init)
         let paths = text[text.index(after: equals)...].split(separator: ",", omittingEmptySubsequences: false).map(
@@ -133,7 +135,7 @@ package enum ImportTool {
             throw GraphError(
                 .configuration, "\(option) \(text): expected FILE, or NAME=FILE, or several files with commas between")
         }
-        return BulkImporter.Input(paths: paths, names: names)
+        return BulkImporter.Input(paths: paths.flatMap(expandFilePattern), names: names)
     }
 
     private static func character(_ text: String, _ option: String) throws(GraphError) -> UInt8 {

@@ -20,8 +20,7 @@ package struct SourceFiles: Sendable {
     package var arrayDelimiter = ";"
     /// As `delimiter`, or `NONE`.
     package var quote = "\""
-    /// Lines above the header that are no part of the table, 0 to 1,000,000; nil: none, unless the header seems to
-    /// stand further down, which is an error then.
+    /// Lines above the header that are no part of the table, 0 to 1,000,000; nil: see `ImportFormat`.
     package var skippedRowCount: Int?
     /// As `windows-1252`; nil: UTF-8, or UTF-16 where a file shows it.
     package var encoding: String?

@@ -12,6 +12,9 @@ final class BoltSource: Neo4jSource {
     private let settings: [String: Value]
     private let progress: ProgressDisplay
     private var omissions: [Omission] = []
+    /// Values that Martlet cannot hold. The first ones are reported one by one.
+    private var unsupportedCount = 0
+    private static let reportedCountMaximum = 100
 
     init(
         _ server: Destination, user: String?, password: String?, database: String?, _ progress: ProgressDisplay
@@ -20,8 +23,11 @@ final class BoltSource: Neo4jSource {
         settings["db"] = database.map { .string($0) }
         (self.settings, self.progress) = (settings, progress)
         (link, name) = try Self.asking {
-            let link = try BoltLink(server, acceptsVersion4: true)
-            try link.greet(as: user, password: password, program: "martlet-import")
+            let link = try BoltLink.connect(to: server, database: database) { link, routing in
+                try link.greet(as: user, password: password, program: "martlet-import", routing: routing)
+            }
+            // No property is a map, so this cannot be mistaken for one.
+            link.replaceUnsupported = { Value(fields: ["reason": .string($0.message)]) }
             var name = "a server"
             try link.run("CALL dbms.components() YIELD name, versions, edition", settings: settings) { row in
                 let words = row.flatMap { [$0.string] + $0.strings }.filter { !$0.isEmpty }
@@ -63,6 +69,9 @@ final class BoltSource: Neo4jSource {
             }
         }
         try Self.asking(link.reset)
+        if case let rest = unsupportedCount - Self.reportedCountMaximum, rest > 0 {
+            omissions.append(Omission("\(rest) more properties", why: "Martlet cannot hold their values"))
+        }
         if looseCount > 0 {
             omissions.append(Omission("\(looseCount) relationships", why: "their nodes were made while the import ran"))
         }
@@ -78,11 +87,14 @@ final class BoltSource: Neo4jSource {
             var (count, total) = (0, 1)
             try link.run("\(match) RETURN count(e)") { total = max(1, Int($0.first?.integer ?? 0)) }
             try link.run("\(match) RETURN id(e), properties(e), \(columns)") { row in
-                guard row.count > 2, row[1].entries.allSatisfy(\.value.isStorable) else {
-                    throw ClientError("one of the \(stage) has a value that a property cannot hold")
-                }
-                var properties = row[1].entries.map {
-                    Property(key: importer.token(.propertyKey, $0.key), value: $0.value)
+                guard row.count > 2 else { throw ClientError("one of the \(stage) comes with \(row.count) columns") }
+                var properties: [Property] = []
+                for (key, value) in row[1].entries {
+                    if value.isStorable {
+                        properties.append(Property(key: importer.token(.propertyKey, key), value: value))
+                    } else {
+                        omit(value, "the property `\(key)` of \(stage.dropLast()) \(row[0].integer)")
+                    }
                 }
                 try take(UInt64(bitPattern: row[0].integer), &properties, Array(row[2...]))
                 if count % 2000 == 0 {
@@ -91,6 +103,13 @@ final class BoltSource: Neo4jSource {
                 count += 1
             }
         }
+    }
+
+    private func omit(_ value: Value, _ property: String) {
+        unsupportedCount += 1
+        guard unsupportedCount <= Self.reportedCountMaximum else { return }
+        let reason = ([value] + value.elements).map { $0[field: "reason"].string }.first { !$0.isEmpty }
+        omissions.append(Omission(property, why: reason ?? "a property cannot hold this \(value.kindName)"))
     }
 
     // MARK: Schema and users
@@ -107,7 +126,9 @@ final class BoltSource: Neo4jSource {
                 })
         // The server makes the user neo4j itself, so that somebody can log on.
         for user in try table("SHOW USERS", "users", in: "system") where user[field: "user"].string != "neo4j" {
-            try add(user: user[field: "user"].string, roles: user[field: "roles"].strings, to: store)
+            // Neo4j Community has no roles: every user may do everything.
+            let roles = user[field: "roles"].isNull ? ["admin"] : user[field: "roles"].strings
+            try add(user: user[field: "user"].string, roles: roles, to: store)
         }
         if !store.users.isEmpty {
             let remedy = "ALTER USER … SET PASSWORD … SET STATUS ACTIVE"

@@ -7,13 +7,13 @@ internal import Transfer
 /// do much the same.
 struct JSONLinesSource {
     private let paths: [String]
-    private let reader: ImportLineReader
+    private let reader: GraphObjectReader
     private let keys: UpsertKeys
 
     init(_ paths: [String], _ keys: UpsertKeys, encoding: TextEncoding?) throws(GraphError) {
         self.paths = paths
         self.keys = keys
-        reader = try ImportLineReader(paths, encoding: encoding)
+        reader = try GraphObjectReader(paths, encoding: encoding)
     }
 
     func read(into sink: inout some UpsertSink) async throws(GraphError) {
@@ -57,7 +57,7 @@ struct JSONLinesSource {
                 case .success(nil): break
                 }
             }
-            sink.show("JSON Lines", Double(reader.consumedByteCount) / Double(max(1, reader.byteCount)))
+            sink.show("JSON Lines", reader.progress)
         }
         try ends.require()
     }

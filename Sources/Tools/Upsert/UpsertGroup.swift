@@ -53,6 +53,7 @@ enum UpsertGroup {
     static func nodes(
         _ columns: [ImportColumn], labels: [String], keyProperty: String?, path: String
     ) throws(GraphError) -> NodeColumns {
+        let labels = labels + columns.compactMap(\.label).filter { !labels.contains($0) }
         guard let label = labels.first else {
             throw GraphError(
                 .argumentError, "\(path): an upsert needs the label of the nodes, as in --nodes Person=\(path)")
@@ -64,7 +65,7 @@ enum UpsertGroup {
             case .startID, .endID, .type:
                 throw GraphError(.argumentError, "\(path): a file of nodes has no :START_ID, :END_ID or :TYPE column")
             case .id(let space):
-                guard id == nil else { throw GraphError(.argumentError, "\(path): two columns are an :ID") }
+                guard id == nil else { throw composite("an :ID", path) }
                 id = (index, column.name, space)
             case .label: labelColumns.append(index)
             case .ignore, .property: break
@@ -102,6 +103,8 @@ enum UpsertGroup {
             switch column.role {
             case .id, .label:
                 throw GraphError(.argumentError, "\(path): a file of relationships has no :ID or :LABEL column")
+            case .startID where start != nil: throw composite("a :START_ID", path)
+            case .endID where end != nil: throw composite("an :END_ID", path)
             case .startID(let space): start = (index, try nodes(space, "START_ID"))
             case .endID(let space): end = (index, try nodes(space, "END_ID"))
             case .type: typeColumn = index
@@ -120,6 +123,12 @@ enum UpsertGroup {
             start: start.nodes, end: end.nodes, startColumn: start.column, endColumn: end.column, type: type,
             typeColumn: typeColumn,
             properties: try properties(columns, path))
+    }
+
+    private static func composite(_ role: String, _ path: String) -> GraphError {
+        GraphError(
+            .argumentError,
+            "\(path): two columns are \(role), but the key of an upsert is one property: join them, or use --into")
     }
 
     private static func properties(_ columns: [ImportColumn], _ path: String) throws(GraphError) -> [(

@@ -67,7 +67,7 @@ struct CSVGroup {
                 reader.columns, labels: input.names,
                 keyProperty: input.names.first.flatMap { keys.key(label: $0)?.property } ?? keys.idProperty,
                 path: input.paths[0])
-            spaces.add(columns.key, to: columns.space)
+            spaces.add(columns.key, to: columns.space, hasIntegers: reader.columns[columns.idColumn].hasIntegers)
             groups.append(CSVGroup(columns: .nodes(columns), input: input, reader: reader, keys: keys, spaces: spaces))
         }
         for text in files.relationships {
@@ -183,8 +183,8 @@ struct CSVGroup {
                 type = text.text
             }
             guard let type else { throw BadField(text: "the :TYPE field is empty") }
-            let start = try end(relationships.start, row.values[relationships.startColumn], ":START_ID")
-            let end = try end(relationships.end, row.values[relationships.endColumn], ":END_ID")
+            let start = try end(relationships.start, row, relationships.startColumn, ":START_ID")
+            let end = try end(relationships.end, row, relationships.endColumn, ":END_ID")
             return (
                 .relationships(type: type, start: start.key, end: end.key), [start.id, end.id],
                 try properties(relationships.properties)
@@ -193,25 +193,34 @@ struct CSVGroup {
     }
 
     private func end(
-        _ nodes: UpsertGroup.End, _ value: Value?, _ role: String
+        _ nodes: UpsertGroup.End, _ row: ImportRowReader.Row, _ column: Int, _ role: String
     ) throws(BadField) -> (key: UpsertRequest.Key, id: Value) {
+        var value = row.values[column]
+        if !row.hasQuotedEnds, case .string(let text)? = value {
+            value = .string(spaces.id(meantBy: text.text, among: nodes))
+        }
         let (text, id) = try id(value, role)
+        func typed(_ key: UpsertRequest.Key) -> (UpsertRequest.Key, Value) {
+            (key, spaces.integerKeys.contains(key) ? Int64(text).map(Value.integer) ?? id : id)
+        }
         switch nodes {
-        case .of(let key): return (key, id)
+        case .of(let key): return typed(key)
         case .shared(let space, let keys):
-            if let key = spaces.key(of: text, in: space) { return (key, id) }
+            if let key = spaces.key(of: text, in: space) { return typed(key) }
             let groups = keys.map(\.label).joined(separator: ", ")
             throw BadField(text: "the \(role) field is \"\(text)\", which no file of nodes has as its id (\(groups))")
         }
     }
 
     private func id(_ value: Value?, _ role: String) throws(BadField) -> (text: String, id: Value) {
-        guard case .string(let text)? = value, !text.text.isEmpty else {
+        if case .integer(let number)? = value { return ("\(number)", .integer(number)) }
+        guard case .string(let text)? = value, !text.text.withoutBlanks.isEmpty else {
             throw BadField(text: "the \(role) field is empty")
         }
-        guard let id = keys.id(text.text) else {
+        let exact = keys.idsAreIntegers ? text.text.withoutBlanks : text.text
+        guard let id = keys.id(exact) else {
             throw BadField(text: "the \(role) field is \"\(text.text)\", which is no integer")
         }
-        return (text.text, id)
+        return (exact, id)
     }
 }

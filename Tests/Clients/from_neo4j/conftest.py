@@ -49,7 +49,7 @@ class Import:
         assert self.code in (0, 1, 2, 3), done.stderr
         self.report = json.loads(done.stdout) if self.code in (0, 3) else None
         if self.report:
-            assert (self.code == 3) == bool(self.report["left_out"])
+            assert (self.code == 3) == bool(self.report.get("left_out"))
         else:
             assert not list(self.store.glob("*"))
 

@@ -96,3 +96,14 @@ def test_failures_leave_no_store(old, tmp_path):
     assert "no server answers" in imported(tmp_path, free_ports(1)[0]).error
     with relay(old.bolt, byte_count=100_000) as port:
         assert "connection" in imported(tmp_path, port).error
+
+
+def test_wrong_addresses_are_named(tmp_path):
+    assert "bolt://" in Import(tmp_path, "--from-bolt", "http://127.0.0.1:1").error
+    assert "no.pem" in Import(tmp_path, "--from-bolt", "bolt://127.0.0.1:1", "--tls-ca", tmp_path / "no.pem").error
+
+
+def test_a_self_signed_certificate_is_accepted_only_on_request(old, tmp_path):
+    environment = os.environ | {"NEO4J_PASSWORD": PASSWORD}
+    assert Import(tmp_path, "--from-bolt", f"neo4j+ssc://127.0.0.1:{old.bolt}", env=environment).counts[1] == 3334
+    assert "certificate" in Import(tmp_path, "--from-bolt", f"neo4j+s://127.0.0.1:{old.bolt}", env=environment).error
