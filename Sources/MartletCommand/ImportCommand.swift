@@ -139,7 +139,7 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("bad-tolerance"),
         help:
-            "More bad rows than this end the import. (default: 1000, and no more than a tenth of ten rows or more, repeated ids aside)"
+            "More bad rows than this end the import. Repeated ids do not count toward the tenth. (default: 1000, and no more than a tenth of ten rows or more)"
     )
     var badTolerance: Int?
 
