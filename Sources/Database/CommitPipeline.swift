@@ -104,3 +104,8 @@ extension CommitPipeline {
         }.get()
     }
 }
+
+/// A pipeline that wraps a cluster member.
+package protocol MemberDecorator: CommitPipeline {
+    var member: ClusterMember { get }
+}

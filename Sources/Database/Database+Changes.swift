@@ -15,7 +15,7 @@ extension Database: ChangeSource {
     private func catchUp(to transactionID: TransactionID) async throws(GraphError) {
         let deadline = monotonicNanoseconds() + options.bookmarkTimeout.rawValue * 1_000_000
         // A member that has just started, or whose master changes, cannot ask at once.
-        while let member = pipeline as? ClusterMember, try pipeline.readableStore().last.transactionID < transactionID {
+        while let member = clusterMember, try pipeline.readableStore().last.transactionID < transactionID {
             if (try? await member.pullUpdates(timeout: 2000)) != nil, case let status = status,
                 status.role == .slave || status.isWritableMaster
             {

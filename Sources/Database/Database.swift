@@ -111,6 +111,8 @@ public final class Database: Sendable {
 
     public var status: DatabaseStatus { pipeline.status }
 
+    var clusterMember: ClusterMember? { pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member }
+
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {
         await pipeline.close()

@@ -165,7 +165,7 @@ final class CoordinatorWatch: Sendable {
 }
 
 /// A member whose status also says when the coordinators are away, and what the other members announce.
-struct WatchedMember: CommitPipeline {
+struct WatchedMember: MemberDecorator {
     let member: ClusterMember
     let coordinators: CoordinatorWatch
     let announcements: MemberAnnouncements
