@@ -38,7 +38,8 @@ class Command:
         self.arguments = [names for names, _ in _entries(text, "ARGUMENTS")]
         # By name: whether it takes a value, and its default.
         self.options = {}
-        for names, description in _entries(text, "OPTIONS"):
+        groups = set(re.findall(r"^([A-Z][^a-z\n]*):$", text, re.M)) - {"SUBCOMMANDS", "ARGUMENTS"}
+        for names, description in (entry for group in sorted(groups) for entry in _entries(text, group)):
             value = re.search(r" <.*>$", names)
             default = re.search(r"\(default: (.*?)\)", description)
             for name in (names[: value.start()] if value else names).split(", "):

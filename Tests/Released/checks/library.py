@@ -107,6 +107,21 @@ def dump(module, modules, to):
             raise Failed(f"the module {module} in {modules} cannot be read: {said[-1000:]}")
 
 
+def _keep_public(path):
+    """A dump also has declarations with `package` access, which no other program can use."""
+
+    def prune(node):
+        if "children" in node:
+            node["children"] = [prune(child) for child in node["children"] if not child.get("isInternal")]
+        return node
+
+    with open(path) as file:
+        content = json.load(file)
+    prune(content["ABIRoot"])
+    with open(path, "w") as file:
+        json.dump(content, file)
+
+
 def interface(case):
     if not shutil.which(DIGESTER):
         raise LeftOut(f"no {DIGESTER} here")
@@ -120,6 +135,8 @@ def interface(case):
             return [f"the module {module} is gone"]
         new = os.path.join(case.directory, module + ".now.json")
         dump(module, case.modules, new)
+        _keep_public(old)
+        _keep_public(new)
         return [f"{module}: {text}" for text in lost_declarations(old, new)]
 
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
