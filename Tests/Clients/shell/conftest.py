@@ -42,7 +42,7 @@ class Shell:
 class Terminal(pexpect.spawn):
     def answer(self):
         """The lines between what was typed and the next prompt, which `prompt` then holds."""
-        self.expect(r"\n(?:\x1b\[\?\d+h)?(neo4j-sh [^\n]*?[$#]) ")
+        self.expect(r"\n(?:\rrunning for [^\n]*?\r\x1b\[K)?(?:\x1b\[\?\d+h)?(neo4j-sh [^\n]*?[$#]) ")
         self.prompt = self.match[1]
         return re.split("\r*\n", self.before.rstrip("\r"))[1:]
 
