@@ -79,7 +79,7 @@ extension EndToEnd {
                 #expect(words == ["1": "equal", "2": "equal", "3": "DIFFERS"], "\(outcome.output)")
                 // A master that differs has handed over by now.
                 #expect(
-                    cluster.members.flatMap(cluster.logLines).contains {
+                    cluster.members.map(cluster.logLines).joined().contains {
                         $0.contains("error") && $0.contains("GRAPHS DIFFER") && $0.contains("member 3 has checksum")
                     })
                 try waitUntil("member 3 has copied the store") {
