@@ -1,5 +1,6 @@
 internal import FileSystem
 public import GraphModel
+internal import Synchronization
 
 extension Store {
     /// Makes the changes of log entries readable, in order, up to and including a transaction. Call it only for entries
@@ -39,6 +40,7 @@ extension Store {
     @discardableResult
     private func publish(_ application: Application) -> AppliedState {
         let after = application.finish()
+        for (tag, transaction) in application.tags { commitTags.note(tag, in: transaction) }
         current.withLock { $0 = after }
         // After the new state is in force, so that a client that hears of its committed request can also read it.
         if !application.requests.isEmpty { requests.add(application.requests) }
@@ -55,6 +57,7 @@ extension Store {
             while let record = unapplied.first, record.position.transactionID <= transactionID {
                 records.append(record)
                 unapplied.removeFirst()
+                unappliedSize.subtract(record.bytes.count, ordering: .relaxed)
             }
             return records
         }
@@ -86,6 +89,7 @@ struct Application {
     private var nextRelationshipID: UInt64
     private var wallClock: Int64
     private(set) var requests: [RequestLedger.Entry] = []
+    private(set) var tags: [(CommitTag, TransactionID)] = []
     private(set) var asksForComparison = false
     var gathered = GatheredAdditions()
     /// The indexes that a command concerns, by their places in the schema, each with the entity's key before it.
@@ -283,7 +287,9 @@ struct Application {
             try changeManualIndex(index, id, key, value, isAddition: false, transaction)
         case .compareGraphs: asksForComparison = true
         case .noteChanges: break
-        case .noteRequest(let id): requests.append(.init(id: id, transaction: TransactionID(transaction)))
+        case .noteRequest(let id):
+            if let tag = CommitTag(id) { return tags.append((tag, TransactionID(transaction))) }
+            requests.append(.init(id: id, transaction: TransactionID(transaction)))
         }
     }
 

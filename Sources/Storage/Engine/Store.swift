@@ -104,6 +104,10 @@ public final class Store: Sendable {
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
     /// wait while other entries are applied.
     let unapplied: BriefMutex<ReleasingQueue<LogRecord>>
+    let unappliedSize = Atomic<Int>(0)
+    /// The size of those entries. It tells how long ``apply(upTo:)`` may take.
+    package var unappliedByteCount: Int { unappliedSize.load(ordering: .relaxed) }
+    package let commitTags = CommitTagWatch()
     /// One of them that was decoded when it was ordered, and need not be decoded again.
     let lastDecoded = BriefMutex<DecodedEntry?>(nil)
     /// Held while a checkpoint is made. The value says whether the store is closed and makes no more checkpoints.
@@ -164,6 +168,7 @@ public final class Store: Sendable {
         var queue = ReleasingQueue<LogRecord>()
         for record in unapplied { queue.append(record) }
         self.unapplied = BriefMutex(queue)
+        unappliedSize.store(unapplied.reduce(0) { $0 + $1.bytes.count }, ordering: .relaxed)
     }
 
     /// Sets the function that the log thread calls when everything up to a position is on the disk. Set it before the
@@ -247,7 +252,10 @@ public final class Store: Sendable {
         try requireAppendable()
         try unapplied.withLock { unapplied throws(GraphError) in
             try log.append(records, wakesThread: wakesLog)
-            for record in records { unapplied.append(record) }
+            for record in records {
+                unapplied.append(record)
+                unappliedSize.add(record.bytes.count, ordering: .relaxed)
+            }
         }
     }
 
@@ -278,6 +286,7 @@ public final class Store: Sendable {
                 try log.truncate(after: transactionID)
                 while let record = unapplied.last, record.position.transactionID > transactionID {
                     unapplied.removeLast()
+                    unappliedSize.subtract(record.bytes.count, ordering: .relaxed)
                 }
             }
         }
@@ -293,6 +302,13 @@ public final class Store: Sendable {
     /// The log entries after a transaction, for slaves and backups. nil when the log no longer reaches back that far.
     public func records(after transactionID: TransactionID, maximumByteCount: Int) throws(GraphError) -> [LogRecord]? {
         try log.records(after: transactionID, maximumByteCount: maximumByteCount)
+    }
+
+    /// Whether ``records(after:maximumByteCount:)`` needs no disk.
+    package func hasRecordsInMemory(after transactionID: TransactionID) -> Bool {
+        log.state.withLock {
+            ($0.tail.first?.position.transactionID ?? $0.last.transactionID.next) <= transactionID.next
+        }
     }
 
     /// The first transaction whose entry the log still has.

@@ -141,6 +141,7 @@ extension Transaction {
                     if hasLayers {
                         seek(index, key, into: &ids)
                     } else {
+                        reads?.record(.index, id.rawValue, hash)
                         run?.forEachRun(key, hash: hash, from: chunk) { $0.append($1, to: &ids) }
                     }
                     counts.append(ids.count - before)
@@ -157,6 +158,7 @@ extension Transaction {
         into ids: inout ContiguousArray<UInt64>
     ) {
         let hash = IndexKey.hash(key)
+        if let reads, !index.keys.isEmpty { reads.record(.index, index.id.rawValue, hash) }
         var words: [(id: UInt64, isPresent: Bool)] = []
         func ask(_ layer: IndexLayer, _ transaction: UInt64) {
             layer.forEach(key, hash: hash) { node in
@@ -206,6 +208,7 @@ extension Transaction {
         _ id: SchemaRuleID, _ range: IndexRange, order: IndexOrder = .ascending, cursor: inout IndexCursor, limit: Int,
         into ids: inout ContiguousArray<UInt64>
     ) throws(GraphError) -> Bool {
+        reads?.record(range, of: id)
         if cursor.isAtEnd { return false }
         let index = try readable(id)
         if let run = index.run, cursor.last == nil, var positions = cursor.positions ?? positions(of: range, in: index)
@@ -255,6 +258,7 @@ extension Transaction {
         _ id: SchemaRuleID, _ range: IndexRange, order: IndexOrder, count: Int, keepsTiesTogether: Bool,
         isOver: () -> Bool
     ) throws(GraphError) -> (cursor: IndexCursor, count: Int, lastID: UInt64)? {
+        reads?.record(range, of: id)
         let index = try readable(id)
         var cursor = IndexCursor()
         if let run = index.run, var positions = positions(of: range, in: index) {

@@ -18,6 +18,7 @@ public final class LockManager: Sendable {
         let key: LockTable.Key
         let since: UInt64
         let deadline: UInt64
+        let cancellation: (any CancellationToken)?
     }
 
     private struct State {
@@ -31,6 +32,9 @@ public final class LockManager: Sendable {
     private let explicitCount = Atomic<Int>(0)
     /// Where this mutex and that of a stripe are both needed, this one is taken first.
     private let state = BriefMutex(State())
+    /// The sessions that defer their locks, with what SHOW TRANSACTIONS calls them.
+    private let deferring = BriefMutex<[LockSessionID: String]>([:])
+    private let hasHadDeferring = Atomic<Bool>(false)
     private let lastSession = Atomic<UInt64>(0)
     private let deadlocks = Atomic<UInt64>(0)
     private let waits = Atomic<UInt64>(0)
@@ -81,7 +85,7 @@ public final class LockManager: Sendable {
             locks[index].waiters = locks[index].waiters.map { ($0.session, now - starts[$0.session, default: now]) }
         }
         uncontended.list(into: &locks, countMaximum: countMaximum)
-        return locks
+        return locks.filter { !LockTable.Key($0.entity).isPredicate }
     }
 
     /// Makes a holder of locks for one transaction.
@@ -99,6 +103,30 @@ public final class LockManager: Sendable {
 
     /// Whether no lock is held at all.
     package var isEmpty: Bool { uncontended.isEmpty }
+
+    // MARK: Deferred locks
+
+    var hasDeferringSessions: Bool { deferring.withLock { !$0.isEmpty } }
+
+    /// Only sessions that defer their locks need protection by predicate locks. Until there is one, nobody pays for them.
+    var usesPredicateLocks: Bool { hasHadDeferring.load(ordering: .relaxed) }
+
+    /// - Parameter name: nil when the session has ended.
+    func setDeferring(_ session: LockSessionID, name: String?) {
+        deferring.withLock { $0[session] = name }
+        hasHadDeferring.store(true, ordering: .relaxed)
+    }
+
+    func isBlocked(_ key: LockTable.Key, _ mode: LockMode) -> Bool {
+        uncontended.isBlocked(key, mode) ?? state.withLock { $0.table.isBlocked(key, mode) }
+    }
+
+    /// What a session waits for; nil when it does not wait.
+    package func wait(of session: LockSessionID) -> LockWait? {
+        guard let (key, holders) = state.withLock({ $0.table.wait(of: session) }) else { return nil }
+        let names = deferring.withLock { names in holders.map { names[$0] ?? $0.description } }
+        return LockWait(resource: key.description, holders: names)
+    }
 
     // MARK: Explicit locks
 
@@ -134,7 +162,7 @@ public final class LockManager: Sendable {
     /// - Parameter held: the key is appended when the session must release it at its end and did not have it before.
     func acquire(
         _ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID, timeout: Milliseconds,
-        held: inout [LockTable.Key], makeWaker: () -> Waker
+        cancellation: (any CancellationToken)?, held: inout [LockTable.Key], makeWaker: () -> Waker
     ) -> LockTable.Outcome {
         switch uncontended.claim(key, mode, for: session) {
         case .isNew:
@@ -152,7 +180,8 @@ public final class LockManager: Sendable {
                 let (limit, overflows) = timeout.rawValue.multipliedReportingOverflow(by: 1_000_000)
                 let (deadline, overflowsToo) = now.addingReportingOverflow(limit)
                 state.waits[session] = Wait(
-                    waker: makeWaker(), key: key, since: now, deadline: overflows || overflowsToo ? .max : deadline)
+                    waker: makeWaker(), key: key, since: now, deadline: overflows || overflowsToo ? .max : deadline,
+                    cancellation: cancellation)
             }
             switch outcome {
             case .granted, .waits: if !isHeld { held.append(key) }
@@ -181,11 +210,11 @@ public final class LockManager: Sendable {
         }
     }
 
-    /// Ends all waits that have lasted too long. Sessions that wait without a thread depend on it, so call it
+    /// Ends all waits that are cancelled or late. Sessions that wait without a thread depend on it, so call it
     /// regularly. Blocked threads watch the clock themselves.
     public func expireWaits() {
         let now = monotonicNanoseconds()
-        expire(now) { $0.value.deadline <= now }
+        expire(now) { $0.value.deadline <= now || $0.value.cancellation?.cancellationError != nil }
     }
 
     /// Ends the wait of one session, if it still waits.
@@ -201,9 +230,10 @@ public final class LockManager: Sendable {
                 if granted.contains(session) { continue }
                 granted += state.table.cancelWait(session)
                 state.waits[session] = nil
-                expired.append((wait, Self.timedOut(session, wait.key.entity, now &- wait.since)))
+                let cancellation = wait.cancellation?.cancellationError
+                if cancellation == nil { timeouts.add(1, ordering: .relaxed) }
+                expired.append((wait, cancellation ?? Self.timedOut(session, wait.key, now &- wait.since)))
             }
-            timeouts.add(UInt64(expired.count), ordering: .relaxed)
             return (granted, expired)
         }
     }
@@ -230,10 +260,19 @@ public final class LockManager: Sendable {
         GraphError(.transactionClosed, "the transaction of \(session) ended while it waited for a lock")
     }
 
-    private static func timedOut(_ session: LockSessionID, _ entity: EntityID, _ nanoseconds: UInt64) -> GraphError {
+    private static func timedOut(_ session: LockSessionID, _ key: LockTable.Key, _ nanoseconds: UInt64) -> GraphError {
         GraphError(
             .lockTimeout,
-            "\(session) waited \(nanoseconds / 1_000_000) ms for the lock of \(entity), which another transaction still holds: try again"
+            "\(session) waited \(nanoseconds / 1_000_000) ms for the lock of \(key), which another transaction still holds: try again"
         )
     }
+}
+
+/// Why a transaction is blocked, in words for an operator.
+public struct LockWait: Sendable, Equatable {
+    public var resource: String
+    /// The transactions that hold the lock.
+    public var holders: [String]
+
+    package init(resource: String, holders: [String]) { (self.resource, self.holders) = (resource, holders) }
 }

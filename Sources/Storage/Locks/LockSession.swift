@@ -41,12 +41,18 @@ public final class LockSession: Sendable {
         var explicit: Set<LockTable.Key> = []
         /// The modes in which those were granted, here and by the ``LockSession/authority``.
         var granted: [LockTable.Key: LockMode] = [:]
+        /// What it has asked for in batches, here or at the master.
+        var batched = IDMap<LockBatch.Request>()
+        var cancellation: (any CancellationToken)?
+        /// Set when it defers its locks.
+        var name: String?
+        var isolation = IsolationLevel.snapshot
     }
 
     public let manager: LockManager
     public let id: LockSessionID
     public let waiting: Waiting
-    private let timeout: Milliseconds
+    package let timeout: Milliseconds
     /// Must also grant explicit locks; nil when this process is the only one.
     public let authority: (any LockAuthority)?
     private let state = Mutex(State())
@@ -64,7 +70,50 @@ public final class LockSession: Sendable {
 
     deinit {
         release()
-        state.withLock { $0.atEnd }?()
+        let (atEnd, name) = state.withLock { ($0.atEnd, $0.name) }
+        if name != nil { manager.setDeferring(id, name: nil) }
+        atEnd?()
+    }
+
+    /// Ends the session's waits, and prevents its commit.
+    package var cancellation: (any CancellationToken)? {
+        get { state.withLock { $0.cancellation } }
+        set { state.withLock { $0.cancellation = newValue } }
+    }
+
+    /// Makes transactions that begin from now on write without locks. Their owner acquires a batch after each statement.
+    ///
+    /// - Parameter name: how the session is shown to those that wait for it.
+    package func deferLocks(name: String) {
+        state.withLock { $0.name = name }
+        manager.setDeferring(id, name: name)
+    }
+
+    package var name: String? { state.withLock { $0.name } }
+    package var defersLocks: Bool { name != nil }
+
+    /// The level of the session's transaction, in all its tries.
+    package var isolation: IsolationLevel {
+        get { state.withLock { $0.isolation } }
+        set { state.withLock { $0.isolation = newValue } }
+    }
+
+    /// Returns the part of a batch that the session has not asked for before. The caller must acquire it, or release all.
+    package func register(_ batch: LockBatch) -> LockBatch {
+        var batch = batch
+        state.withLock { state in
+            // A new merged pattern depends on the relationships of a node that may be locked already.
+            let hasNewPredicate = batch.requests.contains { $0.key.isPredicate && !state.batched.contains($0.key.bits) }
+            batch.requests.removeAll { request in
+                if let known = state.batched[request.key.bits] {
+                    if known.mode == .exclusive { return true }
+                    if request.mode == known.mode { return !(hasNewPredicate && request.dependsOnRelationships) }
+                }
+                state.batched.set(request.key.bits, request)
+                return false
+            }
+        }
+        return batch
     }
 
     /// Calls `body` when the session is gone.
@@ -73,12 +122,13 @@ public final class LockSession: Sendable {
     /// Acquires a lock. Returns whether the session had to wait for it.
     ///
     /// - Throws: `.deadlock`, naming the cycle; `.lockTimeout`; and ``suspended`` when the caller does the waiting.
+    /// - Parameter way: how to wait this time; nil for ``waiting``.
     @discardableResult
-    package func acquire(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) -> Bool {
+    package func acquire(_ key: LockTable.Key, _ mode: LockMode, _ way: Waiting? = nil) throws(GraphError) -> Bool {
         var thread: BlockedThread?
         let outcome = state.withLock { state in
-            manager.acquire(key, mode, for: id, timeout: timeout, held: &state.held) {
-                if case .suspending = waiting {
+            manager.acquire(key, mode, for: id, timeout: timeout, cancellation: state.cancellation, held: &state.held) {
+                if case .suspending = way ?? waiting {
                     state.suspension = .waiting
                     return { [weak self] in self?.endWait($0) }
                 }
@@ -92,12 +142,12 @@ public final class LockSession: Sendable {
         case .deadlock(let cycle):
             throw GraphError(
                 .deadlock,
-                "\(id) cannot wait for the lock of \(key.entity), all would wait for ever: \(cycle). This transaction is to be rolled back; run it again"
+                "\(id) cannot wait for the lock of \(key), all would wait for ever: \(cycle). This transaction is to be rolled back; run it again"
             )
         case .waits:
             guard let thread else { throw Self.suspended }
             var failure: GraphError?
-            waiting.around { failure = thread.wait(timeout, expire: { manager.expireWait(of: id) }) }
+            (way ?? waiting).around { failure = thread.wait(timeout, expire: { manager.expireWait(of: id) }) }
             if let failure { throw failure }
             return true
         }
@@ -124,12 +174,14 @@ public final class LockSession: Sendable {
     /// Releases all locks. Sessions that wait for them go on.
     public func release() {
         var (held, explicit): ([LockTable.Key], Set<LockTable.Key>) = ([], [])
+        var batched = IDMap<LockBatch.Request>()
         state.withLock { state in
+            swap(&batched, &state.batched)
             swap(&held, &state.held)
             swap(&explicit, &state.explicit)
             state.granted = [:]
         }
-        if held.isEmpty && explicit.isEmpty { return }
+        if held.isEmpty && explicit.isEmpty && batched.isEmpty { return }
         authority?.release()
         manager.release(held, of: id)
         if !explicit.isEmpty { manager.forgetExplicit(explicit) }

@@ -43,7 +43,7 @@ public struct LockCycle: Sendable, Equatable, CustomStringConvertible {
     public let links: [Link]
 
     public var description: String {
-        let steps = links.map { "\($0.session) waits for \($0.waitsFor)" }
+        let steps = links.map { "\($0.session) waits for \(LockTable.Key($0.waitsFor))" }
         return steps.joined(separator: ", held by ") + ", held by \(links.first?.session.description ?? "")"
     }
 }
@@ -133,6 +133,17 @@ package struct LockTable: Sendable {
 
     func isLocked(_ key: Key) -> Bool { entries[key] != nil }
 
+    /// Whether a session that holds nothing would have to wait.
+    func isBlocked(_ key: Key, _ mode: LockMode) -> Bool {
+        entries[key].map { !$0.waiters.isEmpty || !$0.mode.allows(mode) } ?? false
+    }
+
+    /// The lock that a session waits for, and the others that hold it.
+    func wait(of session: LockSessionID) -> (key: Key, holders: [LockSessionID])? {
+        guard let key = sessions[session]?.waitsFor, let entry = entries[key] else { return nil }
+        return (key, ([entry.first] + entry.rest).filter { $0 != session })
+    }
+
     /// The mode in which a session holds a lock; nil when it does not hold it.
     package func mode(of key: Key, heldBy session: LockSessionID) -> LockMode? {
         guard let entry = entries[key], entry.isHeld(by: session) else { return nil }
@@ -166,7 +177,8 @@ package struct LockTable: Sendable {
             entries.values[index].waiters.append(Waiter(session: session, mode: mode))
         }
         sessions[session, default: Session()].waitsFor = key
-        if let cycle = findCycle(from: session) {
+        // Nobody waits for a session that holds nothing and is the last in its queue.
+        if sessions[session]?.held.isEmpty == false, let cycle = findCycle(from: session) {
             // The session was last in its part of the queue, so nobody can have been let in because of it.
             removeWaiter(session, key)
             sessions[session]?.waitsFor = nil

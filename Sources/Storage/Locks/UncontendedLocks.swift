@@ -59,6 +59,14 @@ final class UncontendedLocks: Sendable {
         }
     }
 
+    /// Whether a session that holds nothing would have to wait; nil when the lock is in the table.
+    func isBlocked(_ key: LockTable.Key, _ mode: LockMode) -> Bool? {
+        withPlaces(of: key) { places in
+            guard let place = places[key.bits] else { return false }
+            return place.map { !$0.mode.allows(mode) }
+        }
+    }
+
     /// Releases the locks of a session. Returns the keys of those that are in the table.
     func release(_ keys: [LockTable.Key], of session: LockSessionID) -> [LockTable.Key] {
         // A bit for each stripe that had only locks of this session. A large transaction mostly has many to itself.

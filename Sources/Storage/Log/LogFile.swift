@@ -21,7 +21,14 @@ struct LogFile {
     var endOffset: UInt64
     var allocatedByteCount: UInt64
 
+    /// The positions of the entries that would take long to read and verify again.
+    var largeEntries: [TransactionID: LogPosition] = [:]
+
     var firstTransactionID: TransactionID { before.transactionID.next }
+
+    mutating func note(_ position: LogPosition, byteCount: Int) {
+        if byteCount > 256 << 10 { largeEntries[position.transactionID] = position }
+    }
 
     static func name(firstTransaction: TransactionID) -> String {
         let digits = String(firstTransaction.rawValue)
@@ -157,6 +164,7 @@ struct LogFile {
                 }
                 try visit(header, rest.prefix(header.byteCount))
                 found.append(UInt64(offset))
+                note(header.position, byteCount: header.byteCount)
                 last = header.position
                 offset += header.byteCount
             } catch let error as GraphError {

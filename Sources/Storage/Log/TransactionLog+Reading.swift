@@ -119,6 +119,7 @@ extension TransactionLog {
         let index = Int(transactionID.rawValue - file.firstTransactionID.rawValue)
         guard index < offsets.count else { return nil }
         let end = index + 1 < offsets.count ? offsets[index + 1] : file.endOffset
+        if let known = file.largeEntries[transactionID] { return known }
         return try readRecord(file, from: offsets[index], to: end).position
     }
 

@@ -220,6 +220,7 @@ package final class TransactionLog: Sendable {
             let isAwaited = state.withLock { state in
                 let index = state.files.count - 1
                 state.files[index].offsets?.append(contentsOf: offsets)
+                for record in batch { state.files[index].note(record.position, byteCount: record.bytes.count) }
                 state.files[index].endOffset = newEnd
                 state.files[index].allocatedByteCount = allocated
                 state.durable = end
@@ -312,6 +313,7 @@ package final class TransactionLog: Sendable {
                 throw fail(&state, error)
             }
             state.files[index].offsets?.removeLast(offsets.count - keep)
+            state.files[index].largeEntries = state.files[index].largeEntries.filter { $0.key <= transactionID }
             state.files[index].endOffset = end
             state.files[index].allocatedByteCount = end
         }

@@ -58,6 +58,7 @@ extension Transaction {
     }
 
     private func readable(_ kind: SchemaRule.EntityKind, _ name: String) throws(GraphError) -> ManualIndex? {
+        reads?.recordAll(.namedIndexes)
         if manualIndex(kind, named: name) == nil, currentSchema.autoIndexing(kind).isEnabled,
             codeUnitsEqual(name, kind.autoIndexName)
         {
@@ -69,6 +70,7 @@ extension Transaction {
     func lookUp(
         _ index: ManualIndex, _ key: String, _ value: IndexedValue, into ids: inout ContiguousArray<UInt64>
     ) {
+        reads?.recordAll(.namedIndexes)
         layerEntries(of: index)
         let entries = committedEntries(of: index)
         ManualIndexKey.value(key, value).withUnsafeBytes { seek(entries, $0, into: &ids) }

@@ -104,6 +104,7 @@ extension Transaction {
     public func remove(
         _ entity: EntityID, fromIndex name: String, key: String? = nil, value: IndexedValue? = nil
     ) throws(GraphError) {
+        reads?.recordAll(.namedIndexes)
         try requireWritable()
         try requireFillable(entity.kind, name)
         let index = try existing(entity.kind, name)
@@ -168,7 +169,7 @@ extension Transaction {
             .indexIsReadOnly, "index `\(name)` follows properties by itself: nothing can be added or removed by hand")
     }
 
-    private func requireExists(_ entity: EntityID) throws(GraphError) {
+    func requireExists(_ entity: EntityID) throws(GraphError) {
         switch entity {
         case .node(let id):
             if hasDeleted(id) { throw GraphError(.entityDeleted, "\(entity) has been deleted in this transaction") }
@@ -215,7 +216,7 @@ extension Transaction {
             filling.layer(into: ownLayer(of: filling.index))
             place = filling.find(id, key, value)
         }
-        if place == .below { return }
+        if place == .below { return reads?.recordAll(.namedIndexes) ?? () }
         try record(.addToManualIndex(filling.index.id, entity: id, key: key, value: value.stored))
         filling.add(id, key, value)
     }

@@ -36,26 +36,38 @@ extension Transaction {
     /// Throws `.constraintViolation` when an entity has got a duplicate key since ``changeCount`` was `first`. This is
     /// an early check: the commit makes the complete one.
     package func checkUniqueness(since first: Int) throws(GraphError) {
+        // Most transactions write in one statement. Its locks and its commit then use the result of this check.
+        if first == 0, hasWrites { return checkedClaims = (changeCount, try untracked(uniquenessClaims)) }
+        var holders: ContiguousArray<UInt64> = []
+        var violation: GraphError?
+        forEachUniqueKey(since: first) { index, id, key in
+            guard violation == nil else { return }
+            holders.removeAll(keepingCapacity: true)
+            seek(index, key, into: &holders)
+            if let other = holders.first(where: { $0 != id }) { violation = self.violation(index.rule, id, other) }
+        }
+        if let violation { throw violation }
+    }
+
+    /// Calls `body` with each key of a uniqueness constraint that an entity may have got since ``changeCount`` was `first`.
+    func forEachUniqueKey(since first: Int, _ body: (IndexView, UInt64, UnsafeRawBufferPointer) -> Void) {
         guard changeCount > first else { return }
         var key: [UInt8] = []
-        var holders: ContiguousArray<UInt64> = []
-        for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
-            var violation: GraphError?
-            forEachChange(since: first, index.entity, index.token, index.keys) { id in
-                key.removeAll(keepingCapacity: true)
-                appendKey(of: id, in: index, to: &key)
-                guard violation == nil, !key.isEmpty else { return }
-                holders.removeAll(keepingCapacity: true)
-                key.withUnsafeBytes { seek(index, $0, into: &holders) }
-                if let other = holders.first(where: { $0 != id }) { violation = self.violation(index.rule, id, other) }
+        untracked {
+            for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
+                forEachChange(since: first, index.entity, index.token, index.keys) { id in
+                    key.removeAll(keepingCapacity: true)
+                    appendKey(of: id, in: index, to: &key)
+                    if !key.isEmpty { key.withUnsafeBytes { body(index, id, $0) } }
+                }
             }
-            if let violation { throw violation }
         }
     }
 
     /// The keys that this transaction adds to the indexes of uniqueness constraints. Throws `.constraintViolation` when
     /// another entity has one of them, in the snapshot or through this transaction.
     func uniquenessClaims() throws(GraphError) -> [WriteSet.Claim] {
+        if let checkedClaims, checkedClaims.changeCount == changeCount { return checkedClaims.claims }
         var claims: [WriteSet.Claim] = []
         var holders: ContiguousArray<UInt64> = []
         for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {

@@ -56,6 +56,7 @@ struct OrderedRequests: Sendable {
     subscript(id: RequestID) -> TransactionID? { ordered[id] ?? applied?[id] }
 
     mutating func record(_ id: RequestID, _ transaction: TransactionID) {
+        guard CommitTag(id) == nil else { return }
         ordered[id] = transaction
         guard ordered.count >= shortenAt else { return }
         let latest = applied?.latest ?? .zero

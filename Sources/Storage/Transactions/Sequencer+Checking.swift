@@ -11,6 +11,9 @@ extension Sequencer {
     }
 
     func check(_ writeSet: WriteSet, _ epoch: Epoch) throws(GraphError) {
+        if let tag = writeSet.requestID.flatMap(CommitTag.init), tag.epoch != epoch {
+            throw GraphError(.masterChanged, "the commit was meant for the master of \(tag.epoch): nothing was applied")
+        }
         try checkSnapshot(of: writeSet, epoch)
         try checkSchema(writeSet)
         var indexes = IndexCheck()
@@ -197,12 +200,13 @@ extension Sequencer {
         if writeSet.base < constraintChange { throw conflict("a constraint came into force", constraintChange) }
         if writeSet.base < captureChange { throw conflict("txLogEnrichment was set", captureChange) }
         for node in writeSet.namedNodes {
-            if let since = claims[.init(renaming: node)], since > writeSet.base {
+            if let since = claims[WriteSet.Claim(renaming: node).lockKey], since > writeSet.base {
                 throw conflict("a label or a key of node \(node) was changed", since)
             }
         }
         for claim in writeSet.claims {
-            if let since = claims[claim], since > writeSet.base {
+            if let since = claims[claim.lockKey], since > writeSet.base {
+                if claim == .serializable { throw conflict("the serializable commit order was extended", since) }
                 throw conflict("a value that a constraint keeps unique was taken", since)
             }
         }

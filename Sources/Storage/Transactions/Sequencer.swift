@@ -38,7 +38,7 @@ public struct Sequencer: Sendable {
     var recent = RecentChanges()
     var recentRelationships = RecentRelationships()
     /// For each key that is claimed in the index of a uniqueness constraint the transaction that claimed it last.
-    var claims: [WriteSet.Claim: TransactionID] = [:]
+    var claims: [LockTable.Key: TransactionID] = [:]
     private var requests: OrderedRequests
     var schema: Schema
     var schemaChange = TransactionID.zero
@@ -109,6 +109,20 @@ public struct Sequencer: Sendable {
         return max(changes?.newest ?? floor, floor)
     }
 
+    /// The last transaction that may have changed what these locks protect. A statement with an older snapshot is stale.
+    package func lastChange(under batch: LockBatch) -> TransactionID {
+        var last = max(floor, constraintChange)
+        for request in batch.requests {
+            if request.key.needsWholeLog { return position.transactionID }
+            if request.key.isPredicate {
+                last = max(last, claims[request.key] ?? last)
+            } else if let changes = recent.find(request.key.entity.number, isNode: request.key.entity.kind == .node) {
+                last = max(last, request.dependsOnRelationships ? changes.newest : changes.deleted)
+            }
+        }
+        return last
+    }
+
     /// Forgets all requests, so that repeated ones count as new. Only for tests that break this rule on purpose.
     package mutating func forgetRequests() { requests.forget() }
 
@@ -155,8 +169,11 @@ public struct Sequencer: Sendable {
     }
 
     /// The same. It also returns the commands of the entry if these are the very ones that it has decoded.
-    mutating func order(
-        _ writeSetBytes: [UInt8], epoch: Epoch, commitPoint: TransactionID, wallClockMilliseconds: Int64
+    ///
+    /// - Parameter lockHolder: a store whose locks the write set must respect, because it was made without them.
+    package mutating func order(
+        _ writeSetBytes: [UInt8], epoch: Epoch, commitPoint: TransactionID, wallClockMilliseconds: Int64,
+        respecting lockHolder: Store? = nil
     ) throws(GraphError) -> (record: LogRecord, commands: [Command]?) {
         let writeSet: WriteSet
         do throws(MalformedBytes) { writeSet = try WriteSet(decoding: writeSetBytes) } catch {
@@ -164,6 +181,7 @@ public struct Sequencer: Sendable {
         }
         if let id = writeSet.requestID, let first = requests[id] { throw .committedBefore(id, in: first) }
         try check(writeSet, epoch)
+        try lockHolder?.requireUnlocked(writeSet)
         var writer = ByteWriter(reservingByteCount: writeSetBytes.count)
         var commandCount = writeSet.commands.count
         let transaction = position.transactionID.next
@@ -212,7 +230,7 @@ public struct Sequencer: Sendable {
             if let entity = claim.touchedEntity {
                 recent.record(entity.id, isNode: entity.isNode, .changed, transaction)
             } else {
-                claims[claim] = transaction
+                claims[claim.lockKey] = transaction
             }
             touchedCount += 1
         }

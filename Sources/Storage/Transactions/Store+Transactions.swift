@@ -25,6 +25,11 @@ public struct WriteOptions {
     public var requestID: RequestID?
     /// The member that runs the transaction, for captured changes; empty outside a cluster.
     package var serverName = ""
+    /// Whether the transaction records what it reads, so that its snapshot can be refreshed.
+    package var tracksReads = false
+    /// The size at which that record gets coarser. A word takes about 32 bytes, and holds up to 64 neighbouring ids.
+    package var readSetWordCountMaximum = 1 << 17
+    package var isSerializable = false
     /// Called on the transaction's thread when the reserve is empty. It gets the numbers of ids for nodes and
     /// relationships that are needed, and may block. With nil the transaction ends instead and must be run again; see
     /// ``Transaction/missingIDs``.
@@ -63,6 +68,11 @@ public final class LocalCommitter: Sendable {
             ($0.reserveNodeIDs(UInt64(nodes)), $0.reserveRelationshipIDs(UInt64(relationships)))
         }
         reserve.add(nodes: nodeIDs, relationships: relationshipIDs, epoch: epoch)
+    }
+
+    /// See ``Sequencer/lastChange(under:)``.
+    package func lastChange(under batch: LockBatch) -> TransactionID {
+        sequencer.withLock { $0.lastChange(under: batch) }
     }
 
     /// Orders a write set and appends it to the log. `done` is called on the log thread once the transaction is durable

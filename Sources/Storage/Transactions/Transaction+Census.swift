@@ -38,6 +38,8 @@ extension Transaction {
     /// - Parameter token: the label or type; nil for all entities.
     package func takeCensus(_ token: TokenID?, areNodes: Bool, cursor: inout UInt64, into census: inout Census) -> Bool
     {
+        reads?.recordScan(token, ofNodes: areNodes)
+        if areNodes { reads?.recordAll(.labels) }
         let (start, last) = (cursor, areNodes ? nodeIDEnd : relationshipIDEnd)
         let bound = min(last, start + Census.idCountMaximum)
         let end = areNodes ? base.endOfNodeRange(start, upTo: bound) : base.endOfRelationshipRange(start, upTo: bound)

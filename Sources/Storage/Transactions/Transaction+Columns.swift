@@ -56,7 +56,7 @@ extension Transaction {
             decodedColumns.countChanged(count, of: key, limit: 2 * changedCount)
         else { return }
         let column = DecodedColumn(count: Int(state.nextNodeID), step: 1024, isCurrent: true) { range, vector in
-            read(key, of: ContiguousArray(range), areNodes: true, into: vector)
+            untracked { read(key, of: ContiguousArray(range), areNodes: true, into: vector) }
         }
         if let column { decodedColumns.replace(key, by: column) }
     }
@@ -96,6 +96,7 @@ extension Transaction {
 
     /// Replaces `keys` by those of the properties of a node or relationship, sorted. It reads no value from a segment.
     package func readKeys(of id: UInt64, isNode: Bool, into keys: inout [TokenID]) {
+        reads?.record(isNode ? .nodeProperty : .relationshipProperty, nil, id)
         keys.removeAll(keepingCapacity: true)
         let hasDraft = !isReadOnly && (isNode ? writes?.nodes[id] != nil : writes?.relationships[id] != nil)
         if !hasDraft, id < VirtualEntities.idMinimum, let (set, slot) = view.columns(of: id, isNode: isNode, at: at) {
@@ -119,6 +120,7 @@ extension Transaction {
     /// Reads a code for the labels of many nodes, or for the type of many relationships. Entities with the same code have
     /// the same labels or type, within one snapshot. The code -1 says nothing. Only for read transactions.
     package func readKinds(of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) {
+        reads?.record(areNodes ? .labels : .relationship, nil, ids)
         vector.begin(.integer, count: ids.count)
         let words = vector.cells.words
         if areNodes { return readLabelCodes(of: ids, into: words) }
@@ -166,6 +168,7 @@ extension Transaction {
         _ gathering: ColumnGathering, _ ids: UnsafeBufferPointer<UInt64>, into vector: Vector,
         whereChanged: (Int) -> Void
     ) -> Bool {
+        reads?.record(gathering.isOfNodes ? .nodeProperty : .relationshipProperty, gathering.key, ids)
         let (range, areNodes) = (ids.asRange, gathering.isOfNodes)
         var decoded: DecodedColumn?
         if let range {

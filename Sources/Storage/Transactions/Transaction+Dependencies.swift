@@ -33,7 +33,12 @@ extension Transaction {
     /// use such writes as locks.
     package func touch(_ entity: EntityID) throws(GraphError) {
         try requireWritable()
-        guard writes?.touched.count ?? 0 < Self.touchedCountMaximum else { return }
+        if writes?.touched.count ?? 0 < Self.touchedCountMaximum { try lockAsIfChanged(entity) }
+    }
+
+    /// The same for any number of entities.
+    package func lockAsIfChanged(_ entity: EntityID) throws(GraphError) {
+        try requireWritable()
         switch entity {
         case .node(let id):
             guard view.nodeExists(id.rawValue, at: at) else { return }
@@ -52,6 +57,9 @@ extension WriteSet.Claim {
     private static let touchedNode: UInt32 = 0xFFFF_FFF0
     private static let touchedRelationship: UInt32 = 0xFFFF_FFF1
     private static let merged: UInt32 = 0xFFFF_FFF8
+
+    /// Every serializable transaction claims this key. So none is ordered between the validation and the commit of another.
+    static let serializable = Self(rule: SchemaRuleID(0xFFFF_FFF2), keyHash: 0)
 
     fileprivate init(merging id: RelationshipID, _ binding: MergeBinding) {
         self.init(rule: SchemaRuleID(Self.merged | binding.rawValue), keyHash: id.rawValue)

@@ -13,6 +13,7 @@ extension Transaction {
 
     /// Tells for each node whether it has a label. The id `UInt64.max` gives null.
     package func test(_ label: TokenID, of nodes: ContiguousArray<UInt64>, into vector: Vector) {
+        reads?.record(.labels, label, nodes)
         vector.begin(.boolean, count: nodes.count)
         let (cells, base) = (vector.cells, base)
         // The answers for some label sets: the range and the number of the set, with the answer as the lowest bit.

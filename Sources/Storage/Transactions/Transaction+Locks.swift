@@ -90,10 +90,18 @@ extension Transaction {
         }
     }
 
+    /// Locks the unique values and merged patterns of a write set, so that it does not overtake an open transaction.
+    func lockPredicates(of writeSet: WriteSet) throws(GraphError) {
+        guard !defersLocks, !writeSet.claims.isEmpty, locks?.manager.usesPredicateLocks == true else { return }
+        var derivation = LockDerivation(over: state)
+        derivation.addClaims(writeSet.claims[...], writeSet.commands[...])
+        for request in derivation.requests where request.key.isPredicate { try acquire(request.key, request.mode) }
+    }
+
     /// Acquires a lock. Returns whether that took a wait, in which another transaction may have changed the entity.
     @discardableResult
     private func acquire(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) -> Bool {
-        guard let locks else { return false }
+        guard let locks, !defersLocks else { return false }
         do throws(GraphError) { return try locks.acquire(key, mode) } catch {
             markForRollback(error)
             throw error

@@ -6,6 +6,7 @@ extension Transaction {
     public func expand(
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>
     ) {
+        reads?.recordExpansion(node, direction, types)
         if !hasOwnAdjacency {
             if direction != .both,
                 let run = view.run(
@@ -28,6 +29,7 @@ extension Transaction {
         _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID],
         neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
     ) {
+        reads?.recordExpansion(nodes, direction, types)
         guard !hasOwnAdjacency, direction != .both else {
             for node in nodes {
                 let before = neighbours.count
@@ -65,6 +67,7 @@ extension Transaction {
     public func expandDistinct(
         _ from: borrowing NodeSet, _ direction: Direction, types: [TokenID], into: inout NodeSet
     ) {
+        if let reads { from.withNodes { reads.recordExpansion($0, direction, types) } }
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
         guard !hasOwnAdjacency, direction != .both else {
@@ -98,6 +101,7 @@ extension Transaction {
         _ from: borrowing NodeSet, _ places: Range<Int>, _ direction: Direction, types: [TokenID],
         into: inout NodeSet, ends: inout ContiguousArray<Int>
     ) {
+        if let reads { from.withNodes { reads.recordExpansion($0[places], direction, types) } }
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
         guard !hasOwnAdjacency, direction != .both, !hasChangedAdjacency else {
@@ -132,6 +136,7 @@ extension Transaction {
         within nodes: inout NodeSet, _ places: Range<Int>, _ direction: Direction, types: [TokenID],
         ends: inout ContiguousArray<Int>
     ) {
+        if let reads { nodes.withNodes { reads.recordExpansion($0[places], direction, types) } }
         nodes.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
         guard !hasOwnAdjacency, direction != .both else {

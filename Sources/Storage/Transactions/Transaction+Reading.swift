@@ -4,24 +4,37 @@ extension Transaction {
     // MARK: Counts
 
     /// The number of nodes. O(1).
-    public func nodeCount() -> Int { state.counts.nodes + (writes?.nodeCountChange ?? 0) }
+    public func nodeCount() -> Int {
+        reads?.recordScan(nil, ofNodes: true)
+        return estimatedNodeCount
+    }
 
     /// The number of nodes with a label. O(1).
     public func nodeCount(label: TokenID) -> Int {
-        state.counts.nodes(label: label) + (writes?.labelChanges[UInt64(label)]?.count ?? 0)
+        reads?.recordScan(label, ofNodes: true)
+        return state.counts.nodes(label: label) + (writes?.labelChanges[UInt64(label)]?.count ?? 0)
     }
 
     /// The number of relationships. O(1).
-    public func relationshipCount() -> Int { state.counts.relationships + (writes?.relationshipCountChange ?? 0) }
+    public func relationshipCount() -> Int {
+        reads?.recordScan(nil, ofNodes: false)
+        return estimatedRelationshipCount
+    }
 
     /// The number of relationships of a type. O(1).
     public func relationshipCount(type: TokenID) -> Int {
-        state.counts.relationships(type: type) + (writes?.typeCountChanges[UInt64(type)] ?? 0)
+        reads?.recordScan(type, ofNodes: false)
+        return state.counts.relationships(type: type) + (writes?.typeCountChanges[UInt64(type)] ?? 0)
     }
+
+    /// For choosing an algorithm: it does not count as a read.
+    package var estimatedNodeCount: Int { state.counts.nodes + (writes?.nodeCountChange ?? 0) }
+    package var estimatedRelationshipCount: Int { state.counts.relationships + (writes?.relationshipCountChange ?? 0) }
 
     // MARK: Nodes
 
     public func nodeExists(_ id: NodeID) -> Bool {
+        reads?.record(.node, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id) != nil }
         if !isReadOnly, let exists = writes?.nodes.read(id.rawValue, { $0.exists }) { return exists }
         return view.nodeExists(id.rawValue, at: at)
@@ -29,12 +42,14 @@ extension Transaction {
 
     /// The labels of a node; none when it does not exist.
     public func labels(of id: NodeID) -> [TokenID] {
+        reads?.record(.labels, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.labels ?? [] }
         if !isReadOnly, let labels = writes?.nodes.read(id.rawValue, { $0.labels }) { return labels }
         return view.labels(ofNode: id.rawValue, at: at)
     }
 
     public func hasLabel(_ label: TokenID, _ id: NodeID) -> Bool {
+        reads?.record(.labels, label, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return labels(of: id).contains(label) }
         if !isReadOnly, let has = writes?.nodes.read(id.rawValue, { $0.labels.contains(label) }) { return has }
         return view.hasLabel(label, id.rawValue, at: at)
@@ -42,6 +57,7 @@ extension Transaction {
 
     /// A property of a node; nil when the property is not set or the node does not exist.
     public func property(_ key: TokenID, ofNode id: NodeID) -> Value? {
+        reads?.record(.nodeProperty, key, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualNode(id)?.properties.first { $0.key == key }?.value
         }
@@ -52,6 +68,7 @@ extension Transaction {
 
     /// All properties of a node, sorted by key.
     public func properties(ofNode id: NodeID) -> [(key: TokenID, value: Value)] {
+        reads?.record(.nodeProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.properties ?? [] }
         let draft = isReadOnly ? nil : writes?.nodes[id.rawValue].map { whole($0, id.rawValue).properties }
         let properties = draft ?? view.properties(ofNode: id.rawValue, at: at)
@@ -62,12 +79,14 @@ extension Transaction {
 
     /// The type and the two nodes of a relationship; nil when it does not exist.
     public func relationship(_ id: RelationshipID) -> RelationshipRecord? {
+        reads?.record(.relationship, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.record }
         if !isReadOnly, let draft = writes?.relationships[id.rawValue] { return draft.exists ? draft.record : nil }
         return view.relationship(id.rawValue, at: at)
     }
 
     public func property(_ key: TokenID, ofRelationship id: RelationshipID) -> Value? {
+        reads?.record(.relationshipProperty, key, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualRelationship(id)?.properties.first { $0.key == key }?.value
         }
@@ -78,6 +97,7 @@ extension Transaction {
 
     /// All properties of a relationship, sorted by key.
     public func properties(ofRelationship id: RelationshipID) -> [(key: TokenID, value: Value)] {
+        reads?.record(.relationshipProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.properties ?? [] }
         let draft = isReadOnly ? nil : writes?.relationships[id.rawValue].map { whole($0).properties }
         let properties = draft ?? view.properties(ofRelationship: id.rawValue, at: at)
@@ -104,6 +124,7 @@ extension Transaction {
         neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>,
         counts: inout ContiguousArray<Int>
     ) {
+        reads?.recordExpansion(nodes, direction, types)
         var (source, pending) = (UnsafePointer<Adjacency>?.none, 0..<0)
         func copyPending() {
             source?.pointee.append(pending, to: &neighbours)
@@ -136,6 +157,7 @@ extension Transaction {
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>,
         relationships: inout ContiguousArray<UInt64>
     ) {
+        reads?.recordExpansion(node, direction, types)
         if let (adjacency, entries) = storedRun(node.rawValue, direction, types) {
             adjacency.pointee.append(entries, to: &neighbours)
             return adjacency.pointee.relationshipIDs.append(entries, to: &relationships)
@@ -174,6 +196,7 @@ extension Transaction {
     /// depends on the changes at the node, not on its degree. Only `.both` reads all neighbours, to find such
     /// relationships.
     public func degree(_ node: NodeID, _ direction: Direction, types: [TokenID]) -> Int {
+        reads?.recordExpansion(node, direction, types)
         if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
         let isChanged =
             hasOwnAdjacency
@@ -189,6 +212,7 @@ extension Transaction {
     package func degrees(
         of nodes: ContiguousArray<UInt64>, _ direction: Direction, types: [TokenID], into vector: Vector
     ) {
+        reads?.recordExpansion(nodes, direction, types)
         vector.begin(.integer, count: nodes.count)
         let cells = vector.cells
         func ask(_ row: Int) {

@@ -17,6 +17,7 @@ extension Transaction {
     package func scanNodes(
         label: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
+        reads?.recordScan(label, ofNodes: true)
         let drafts = ownChanges(ofLabel: label) ?? IDGroups()
         let end = min(bound, max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0))
         var found = FoundIDs(limit: limit)
@@ -51,6 +52,7 @@ extension Transaction {
     package func scanRelationships(
         type: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
+        reads?.recordScan(type, ofNodes: false)
         let drafts = isReadOnly ? IDGroups() : writes?.relationships.groups ?? IDGroups()
         let end = min(bound, max(state.nextRelationshipID, isReadOnly ? 0 : writes?.createdRelationshipsEnd ?? 0))
         var found = FoundIDs(limit: limit)

@@ -56,7 +56,7 @@ extension Transaction {
     }
 
     /// The place of a node's draft. The first call for a node locks it. Throws when the node does not exist.
-    private func nodeDraft(_ id: NodeID) throws(GraphError) -> Int {
+    func nodeDraft(_ id: NodeID) throws(GraphError) -> Int {
         try requireWritable()
         if let place = writes?.nodes.place(of: id.rawValue) {
             if writes?.nodes[at: place].exists ?? false { return place }
@@ -70,7 +70,7 @@ extension Transaction {
         return writes?.nodes.add(id.rawValue, .init(exists: true, labels: labels, properties: [], isPartial: true)) ?? 0
     }
 
-    private func relationshipDraft(_ id: RelationshipID) throws(GraphError) -> Int {
+    func relationshipDraft(_ id: RelationshipID) throws(GraphError) -> Int {
         try requireWritable()
         if let place = writes?.relationships.place(of: id.rawValue) {
             if writes?.relationships[at: place].exists ?? false { return place }
@@ -98,13 +98,17 @@ extension Transaction {
         }
         let stored = try numbered(properties)
         let id = try takeNodeID()
-        try record(.createNode(id, labels: labelNumbers, properties: stored))
-        writes?.nodes.add(id, .init(exists: true, labels: labelNumbers, properties: stored))
-        writes?.recordCreation(ofNode: id)
-        writes?.nodeCountChange += 1
-        for label in labelNumbers { writes?.recordChange(of: label, id, by: 1) }
+        try insertNode(id, labelNumbers, stored)
         if followsProperties { try follow(.node, id, stored) }
         return NodeID(id)
+    }
+
+    func insertNode(_ id: UInt64, _ labels: [TokenID], _ properties: [Property]) throws(GraphError) {
+        try record(.createNode(id, labels: labels, properties: properties))
+        writes?.nodes.add(id, .init(exists: true, labels: labels, properties: properties))
+        writes?.recordCreation(ofNode: id)
+        writes?.nodeCountChange += 1
+        for label in labels { writes?.recordChange(of: label, id, by: 1) }
     }
 
     /// Deletes a node. At the commit it must not have any relationships left.
@@ -182,7 +186,7 @@ extension Transaction {
     // MARK: Relationships
 
     /// Makes sure that a node exists, and locks it so that it stays until the commit.
-    private func requireAttachable(_ node: NodeID) throws(GraphError) {
+    func requireAttachable(_ node: NodeID) throws(GraphError) {
         if let place = writes?.nodes.place(of: node.rawValue) {
             if writes?.nodes[at: place].exists ?? false { return }
             throw GraphError(.entityDeleted, "Node \(node.rawValue) has been deleted in this transaction")
@@ -203,6 +207,14 @@ extension Transaction {
         let typeNumber = try number(.relationshipType, type)
         let stored = try numbered(properties)
         let id = try takeRelationshipID()
+        try insertRelationship(id, typeNumber, start, end, stored)
+        if followsProperties { try follow(.relationship, id, stored) }
+        return RelationshipID(id)
+    }
+
+    func insertRelationship(
+        _ id: UInt64, _ typeNumber: TokenID, _ start: NodeID, _ end: NodeID, _ stored: [Property]
+    ) throws(GraphError) {
         try record(
             .createRelationship(
                 id, type: typeNumber, start: start.rawValue, end: end.rawValue, properties: stored))
@@ -218,8 +230,6 @@ extension Transaction {
         writes?.recordCreation(ofRelationship: id)
         writes?.relationshipCountChange += 1
         writes?.typeCountChanges[UInt64(typeNumber), default: 0] += 1
-        if followsProperties { try follow(.relationship, id, stored) }
-        return RelationshipID(id)
     }
 
     public func deleteRelationship(_ id: RelationshipID) throws(GraphError) {

@@ -32,6 +32,12 @@ public final class Transaction {
     private let reserve: IDReserve?
     /// The session for the locks of writes. nil when the transaction must not wait, as in simulations.
     package let locks: LockSession?
+    /// Whether writes take no locks, because the owner acquires them after each statement.
+    package let defersLocks: Bool
+    /// nil unless the snapshot may advance and earlier reads must still hold then.
+    let reads: ReadTracker?
+    /// Ends the planning of the running statement.
+    package var cancellation: (any CancellationToken)?
     /// The store. After waiting for a lock, the transaction looks there for changes of others.
     private(set) weak var store: Store?
     private let options: WriteOptions
@@ -50,6 +56,8 @@ public final class Transaction {
     /// What exists only in results.
     var virtual = VirtualEntities()
     var decodedColumns = DecodedColumns()
+    /// The unique keys of the first so many changes, which have passed the check.
+    var checkedClaims: (changeCount: Int, claims: [WriteSet.Claim])?
     /// Reused for the keys of index look-ups.
     private var scratch: [UInt8] = []
 
@@ -63,11 +71,18 @@ public final class Transaction {
         hasChangedNodes = state.view.hasNodes
         reserve = nil
         locks = nil
+        (defersLocks, reads) = (false, nil)
         options = WriteOptions()
         ownerThread = 0
     }
 
-    init(writing state: AppliedState, of store: Store, reserve: IDReserve, locks: LockSession?, options: WriteOptions) {
+    init(
+        writing state: AppliedState, of store: Store?, reserve: IDReserve?, locks: LockSession?, options: WriteOptions,
+        reads: ReadTracker? = nil
+    ) {
+        defersLocks = locks?.defersLocks ?? false
+        self.reads =
+            reads ?? (options.tracksReads ? ReadTracker(wordCountMaximum: options.readSetWordCountMaximum) : nil)
         self.state = state
         view = state.view
         base = state.view.base
@@ -83,6 +98,18 @@ public final class Transaction {
         writes = Writes()
         if state.capture.isOn { startMilliseconds = wallClockMilliseconds() }
     }
+
+    /// The same transaction on another snapshot, without its writes.
+    convenience init(continuing old: Transaction, on state: AppliedState) {
+        self.init(
+            writing: state, of: old.store, reserve: old.reserve, locks: old.locks, options: old.options,
+            reads: old.reads)
+        (usedPrivilege, author, virtual) = (old.usedPrivilege, old.author, old.virtual)
+        if old.startMilliseconds != 0 { startMilliseconds = old.startMilliseconds }
+    }
+
+    /// Whether the store has applied a later transaction than this one sees.
+    package var hasOldSnapshot: Bool { store.map { $0.applied.transactionID.rawValue > at } ?? false }
 
     /// The last transaction that this one sees.
     public var snapshotTransactionID: TransactionID { TransactionID(at) }
@@ -120,14 +147,24 @@ public final class Transaction {
             }
         }
         try checkExistence()
-        let claims = try uniquenessClaims()
+        var claims = try untracked(uniquenessClaims)
+        if options.isSerializable { claims.append(.serializable) }
         var writeSet = WriteSet(
             base: state.position, idEpoch: writes.idEpoch, newNames: writes.newNames, commands: writes.commands,
             claims: claims + writes.claims, requestID: options.requestID
         )
+        try lockPredicates(of: writeSet)
         if captureMode != .off { try capture(&writeSet) }
         isClosed = true
-        return writeSet.encode()
+        let bytes = writeSet.encode()
+        // The entry also has a header and the new names.
+        guard bytes.count <= LogEntryHeader.maximumByteCount - 1 << 24 else {
+            throw GraphError(
+                .transactionTooLarge,
+                "the changes of this transaction take \(bytes.count) bytes, too many for a log entry: split the work into several transactions"
+            )
+        }
+        return bytes
     }
 
     /// Adds what readers of changes need. It counts towards the limit of the write set.
@@ -136,7 +173,10 @@ public final class Transaction {
         guard recorder.changesEntities else { return }
         let note = recorder.command(
             ChangeOrigin(author, server: options.serverName, startMilliseconds: startMilliseconds))
+        // The commit may be tried again.
+        let byteCount = writes?.byteCount ?? 0
         try count(note)
+        writes?.byteCount = byteCount
         writeSet.changeNote = note
         writeSet.namedNodes = recorder.namedNodes
         writeSet.claims += recorder.renamedNodes.map(WriteSet.Claim.init(renaming:))
@@ -253,7 +293,12 @@ public final class Transaction {
 
     /// The number of a name. nil when neither the store nor this transaction has used the name.
     public func token(_ kind: TokenKind, _ name: String) -> TokenID? {
-        isReadOnly ? state.tokens.token(kind, name) : writes?.knownNumber(kind, name, state.tokens)
+        if isReadOnly { return state.tokens.token(kind, name) }
+        let token = writes?.knownNumber(kind, name, state.tokens)
+        if let reads, (token ?? .max) & Command.provisionalBit != 0 {
+            reads.record(.unknownName, TokenID(kind.rawValue), name.stableHash)
+        }
+        return token
     }
 
     /// The name for a number that this transaction returned.
@@ -273,6 +318,7 @@ public final class Transaction {
 
     /// All names of this kind, in the order of their first use.
     public func names(_ kind: TokenKind) -> [String] {
+        reads?.recordAll(.unknownName, TokenID(kind.rawValue))
         let known = (0..<state.tokens.count(kind)).compactMap { state.tokens.name(kind, TokenID($0)) }
         return known + (writes?.newNames.filter { $0.kind == kind }.map(\.name) ?? [])
     }

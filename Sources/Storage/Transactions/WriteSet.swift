@@ -113,6 +113,17 @@ package struct WriteSet: Sendable {
         return try? RequestID(&reader)
     }
 
+    /// Adds a tag to a write set that has no request id.
+    package static func tagged(_ bytes: [UInt8], with tag: CommitTag) -> [UInt8] {
+        guard let version = bytes.first, version >= formatVersionWithoutRequest else { return bytes }
+        var writer = ByteWriter(reservingByteCount: bytes.count + 40)
+        writer.write(max(version, formatVersionWithRequest))
+        writer.write(string: tag.text)
+        // Later versions have an empty string there.
+        writer.write(raw: bytes.dropFirst(version == formatVersionWithoutRequest ? 1 : 5))
+        return writer.bytes
+    }
+
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
         bytes.first == formatVersion ? .capturedChanges : bytes.first == formatVersionWithUsers ? .users : .graph
