@@ -116,10 +116,7 @@ extension ClusterMember {
         let result = await withCheckedContinuation {
             (continuation: CheckedContinuation<Result<TransactionID, GraphError>, Never>) in
             let accepted = enqueue { engine, now in
-                continuation.resume(
-                    returning: Result { () throws(GraphError) -> TransactionID in
-                        try engine.compareGraphs(now: now).transactionID
-                    })
+                engine.compareGraphs(now: now) { continuation.resume(returning: $0.map(\.transactionID)) }
             }
             if !accepted { continuation.resume(returning: .failure(Self.closed)) }
         }

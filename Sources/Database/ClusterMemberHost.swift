@@ -16,6 +16,8 @@ final class ClusterMemberHost: MemberHost {
     var storeChanged: (@Sendable (Store?) -> Void)?
     let summer: GraphSummer
     let meter: FetchMeter
+    /// For validating, applying, and the frames of two slaves at the same time.
+    let bulkWorkers = WorkerPool(threadCount: 4, niceness: 5)
     private var current: Store?
     private let branchedDataPolicy: BranchedDataPolicy
     /// What the store on disk is, from the moment that it turned out to be branched until it is set aside.
@@ -57,6 +59,7 @@ final class ClusterMemberHost: MemberHost {
 
     func send(_ frame: [UInt8], to address: String) { network.send(frame, to: address) }
     var resume: @Sendable (@escaping ClusterMember.Job) -> Void { { [enqueue] work in enqueue?(work) } }
+    func offload(_ work: @escaping @Sendable () -> Void) { bulkWorkers.submit(work) }
     func entryTimestamp() -> Int64 { wallClockMilliseconds() }
     func note(_ level: NoteLevel, _ line: String) { noteLine(level, line) }
     func impossible(_ what: String) { noteLine(.error, "FAULT in Martlet itself, please report it: \(what)") }

@@ -82,6 +82,12 @@ public final class WorkerPool: Sendable {
         return try result.get()
     }
 
+    /// Runs a job whose caller bounds the number of them.
+    func submit(_ job: @escaping @Sendable () -> Void) {
+        queue.withLock { if !$0.isClosed { $0.append(job) } }
+        queue.signalOne()
+    }
+
     /// Runs a query within a job. When it turns out to be long another thread takes the job's place beside it, up to a
     /// number of them: short queries do not wait for long ones, they share the cores with them.
     func attending<R>(
@@ -134,8 +140,10 @@ public final class WorkerPool: Sendable {
     }
 
     private func addThread(_ change: (inout JobQueue) -> Void) {
+        var hasJobs = false
         let wantedCount = queue.withLock { queue in
             change(&queue)
+            hasJobs = queue.waitingCount > 0
             return threadCount + min(queue.longCount, Self.longCountMaximum)
                 + min(queue.blockedCount, Self.blockedCountMaximum)
         }
@@ -147,7 +155,7 @@ public final class WorkerPool: Sendable {
                 threads.append(spare)
             }
         }
-        queue.signalOne()
+        if hasJobs { queue.signalOne() }
     }
 
     /// Lets what is queued finish and ends the threads.

@@ -23,6 +23,7 @@ struct CommitWaiters {
     struct Forwarded {
         let completion: Completion
         let deadline: Instant
+        var inquiry: CommitInquiry?
     }
     /// A request that waits for a mastership to begin.
     struct Held {
@@ -33,6 +34,8 @@ struct CommitWaiters {
     struct Applied {
         let transactionID: TransactionID
         let deadline: Instant
+        /// Whether the deadline is one of the ``TimeoutClock``, and not a client's.
+        var isOfCommit = false
         let completion: @Sendable (Bool) -> Void
     }
 
@@ -45,6 +48,8 @@ struct CommitWaiters {
     var pulls: [UInt64: (done: @Sendable (Bool) -> Void, deadline: Instant)] = [:]
     var held: [Held] = []
     var applied: [Applied] = []
+    /// Whether any forwarded commit may be in doubt.
+    var hasDoubts = false
     private var lastID: UInt64
 
     /// - Parameter firstID: differs per start of the process, so that the master never takes a new request for an old one.
@@ -53,6 +58,13 @@ struct CommitWaiters {
     mutating func makeID() -> UInt64 {
         lastID &+= 1
         return lastID
+    }
+
+    /// Lets the log decide a forwarded commit. Returns false when it cannot.
+    mutating func doubt(_ id: UInt64) -> Bool {
+        guard let inquiry = forwarded[id]?.inquiry else { return false }
+        (inquiry.isInDoubt, hasDoubts) = (true, true)
+        return true
     }
 
     /// Whether clients have still to be told of a transaction, or of an earlier one.

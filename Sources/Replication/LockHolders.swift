@@ -1,7 +1,7 @@
 internal import GraphModel
 internal import Storage
 
-/// What a master holds for transactions of other members: their explicit locks, and write sets that wait for those of
+/// What a master holds for transactions of other members: their locks, and write sets that wait for those of
 /// others. All of it is in the lock table of its store, so that everybody's deadlocks are seen.
 struct LockHolders {
     /// A transaction or a request, as its member numbers them.
@@ -21,7 +21,9 @@ struct LockHolders {
     }
     struct Wait {
         let id: UInt64
-        let entity: EntityID
+        let request: ReplicationMessage.LockRequest
+        /// How many locks of a batch the transaction has, once this wait has ended.
+        var acquiredCount = 0
         let deadline: Instant
     }
 
@@ -29,8 +31,8 @@ struct LockHolders {
     struct Commit {
         let writeSet: [UInt8]
         let session: LockSession
-        /// The session is a transaction's with explicit locks, which go with the transaction.
-        let isOfHolder: Bool
+        /// Set when the session is that of a transaction with locks, which go with the transaction.
+        let holder: Key?
         let needed: [(key: LockTable.Key, mode: LockMode)]
         var next = 0
         var hasWaited = false
@@ -48,7 +50,7 @@ struct LockHolders {
     static let checkInterval: Milliseconds = 1000
 
     mutating func commitEnded(_ key: Key) {
-        guard let commit = commits.removeValue(forKey: key), !commit.isOfHolder else { return }
+        guard let commit = commits.removeValue(forKey: key), commit.holder == nil else { return }
         commit.session.release()
     }
 }

@@ -1,10 +1,12 @@
 internal import GraphModel
+internal import Storage
 
-/// What a member asked its master for on behalf of its own transactions' explicit locks.
+/// What a member asked its master for on behalf of its own transactions.
 struct LockRequests {
     struct Pending {
         let request: ReplicationMessage.LockRequest
-        let completion: @Sendable (GraphError?) -> Void
+        let completion: @Sendable (Result<TransactionID, GraphError>) -> Void
+        let onWait: @Sendable (LockWait) -> Void
         let deadline: Instant
         var sentAt: Instant
     }

@@ -68,7 +68,8 @@ extension MemberCore {
         withMaster { core, master in
             guard var handover = master.handover, !handover.isProposed, master.proposal == nil else { return }
             let last = log.last
-            guard core.mayNameSuccessor(master, log) else { return }
+            guard core.mayNameSuccessor(master, log), !core.backlog.isSequencing, core.backlog.appliedThrough == nil
+            else { return }
             let ready = core.answering(master, now).filter { core.hasEverything($0, master, last) }
             guard let next = handover.target.map({ ready.contains($0) ? $0 : nil }) ?? ready.max() else { return }
             guard let withdrawnAt = handover.withdrawnAt, now.milliseconds(since: withdrawnAt) >= Self.withdrawalTime

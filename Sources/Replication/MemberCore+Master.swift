@@ -114,6 +114,7 @@ extension MemberCore {
             peer.isPolling && !master.isPushedTo(id, now: now, options) ? peer.demandedThrough : log.last.transactionID
         if stream.sentThrough >= wanted, peer.entriesDueAt != nil { master.peers[id]?.entriesDueAt = nil }
         if stream.sentThrough < wanted, stream.inFlightByteCount < options.windowByteCount,
+            !backlog.shippingTargets.contains(id),
             !holdsBack(wanted.rawValue - stream.sentThrough.rawValue, from: id, stream, &master, now)
         {
             master.peers[id]?.entriesDueAt = nil
@@ -149,6 +150,16 @@ extension MemberCore {
         let dueAt = min(state.entriesDueAt ?? limit, limit)
         if dueAt != state.entriesDueAt { master.peers[peer]?.entriesDueAt = dueAt }
         return now < dueAt
+    }
+
+    func sentThrough(to member: MemberID) -> TransactionID? { stream(to: member)?.sentThrough }
+    func inFlightByteCount(to member: MemberID) -> Int { stream(to: member)?.inFlightByteCount ?? 0 }
+
+    private func stream(to member: MemberID) -> Peer.Stream? {
+        guard case .master(let master) = role, case .streaming(let stream)? = master.peers[member]?.progress else {
+            return nil
+        }
+        return stream
     }
 
     mutating func shipped(_ member: MemberID, _ through: TransactionID, _ byteCount: Int) {
@@ -247,8 +258,9 @@ extension MemberCore {
     mutating func applyCommitted(_ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]) {
         withMaster { core, master in
             // What is applied may be in a checkpoint before it is in the log on disk: so never beyond that.
-            let ready = min(master.commitPoint, master.ownDurable)
-            if ready > log.applied.transactionID { actions.append(.apply(upTo: ready)) }
+            let committed = min(master.commitPoint, master.ownDurable)
+            if committed > log.applied.transactionID { actions.append(.apply(upTo: committed)) }
+            let ready = core.backlog.readable(of: committed)
             guard ready > master.acknowledgedToClients, core.mayAcknowledge(master, now) else { return }
             let told = master.commitMode == .optimistic ? master.pushed(through: ready, now: now, core.options) : ready
             guard told > master.acknowledgedToClients else { return }

@@ -27,6 +27,10 @@ public struct MemberCore: Sendable {
         case shipped(to: MemberID, through: TransactionID, byteCount: Int)
         /// The log no longer holds what the member needs next.
         case shipImpossible(to: MemberID)
+        /// A member has taken a part of large entries.
+        case transferAdvanced(to: MemberID)
+        /// A member's client waits until it can read this transaction.
+        case awaited(TransactionID, by: MemberID)
         case storeCopyFinished
         /// `isBack`: the store that was to be replaced is in use again.
         case storeCopyFailed(isBack: Bool)
@@ -159,6 +163,19 @@ public struct MemberCore: Sendable {
     private var heardVersion: UInt16 = 1
     /// The last epoch that this member was master of before it was started.
     var masteredBefore: Epoch
+    /// The engine sets it before each event.
+    var backlog = Backlog()
+
+    /// What the engine does on other threads.
+    struct Backlog: Sendable {
+        /// What is readable while applying takes time; nil when `.apply` is done before the next action.
+        var appliedThrough: TransactionID?
+        /// Whether a write set is being validated that will extend the log.
+        var isSequencing = false
+        var shippingTargets: Set<MemberID> = []
+
+        func readable(of committed: TransactionID) -> TransactionID { min(committed, appliedThrough ?? committed) }
+    }
 
     public init(
         options: ReplicationOptions, hardState: MemberHardState, hasStore: Bool, log: any ReplicatedLog, seed: UInt64,
@@ -228,6 +245,9 @@ public struct MemberCore: Sendable {
         case .registerObserved(let register): observe(register, log, now, &actions)
         case .linkDown(let member): linkDown(member, now)
         case .connectionRefused(let member): connectionRefused(member, now)
+        case .transferAdvanced(let member): withMaster { _, master in master.peers[member]?.movedAt = now }
+        case .awaited(let transactionID, let member):
+            withMaster { _, master in master.peers[member]?.demand(transactionID) }
         case .durable: durable(log, now, &actions)
         case .epochStarted(let transactionID):
             let begun: Void? = withMaster { _, master in
@@ -291,7 +311,8 @@ public struct MemberCore: Sendable {
         case .namesakeAnswer(let address): if sender == id { namesakeAnswered(at: address, &actions) }
         // Requests of clients are the shell's: it holds the write sets and who waits for them.
         case .commit, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock, .lockCheck,
-            .graphChecksum, .graphChecksumWanted, .graphChecksumFailed:
+            .graphChecksum, .graphChecksumWanted, .graphChecksumFailed, .lockWaiting, .capabilities, .chunk,
+            .chunkReply:
             break
         }
     }

@@ -1,5 +1,6 @@
 public import GraphModel
 internal import Coordination
+internal import FileSystem
 internal import Storage
 
 // Commits, from clients of this member and of the slaves.
@@ -33,13 +34,13 @@ extension MemberEngine {
         guard let master = core.knownMaster(now: now) else {
             return done(.failure(GraphError(.noMaster, "there is no master now: nothing was applied, try again")))
         }
-        let id = waiters.makeID()
-        waiters.forwarded[id] = .init(completion: done, deadline: now + options.writeTimeout)
-        let writeSet = core.clusterVersion >= 2 ? writeSet : WriteSet.downgraded(writeSet)
-        send(.commit(id: id, writeSet: writeSet, lockSession: lockSession, epoch: core.followedEpoch), to: master)
+        forward(writeSet, lockSession: lockSession, to: master, now, done)
     }
 
     func order(_ writeSet: [UInt8], for owner: CommitWaiters.Owner, _ now: Instant) {
+        if background.isSequencing {
+            return background.whenSequencerIsFree(now) { [unowned self] in orderOrForward(writeSet, for: owner, $0) }
+        }
         if core.isMaster && core.expectsMaster(now: now) {
             return hold(
                 now, { [unowned self] in orderOrForward(writeSet, for: owner, $0) },
@@ -57,17 +58,44 @@ extension MemberEngine {
         if core.refusal(of: WriteSet.content(of: writeSet)) != nil {
             return orderOnceContentIsKnown(writeSet, for: owner, until: now + options.writeTimeout, now)
         }
-        guard let store, let epoch = core.masterEpoch, var sequencer else {
+        guard let store, let epoch = core.masterEpoch, sharedSequencer.value.withLock({ $0 != nil }) else {
             return reply(
                 owner, .failure(GraphError(.noMaster, "member \(options.member.id.rawValue) is not the master")))
         }
-        self.sequencer = nil
-        defer { self.sequencer = sequencer }
+        let (isOptimistic, commitPoint, time) = (core.isOptimistic, core.commitPoint, host.entryTimestamp())
+        let lockHolder = canQueueForLocks(owner) ? store : nil
+        @Sendable func validate(_ sequencer: inout Sequencer?) -> Result<LogRecord?, GraphError> {
+            Result { () throws(GraphError) in
+                if isOptimistic { try WriteSet.requireHistory(in: writeSet) }
+                return try sequencer?.order(
+                    writeSet, epoch: epoch, commitPoint: commitPoint, wallClockMilliseconds: time,
+                    respecting: lockHolder
+                ).record
+            }
+        }
+        guard writeSet.count > options.bulkByteCount else {
+            return append(sharedSequencer.value.withLock { validate(&$0) }, store, owner, now)
+        }
+        background.sequence(in: epoch, validate) { engine, result, now in
+            engine.append(result ?? .success(nil), store, owner, now)
+        }
+    }
+
+    /// Whether a write set comes without locks, from a member that asks for them after a conflict.
+    private func canQueueForLocks(_ owner: CommitWaiters.Owner) -> Bool {
+        guard case .member(let member, let id) = owner else { return false }
+        return capabilities.includes(member) && lockHolders.commits[.init(member: member, number: id)] == nil
+    }
+
+    /// - Parameter entry: nil when the mastership has ended during the validation.
+    private func append(
+        _ entry: Result<LogRecord?, GraphError>, _ store: Store, _ owner: CommitWaiters.Owner, _ now: Instant
+    ) {
         do throws(GraphError) {
-            if core.isOptimistic { try WriteSet.requireHistory(in: writeSet) }
-            let record = try sequencer.sequence(
-                writeSet, epoch: epoch, commitPoint: core.commitPoint,
-                wallClockMilliseconds: host.entryTimestamp())
+            guard let record = try entry.get() else {
+                throw GraphError(
+                    .masterChanged, "the mastership ended before the commit: nothing was applied, try again")
+            }
             try store.append([record], wakesLog: false)
             isLogToBeWoken = true
             waiters.ordered.append(
@@ -140,54 +168,15 @@ extension MemberEngine {
                     .failed(.init(error.code), message: error.message, winner: error.conflictingTransaction)
                 }
             send(.commitReply(id: id, outcome), to: member)
-            lockHolders.commitEnded(.init(member: member, number: id))
+            let key = LockHolders.Key(member: member, number: id)
+            // The member sends no unlock after a commit.
+            if case .success = result, let holder = lockHolders.commits[key]?.holder,
+                lockHolders.transactions[holder]?.session.defersLocks == true
+            {
+                releaseLocks(ofTransaction: holder)
+            }
+            lockHolders.commitEnded(key)
         }
-    }
-
-    func forwardedCommitEnded(_ id: UInt64, _ outcome: ReplicationMessage.CommitOutcome) {
-        guard let waiting = waiters.forwarded.removeValue(forKey: id) else { return }
-        switch outcome {
-        case .failed(.requestCommitted, let message, let first?):
-            tellOnceApplied(
-                first, waiting, .failure(GraphError(.requestCommitted, message, conflictingTransaction: first)))
-        case .failed(let reason, let message, let winner):
-            waiting.completion(.failure(GraphError(reason.code, message, conflictingTransaction: winner)))
-        case .committed(let transactionID, let epoch):
-            epochs.note(transactionID, epoch)
-            tellOnceApplied(transactionID, waiting, .success(transactionID))
-        }
-    }
-
-    /// Committed for good; the client is told once it can read it here.
-    private func tellOnceApplied(
-        _ transactionID: TransactionID, _ waiting: CommitWaiters.Forwarded, _ result: Result<TransactionID, GraphError>
-    ) {
-        let completion = waiting.completion
-        waiters.applied.append(
-            .init(transactionID: transactionID, deadline: waiting.deadline + options.writeTimeout) { arrived in
-                completion(
-                    arrived
-                        ? result
-                        : .failure(
-                            GraphError(
-                                .outcomeUnknown,
-                                "\(transactionID) is committed, but this member has not received it yet")))
-            })
-    }
-
-    /// A live old master still answers what it has: it gets the time of a lease for that.
-    func shortenForwarded(_ now: Instant) {
-        for id in waiters.forwarded.keys {
-            guard let waiting = waiters.forwarded[id] else { continue }
-            waiters.forwarded[id] = .init(
-                completion: waiting.completion, deadline: min(waiting.deadline, now + options.leaseTime))
-        }
-    }
-
-    func failForwarded(_ reason: String) {
-        waiters.failForwarded(
-            GraphError(
-                .outcomeUnknown, "\(reason) before it answered: the transaction may or may not have been committed"))
     }
 
     // MARK: From other members
@@ -218,10 +207,14 @@ extension MemberEngine {
             if !store.locks.hasExplicitLocks { return order(writeSet, for: owner, now) }
             session = store.locks.makeSession(.suspending, timeout: .endless)
         }
-        guard let needed = store.locksNeeded(by: writeSet) else { return order(writeSet, for: owner, now) }
+        // A transaction that defers its locks has all of them by now.
+        guard let needed = session.defersLocks ? [] : store.locksNeeded(by: writeSet) else {
+            return order(writeSet, for: owner, now)
+        }
         let key = LockHolders.Key(member: sender, number: id)
         lockHolders.commits[key] = .init(
-            writeSet: writeSet, session: session, isOfHolder: lockSession != 0, needed: needed,
+            writeSet: writeSet, session: session,
+            holder: lockSession == 0 ? nil : .init(member: sender, number: lockSession), needed: needed,
             // Its member waits longer for the answer, and knows then that nothing was applied.
             deadline: now + Milliseconds(options.writeTimeout.rawValue * 4 / 5))
         continueCommit(key, now)
@@ -286,12 +279,14 @@ extension MemberEngine {
 
     /// Calls `done` with true once a transaction is readable here, with false at the deadline.
     public func waitUntilApplied(
-        _ transactionID: TransactionID, deadline: Instant, done: @escaping @Sendable (Bool) -> Void
+        _ transactionID: TransactionID, deadline: Instant, isOfCommit: Bool = false,
+        done: @escaping @Sendable (Bool) -> Void
     ) {
         if let store, store.applied.transactionID >= transactionID { return done(true) }
         // Who polls would wait for its next turn.
         if core.pollsMaster, let master = core.followed { send(.pull(id: 0), to: master) }
-        waiters.applied.append(.init(transactionID: transactionID, deadline: deadline, completion: done))
+        waiters.applied.append(
+            .init(transactionID: transactionID, deadline: deadline, isOfCommit: isOfCommit, completion: done))
     }
 
     func fulfilAppliedWaits() {
@@ -314,7 +309,8 @@ extension MemberEngine {
     }
 
     func expire(_ now: Instant) {
-        while let first = waiters.ordered.first, first.deadline <= now {
+        let time = capabilities.clock.time(now: now)
+        while let first = waiters.ordered.first, first.deadline <= time {
             waiters.ordered.removeFirst()
             reply(
                 first.owner,
@@ -325,7 +321,7 @@ extension MemberEngine {
                     )))
         }
         for id in waiters.forwarded.keys.sorted() {
-            guard let waiting = waiters.forwarded[id], waiting.deadline <= now else { continue }
+            guard let waiting = waiters.forwarded[id], waiting.deadline <= time else { continue }
             waiters.forwarded[id] = nil
             waiting.completion(
                 .failure(
@@ -335,7 +331,7 @@ extension MemberEngine {
                     )))
         }
         for id in waiters.forwardedReserves.keys.sorted() {
-            guard let waiting = waiters.forwardedReserves[id], waiting.deadline <= now else { continue }
+            guard let waiting = waiters.forwardedReserves[id], waiting.deadline <= time else { continue }
             waiters.forwardedReserves[id] = nil
             waiting.completion(
                 GraphError(.noMaster, "the master did not answer within \(options.writeTimeout): nothing was applied"))
@@ -352,8 +348,9 @@ extension MemberEngine {
                 GraphError(
                     .noQuorum, "no mastership began within \(options.writeTimeout): nothing was applied, try again"))
         }
-        let late = waiters.applied.filter { $0.deadline <= now }
-        waiters.applied.removeAll { $0.deadline <= now }
+        func isLate(_ wait: CommitWaiters.Applied) -> Bool { wait.deadline <= (wait.isOfCommit ? time : now) }
+        let late = waiters.applied.filter(isLate)
+        waiters.applied.removeAll(where: isLate)
         for wait in late { wait.completion(false) }
     }
 }

@@ -62,6 +62,13 @@ extension MemberEngine {
         return record.position
     }
 
+    /// The same, after the validation of a large transaction if one is under way.
+    package func compareGraphs(now: Instant, done: @escaping (Result<LogPosition, GraphError>) -> Void) {
+        background.whenSequencerIsFree(now) { [unowned self] now in
+            done(Result { () throws(GraphError) in try compareGraphs(now: now) })
+        }
+    }
+
     /// This member has worked out what its graph comes to at an entry that asked for it.
     public func graphSummed(_ position: LogPosition, _ checksum: GraphChecksum, now: Instant) {
         if comparisons.own.count == GraphComparisons.ownCountMaximum { comparisons.own.removeFirst() }

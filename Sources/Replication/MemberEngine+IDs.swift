@@ -7,6 +7,11 @@ extension MemberEngine {
     public func reserveIDs(
         nodes: Int, relationships: Int, now: Instant, done: @escaping @Sendable (GraphError?) -> Void
     ) {
+        if background.isSequencing {
+            return background.whenSequencerIsFree(now) { [unowned self] in
+                reserveIDs(nodes: nodes, relationships: relationships, now: $0, done: done)
+            }
+        }
         let nodes = max(nodes, Self.idBlockMinimum)
         let relationships = max(relationships, Self.idBlockMinimum)
         if core.expectsMaster(now: now) && !(core.isMaster && sequencer != nil && !core.isHandingOver) {
@@ -33,6 +38,11 @@ extension MemberEngine {
     }
 
     func answerReserve(_ id: UInt64, _ nodes: Int, _ relationships: Int, from sender: MemberID, _ now: Instant) {
+        if background.isSequencing {
+            return background.whenSequencerIsFree(now) { [unowned self] in
+                answerReserve(id, nodes, relationships, from: sender, $0)
+            }
+        }
         guard let epoch = core.masterEpoch, var sequencer else {
             return send(
                 .reserveReply(

@@ -4,7 +4,7 @@ internal import Storage
 
 // Being master: the locks of transactions of other members.
 extension MemberEngine {
-    // MARK: Explicit locks
+    // MARK: Requests
 
     func answerLock(
         _ id: UInt64, _ request: ReplicationMessage.LockRequest, from sender: MemberID, _ now: Instant
@@ -45,34 +45,62 @@ extension MemberEngine {
             )
         }
         // The same question again.
-        if holder.waiting?.id == id { return }
+        if holder.waiting?.id == id {
+            guard request.batch != nil, var wait = store.locks.wait(of: holder.session.id) else { return }
+            wait.holders = wait.holders.map { $0.contains(" on member ") ? $0 : Self.name($0, on: options.member.id) }
+            return send(.lockWaiting(id: id, wait), to: sender)
+        }
         if holder.session.isSuspended { return refuse(Self.busy) }
+        if request.batch != nil { holder.session.deferLocks(name: Self.name(request.name, on: sender)) }
+        let deadline = now + min(request.timeout, Self.lockWaitMaximum)
+        acquire(.init(id: id, request: request, deadline: deadline), key, holder.session, now)
+    }
+
+    private static func name(_ transaction: String, on member: MemberID) -> String {
+        "\(transaction) on member \(member.rawValue)"
+    }
+
+    /// Acquires the remaining locks of a request, until one has to be waited for.
+    private func acquire(_ wait: LockHolders.Wait, _ key: LockHolders.Key, _ session: LockSession, _ now: Instant) {
+        var wait = wait
+        let (id, request) = (wait.id, wait.request)
         do throws(GraphError) {
-            try holder.session.acquireExplicitly(LockTable.Key(request.entity), request.mode)
+            for lock in request.batch?.requests[wait.acquiredCount...] ?? [] {
+                wait.acquiredCount += 1
+                try session.acquire(lock.key, lock.mode)
+            }
+            if request.batch == nil { try session.acquireExplicitly(LockTable.Key(request.entity), request.mode) }
         } catch {
-            guard holder.session.isSuspended else { return refuse(error) }
-            lockHolders.transactions[key]?.waiting = .init(
-                id: id, entity: request.entity, deadline: now + min(request.timeout, Self.lockWaitMaximum))
+            guard session.isSuspended else { return replyToLock(id, key, .failure(error)) }
+            lockHolders.transactions[key]?.waiting = wait
             let resume = host.resume
-            return holder.session.whenLocked { error in
+            return session.whenLocked { error in
                 resume { engine, now in engine.lockWaitEnded(id, key, error, now) }
             }
         }
-        granted(id, key, request.entity)
+        lockHolders.transactions[key]?.lockCount += 1
+        background.whenSequencerIsFree(now) { [unowned self] now in
+            guard sequencer != nil else {
+                return replyToLock(id, key, .failure(Self.lostLocks("the mastership has ended")))
+            }
+            let lastChange = lastChange(under: request)
+            if request.batch != nil, lastChange > core.commitPoint { step(.awaited(lastChange, by: key.member), now) }
+            replyToLock(id, key, .success(lastChange))
+        }
     }
 
     static let busy = GraphError(.invalidRequest, "the transaction waits for another lock already")
     private static let lockWaitMaximum: Milliseconds = 86_400_000
 
-    private func granted(_ id: UInt64, _ key: LockHolders.Key, _ entity: EntityID) {
-        lockHolders.transactions[key]?.lockCount += 1
-        replyToLock(id, key, .success(sequencer?.lastChange(of: entity) ?? .zero))
+    func lastChange(under request: ReplicationMessage.LockRequest) -> TransactionID {
+        request.batch.flatMap { sharedSequencer.lastChange(under: $0)?.transaction } ?? sequencer?.lastChange(
+            of: request.entity) ?? .zero
     }
 
     private func lockWaitEnded(_ id: UInt64, _ key: LockHolders.Key, _ error: GraphError?, _ now: Instant) {
-        guard let waiting = lockHolders.transactions[key]?.waiting, waiting.id == id else { return }
+        guard let holder = lockHolders.transactions[key], let waiting = holder.waiting, waiting.id == id else { return }
         lockHolders.transactions[key]?.waiting = nil
-        if let error { replyToLock(id, key, .failure(error)) } else { granted(id, key, waiting.entity) }
+        if let error { replyToLock(id, key, .failure(error)) } else { acquire(waiting, key, holder.session, now) }
     }
 
     private func replyToLock(_ id: UInt64, _ key: LockHolders.Key, _ result: Result<TransactionID, GraphError>) {

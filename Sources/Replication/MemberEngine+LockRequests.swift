@@ -1,7 +1,7 @@
 public import GraphModel
 public import Storage
 
-// Explicit locks of this member's own transactions.
+// Locks of this member's own transactions.
 extension MemberEngine {
     /// Gets a lock for a transaction of this member, which holds it here already, from the master. `done` is called once,
     /// on the thread that drives the engine: with nil when the lock is held and what its last holder did is readable here.
@@ -14,34 +14,66 @@ extension MemberEngine {
         _ entity: EntityID, _ mode: LockMode, session: UInt64, isFirst: Bool, timeout: Milliseconds, now: Instant,
         done: @escaping @Sendable (GraphError?) -> Void
     ) {
-        guard isFirst || lockRequests.sessions.contains(session) else {
-            return done(Self.lostLocks("this member follows another master, or lost touch with it"))
+        let request = ReplicationMessage.LockRequest(
+            session: session, isFirst: isFirst, entity: entity, mode: mode, timeout: timeout)
+        lock(request, isHeldHere: true, now: now, onWait: { _ in }) { result in
+            if case .failure(let error) = result { done(error) } else { done(nil) }
         }
-        if core.expectsMaster(now: now) {
-            return hold(
-                now,
-                { [unowned self] in
-                    lock(entity, mode, session: session, isFirst: isFirst, timeout: timeout, now: $0, done: done)
-                },
-                orElse: done)
+    }
+
+    /// Where this member's transactions acquire batches of locks.
+    package enum LockSite: Sendable {
+        /// This member is the master.
+        case here
+        case master
+        /// The master is of an earlier release, so that locks hold only on this member.
+        case hereOnly
+    }
+
+    /// nil without a master.
+    package func lockSite(now: Instant) -> LockSite? {
+        if core.isMaster { return .here }
+        guard let master = core.knownMaster(now: now) else { return nil }
+        return capabilities.includes(master) ? .master : capabilities.hasOldMaster(now: now) ? .hereOnly : nil
+    }
+
+    /// The same for any request. `done` gets the last transaction that may have changed what the locks protect.
+    package func lock(
+        _ request: ReplicationMessage.LockRequest, isHeldHere: Bool, now: Instant,
+        onWait: @escaping @Sendable (LockWait) -> Void,
+        done: @escaping @Sendable (Result<TransactionID, GraphError>) -> Void
+    ) {
+        guard request.isFirst || lockRequests.sessions.contains(request.session) else {
+            return done(.failure(Self.lostLocks("this member follows another master, or lost touch with it")))
         }
+        let again: (Instant) -> Void = { [unowned self] in
+            lock(request, isHeldHere: isHeldHere, now: $0, onWait: onWait, done: done)
+        }
+        if core.expectsMaster(now: now) { return hold(now, again) { done(.failure($0)) } }
+        if background.isSequencing { return background.whenSequencerIsFree(now, again) }
         if core.isMaster {
-            if let refusal = core.refusalOfCommits(now: now) { return done(refusal) }
-            lockRequests.sessions.insert(session)
-            return finishLock(entity, sequencer?.lastChange(of: entity) ?? .zero, now, done)
+            if let refusal = core.refusalOfCommits(now: now) { return done(.failure(refusal)) }
+            guard isHeldHere else { return done(.failure(Self.lostLocks("this member has become master"))) }
+            lockRequests.sessions.insert(request.session)
+            return finishLock(request.entity, lastChange(under: request), now, done)
         }
         guard let master = core.knownMaster(now: now) else {
-            return done(GraphError(.noMaster, "there is no master now that could lock \(entity): try again"))
+            let key = LockTable.Key(request.entity)
+            return done(.failure(GraphError(.noMaster, "there is no master now that could lock \(key): try again")))
         }
-        lockRequests.sessions.insert(session)
+        if request.batch != nil, !capabilities.includes(master) {
+            return done(.failure(Self.lostLocks("this member follows another master")))
+        }
+        lockRequests.sessions.insert(request.session)
         // A master of the version before knows no locks of others.
-        if core.clusterVersion < 2 { return done(nil) }
+        if core.clusterVersion < 2 { return done(.success(.zero)) }
         let id = waiters.makeID()
-        let limit = min(timeout, Self.lockTimeMaximum)
-        let request = ReplicationMessage.LockRequest(
-            session: session, isFirst: isFirst, entity: entity, mode: mode, timeout: limit)
+        var request = request
+        request.timeout = min(request.timeout, Self.lockTimeMaximum)
         lockRequests.pending[id] = .init(
-            request: request, completion: done, deadline: now + limit + LockRequests.answerTime, sentAt: now)
+            request: request, completion: done, onWait: onWait,
+            deadline: now + request.timeout + LockRequests.answerTime,
+            sentAt: now)
         send(.lock(id: id, request), to: master)
     }
 
@@ -49,13 +81,17 @@ extension MemberEngine {
     public func unlock(session: UInt64, now: Instant) {
         lockRequests.sessions.remove(session)
         for pending in lockRequests.removePending(where: { $0.request.session == session }) {
-            pending.completion(GraphError(.transactionClosed, "the transaction ended while it waited for a lock"))
+            pending.completion(
+                .failure(GraphError(.transactionClosed, "the transaction ended while it waited for a lock")))
         }
         // Where this gets lost the master asks.
         if !core.isMaster, core.clusterVersion >= 2, let master = core.knownMaster(now: now) {
             send(.unlock(session: session), to: master)
         }
     }
+
+    /// The same after the commit of a transaction with batches, whose locks the master has released by itself.
+    package func forgetLocks(session: UInt64) { lockRequests.sessions.remove(session) }
 
     private static let lockTimeMaximum: Milliseconds = 86_400_000
 
@@ -68,7 +104,7 @@ extension MemberEngine {
         }
         switch outcome {
         case .granted(let lastChange): finishLock(pending.request.entity, lastChange, now, pending.completion)
-        case .failed(let reason, let message): pending.completion(GraphError(reason.code, message))
+        case .failed(let reason, let message): pending.completion(.failure(GraphError(reason.code, message)))
         }
     }
 
@@ -80,17 +116,14 @@ extension MemberEngine {
 
     private func finishLock(
         _ entity: EntityID, _ lastChange: TransactionID, _ now: Instant,
-        _ done: @escaping @Sendable (GraphError?) -> Void
+        _ done: @escaping @Sendable (Result<TransactionID, GraphError>) -> Void
     ) {
         let timeout = options.writeTimeout
-        waitUntilApplied(lastChange, deadline: now + timeout) { arrived in
-            done(
-                arrived
-                    ? nil
-                    : GraphError(
-                        .lockTimeout,
-                        "\(lastChange), which changed \(entity) last, did not become readable here within \(timeout): try again"
-                    ))
+        waitUntilApplied(lastChange, deadline: now + timeout, isOfCommit: true) { arrived in
+            if arrived { return done(.success(lastChange)) }
+            let message =
+                "\(lastChange), which changed \(LockTable.Key(entity)) last, did not become readable here within \(timeout): try again"
+            done(.failure(GraphError(.lockTimeout, message)))
         }
     }
 
@@ -98,22 +131,25 @@ extension MemberEngine {
     func loseLocks(_ reason: String) {
         if lockRequests.sessions.isEmpty { return }
         lockRequests.sessions = []
-        for pending in lockRequests.removePending(where: { _ in true }) { pending.completion(Self.lostLocks(reason)) }
+        for pending in lockRequests.removePending(where: { _ in true }) {
+            pending.completion(.failure(Self.lostLocks(reason)))
+        }
     }
 
-    static func lostLocks(_ reason: String) -> GraphError {
+    package static func lostLocks(_ reason: String) -> GraphError {
         GraphError(
             .masterChanged,
-            "the explicit locks of this transaction are gone: \(reason). Nothing was applied, run it again")
+            "the locks of this transaction are gone: \(reason). Nothing was applied, run it again")
     }
 
     func expireLockRequests(_ now: Instant) {
         if lockRequests.pending.isEmpty { return }
-        for pending in lockRequests.removePending(where: { $0.deadline <= now }) {
+        let time = capabilities.clock.time(now: now)
+        for pending in lockRequests.removePending(where: { $0.deadline <= time }) {
+            let key = LockTable.Key(pending.request.entity)
             pending.completion(
-                GraphError(
-                    .lockTimeout,
-                    "the master did not answer a request for the lock of \(pending.request.entity): try again"))
+                .failure(
+                    GraphError(.lockTimeout, "the master did not answer a request for the lock of \(key): try again")))
         }
         guard !core.isMaster, let master = core.knownMaster(now: now) else { return }
         for id in lockRequests.pending.keys.sorted() {

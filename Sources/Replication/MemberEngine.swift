@@ -7,7 +7,7 @@ public import Storage
 /// while it is not, and tells whoever waits. Used by one thread at a time.
 public final class MemberEngine {
     public let options: ReplicationOptions
-    public private(set) var store: Store?
+    public internal(set) var store: Store?
     /// What could be read here when the store was closed to make room for a copy.
     private var appliedBeforeCopy = TransactionID.zero
     /// The same position, if the copy continues that history. Its source may not have applied as much yet.
@@ -16,7 +16,11 @@ public final class MemberEngine {
     let epochs: CommitEpochs
     public private(set) var core: MemberCore
     var client: RegisterClient
-    var sequencer: Sequencer?
+    package var sharedSequencer = SharedSequencer()
+    var sequencer: Sequencer? {
+        get { sharedSequencer.value.withLock { $0 } }
+        set { sharedSequencer.value.withLock { $0 = newValue } }
+    }
     var waiters: CommitWaiters
     /// As a master: the locks of the other members' transactions.
     var lockHolders = LockHolders()
@@ -35,8 +39,11 @@ public final class MemberEngine {
     /// Where the others were when the register was last heard of: so that a member which starts while no coordinator
     /// answers can talk to a master that is there.
     var rememberedAddresses: [MemberID: String] = [:]
-    private var acknowledged: AcknowledgedPosition
-    private var applied: AppliedPosition
+    private(set) lazy var background = BackgroundWork(self)
+    private(set) lazy var bulk = BulkTransport(self)
+    private(set) lazy var capabilities = Capabilities(self)
+    var acknowledged: AcknowledgedPosition
+    var applied: AppliedPosition
     private var refusedVersions: Set<UInt8> = []
     private var expiredAt: Instant
     private var actions: [MemberCore.Action] = []
@@ -108,6 +115,10 @@ public final class MemberEngine {
         step(.tick, now)
         if now >= expiredAt + Self.expiryInterval {
             expiredAt = now
+            if !hasFailed {
+                capabilities.tick(now)
+                bulk.tick(now)
+            }
             expire(now)
             expireLocks(now)
         }
@@ -128,6 +139,10 @@ public final class MemberEngine {
                     orderForwarded(writeSet, lockSession: lockSession, from: sender, id: id, now)
                 }
             case .lock(let id, let request): answerLock(id, request, from: sender, now)
+            case .lockWaiting(let id, let wait): lockRequests.pending[id]?.onWait(wait)
+            case .capabilities(let isBusy): capabilities.accept(isBusy: isBusy, from: sender, now)
+            case .chunk(let chunk): bulk.accept(chunk, from: sender, now)
+            case .chunkReply(let reply): bulk.accept(reply, from: sender, now)
             case .unlock(let session): releaseLocks(ofTransaction: .init(member: sender, number: session))
             case .lockReply(let id, let session, let outcome): lockAnswered(id, session, outcome, from: sender, now)
             case .lockCheck(let sessions): answerLockCheck(sessions, from: sender)
@@ -156,6 +171,8 @@ public final class MemberEngine {
     public func linkDown(address: String, now: Instant) {
         guard let member = core.register?.members.first(where: { $0.address == address }) else { return }
         step(.linkDown(member.id), now)
+        capabilities.forget(member.id)
+        bulk.cancel(to: member.id)
         releaseLocks(of: member.id)
         if core.followed == member.id {
             failForwarded("the connection to the master broke")
@@ -212,7 +229,15 @@ public final class MemberEngine {
         endWaits("this member has failed: \(error.message)")
     }
 
+    /// The same for a failure that the host does not know of.
+    func stop(_ error: GraphError) {
+        fail(error)
+        host.failed(error)
+    }
+
     private func endWaits(_ reason: String) {
+        background.endMastership()
+        background.drain(expiredAt)
         waiters.failAll(GraphError(.outcomeUnknown, reason), reply)
         releaseAllLocks()
         loseLocks(reason)
@@ -233,6 +258,7 @@ public final class MemberEngine {
 
     /// Sends what the events so far gave reason to. Call after each event or batch of events.
     public func flush(now: Instant) {
+        background.drain(now)
         step(.flush, now)
         // What waits to be sent is not committed before it was: this disk takes it at the same time as the others'.
         if isLogToBeWoken, !core.holdsEntriesBack {
@@ -240,6 +266,7 @@ public final class MemberEngine {
             store?.wakeLog()
         }
         releaseHeldRequests(now)
+        resolveForwarded()
         fulfilAppliedWaits()
     }
 
@@ -267,6 +294,9 @@ public final class MemberEngine {
 
     func step(_ event: MemberCore.Event, _ now: Instant) {
         if hasFailed { return }
+        core.backlog = MemberCore.Backlog(
+            appliedThrough: background.hasBacklog ? store?.applied.transactionID : nil,
+            isSequencing: background.isSequencing, shippingTargets: bulk.shippingTargets)
         core.step(event, log: store, now: now, into: &actions)
         // Carrying out an action may bring the next event; its actions queue up behind.
         var index = 0
@@ -274,114 +304,18 @@ public final class MemberEngine {
             let action = actions[index]
             index += 1
             do throws(GraphError) { try perform(action, now) } catch {
-                hasFailed = true
                 actions.removeAll()
-                endWaits("this member has failed: \(error.message)")
-                host.failed(error)
-                return
+                return stop(error)
             }
         }
         actions.removeAll(keepingCapacity: true)
     }
 
-    private func coreStep(_ event: MemberCore.Event, _ now: Instant) {
+    func coreStep(_ event: MemberCore.Event, _ now: Instant) {
         core.step(event, log: store, now: now, into: &actions)
     }
 
-    private func perform(_ action: MemberCore.Action, _ now: Instant) throws(GraphError) {
-        switch action {
-        case .persist(let hard):
-            do throws(FileError) {
-                try fileSystem.replace(hardStatePath, with: hard.encode())
-                try acknowledged.reset(to: hard.acknowledged)
-            } catch {
-                throw GraphError(error)
-            }
-        case .noteAcknowledged(let position):
-            do throws(FileError) { try acknowledged.note(position) } catch { throw GraphError(error) }
-        case .send(let message, let member): send(message, to: member)
-        case .sendTo(let address, let message): send(message, toAddress: address)
-        case .ship(let member, let after, let envelope, let maximum):
-            ship(to: member, after: after, envelope, maximum, now)
-        case .truncate(let transactionID): try openStore("truncates its log")?.truncate(after: transactionID)
-        case .append(let records): try openStore("appends to its log")?.append(records)
-        case .apply(let transactionID):
-            guard let store = openStore("applies entries") else { return }
-            try applied.note(transactionID, of: store)
-            try store.apply(upTo: transactionID)
-        case .acknowledge(let transactionID):
-            waiters.committed(upTo: transactionID, reply)
-        case .compareAndSet(let expected, let register):
-            clientStep(now) { client, actions in
-                client.compareAndSet(expected: expected, register, now: now, into: &actions)
-            }
-        case .becameMaster(let epoch, let commitPoint): try beginMastership(epoch, commitPoint, now)
-        case .steppedDown(let epoch):
-            sequencer = nil
-            reserve.removeAll()
-            waiters.failOrdered(
-                GraphError(
-                    core.codeOfLostOrders,
-                    "this member lost the mastership of \(epoch) before a quorum had the transaction: it may or may not have been committed"
-                ),
-                reply)
-            releaseAllLocks()
-            loseLocks("this member lost the mastership of \(epoch)")
-        case .following(let master, let epoch):
-            reserve.removeAll()
-            shortenForwarded(now)
-            loseLocks("member \(master.rawValue) became master of \(epoch)")
-        case .createStore(let id):
-            store = try host.createStore(id)
-            coreStep(.storeCreated, now)
-        case .startStoreCopy(let member, let setAside): copyStore(from: member, setAside: setAside, now)
-        case .refuse(let message): throw GraphError(.foreignStore, message)
-        case .note(let level, let line): host.note(level, line)
-        case .impossible(let what): host.impossible(what)
-        }
-    }
-
-    /// The store that an action needs; without one the core and this shell disagree.
-    private func openStore(_ purpose: String) -> Store? {
-        if store == nil { host.impossible("this member \(purpose) and has no store") }
-        return store
-    }
-
-    private func beginMastership(_ epoch: Epoch, _ commitPoint: TransactionID, _ now: Instant) throws(GraphError) {
-        guard let store = openStore("becomes master") else { return }
-        reserve.removeAll()
-        shortenForwarded(now)
-        loseLocks("this member became master of \(epoch)")
-        var sequencer = try Sequencer(store)
-        if !core.remembersRequests { sequencer.forgetRequests() }
-        let record = sequencer.epochStart(
-            epoch, commitPoint: commitPoint, wallClockMilliseconds: host.entryTimestamp())
-        self.sequencer = sequencer
-        try store.append([record])
-        coreStep(.epochStarted(record.position.transactionID), now)
-        // The store may have come with it, from a backup.
-        if store.content > .graph { coreStep(.versionWanted(store.content.protocolVersion), now) }
-    }
-
-    private func ship(
-        to member: MemberID, after transactionID: TransactionID, _ envelope: ReplicationMessage.Append, _ maximum: Int,
-        _ now: Instant
-    ) {
-        // A part of the log that cannot be read is as good as gone: a master does not stop for it.
-        guard let store, let previous = store.knownPosition(of: transactionID),
-            let records = (try? store.records(after: transactionID, maximumByteCount: maximum)) ?? nil
-        else { return coreStep(.shipImpossible(to: member), now) }
-        var append = envelope
-        append.previous = previous
-        append.records = records
-        send(.append(append), to: member)
-        coreStep(
-            .shipped(
-                to: member, through: records.last?.position.transactionID ?? transactionID,
-                byteCount: records.reduce(0) { $0 + $1.bytes.count }), now)
-    }
-
-    private func copyStore(from id: MemberID, setAside: Bool, _ now: Instant) {
+    func copyStore(from id: MemberID, setAside: Bool, _ now: Instant) {
         // Just started, it may not know yet where the others are.
         guard let register = core.register, let member = register.member(id) else {
             return coreStep(.storeCopyFailed(isBack: store != nil), now)
@@ -400,8 +334,9 @@ public final class MemberEngine {
         send(message, toAddress: address)
     }
 
-    private func send(_ message: ReplicationMessage, toAddress address: String) {
-        let version = UInt8(clamping: max(1, min(core.clusterVersion, options.member.protocolVersion)))
-        host.send(ClusterFrame.member(message, from: options.member.id, version: version).encode(), to: address)
+    var spokenVersion: UInt8 { UInt8(clamping: max(1, min(core.clusterVersion, options.member.protocolVersion))) }
+
+    func send(_ message: ReplicationMessage, toAddress address: String) {
+        host.send(ClusterFrame.member(message, from: options.member.id, version: spokenVersion).encode(), to: address)
     }
 }

@@ -18,6 +18,8 @@ public protocol MemberHost: AnyObject {
     /// Begins to replace the store by a copy of a member's; the end is reported by ``MemberEngine/storeCopied(_:now:)``.
     /// `setAside` keeps the present store under another name.
     func startStoreCopy(from member: ClusterRegister.Member, storeID: StoreID, setAside: Bool)
+    /// Runs long work on another thread.
+    func offload(_ work: @escaping @Sendable () -> Void)
     /// Brings work back to the engine: the closure may be called on any thread, the work runs later on the engine's.
     var resume: @Sendable (@escaping @Sendable (MemberEngine, Instant) -> Void) -> Void { get }
 }

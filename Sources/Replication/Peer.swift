@@ -104,6 +104,8 @@ struct Peer: Sendable {
         withStream { $0.sent(through: transactionID, byteCount: byteCount) }
     }
 
+    mutating func demand(_ transactionID: TransactionID) { demandedThrough = max(demandedThrough, transactionID) }
+
     /// The log does not reach back to what the member needs next.
     mutating func lostTrack() { progress = .unknown }
 

@@ -17,6 +17,7 @@ extension ReplicationMessage {
         // From version 2 on.
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
+        case capabilities, chunk, chunkReply, lockBatch, lockWaiting
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -121,9 +122,28 @@ extension ReplicationMessage {
                 writer.write(string: message)
             }
         case .lock(let id, let request):
-            tag(.lock)
+            tag(request.batch == nil ? .lock : .lockBatch)
             writer.write(id)
             request.encode(into: &writer)
+            if let batch = request.batch {
+                writer.write(string: request.name)
+                batch.encode(into: &writer)
+            }
+        case .lockWaiting(let id, let wait):
+            tag(.lockWaiting)
+            writer.write(id)
+            writer.write(string: wait.resource)
+            writer.write(UInt32(wait.holders.count))
+            for holder in wait.holders { writer.write(string: holder) }
+        case .capabilities(let isBusy):
+            tag(.capabilities)
+            writer.write(isBusy)
+        case .chunk(let chunk):
+            tag(.chunk)
+            chunk.encode(into: &writer)
+        case .chunkReply(let reply):
+            tag(.chunkReply)
+            reply.encode(into: &writer)
         case .lockReply(let id, let session, let outcome):
             tag(.lockReply)
             writer.write(id)
@@ -263,6 +283,22 @@ extension ReplicationMessage {
         case .namesakeQuestion: return .namesakeQuestion(address: try reader.readString())
         case .namesakeAnswer: return .namesakeAnswer(address: try reader.readString())
         case .takeOver: return .takeOver
+        case .capabilities: return .capabilities(isBusy: try reader.readBool())
+        case .chunk: return .chunk(try Chunk(&reader))
+        case .chunkReply: return .chunkReply(try ChunkReply(&reader))
+        case .lockBatch:
+            let id: UInt64 = try reader.read()
+            var request = try LockRequest(&reader)
+            request.name = try reader.readString()
+            request.batch = try LockBatch(decoding: &reader)
+            return .lock(id: id, request)
+        case .lockWaiting:
+            let id: UInt64 = try reader.read()
+            var wait = LockWait(resource: try reader.readString(), holders: [])
+            for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) {
+                wait.holders.append(try reader.readString())
+            }
+            return .lockWaiting(id: id, wait)
         }
     }
 

@@ -51,6 +51,13 @@ public enum ReplicationMessage: Sendable, Equatable {
     case namesakeAnswer(address: String)
     /// An operator says that the members which do not answer are gone for good. Programs that do not know it drop it.
     case takeOver
+    /// The sender understands the messages below, lock batches and commit tags. `isBusy`: it is working on a large
+    /// transaction. Programs that do not know it drop it.
+    case capabilities(isBusy: Bool)
+    case chunk(Chunk)
+    case chunkReply(ChunkReply)
+    /// Master to slave: why a batch of locks is not granted yet.
+    case lockWaiting(id: UInt64, LockWait)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.
@@ -62,6 +69,10 @@ public enum ReplicationMessage: Sendable, Equatable {
         public var mode: LockMode
         /// Longest time to wait for the lock.
         public var timeout: Milliseconds
+        /// The locks of a statement, of which ``entity`` is the first; nil for an explicit lock.
+        public var batch: LockBatch?
+        /// With a batch: what SHOW TRANSACTIONS calls the transaction on its member.
+        public var name = ""
 
         public init(session: UInt64, isFirst: Bool, entity: EntityID, mode: LockMode, timeout: Milliseconds) {
             self.session = session

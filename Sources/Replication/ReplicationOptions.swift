@@ -39,6 +39,10 @@ public struct ReplicationOptions: Sendable {
     public var foundingDelay: Milliseconds = 2000
     /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
     public var mayFound = true
+    /// Anything larger is validated, applied and encoded on other threads, and travels in chunks of half this size.
+    package var bulkByteCount = 128 << 10
+    /// Without it, a simulated member talks as the releases that do not know ``ReplicationMessage/capabilities(isBusy:)``.
+    package var announcesCapabilities = true
     /// Rules that this member breaks on purpose: how the simulator proves that it would notice.
     package var brokenRules: Set<BrokenRule> = []
 

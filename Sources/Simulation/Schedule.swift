@@ -47,6 +47,13 @@ package struct Schedule: Sendable {
     /// above.
     package var retriesRequests = false
 
+    /// When set, members announce their capabilities, and treat anything larger as a large transaction.
+    package var bulkByteCount: Int?
+    /// Longest time that work takes on another thread, such as applying a large transaction.
+    package var offloadMilliseconds: UInt64 = 5
+    /// What each machine can send in a second, in bytes; nil for no limit.
+    package var bandwidth: UInt64?
+
     /// How often masters have graphs compared; 0 is never.
     package var comparisonInterval: Milliseconds = 0
 

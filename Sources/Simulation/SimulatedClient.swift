@@ -60,6 +60,8 @@ final class SimulatedClient {
         requestID = isNamed ? RequestID("client-\(index)-\(operation)") : nil
     }
 
+    var unknownOutcomeCount = 0
+
     var mark: UInt64 { UInt64(index) << 32 | operation }
 }
 
@@ -198,6 +200,7 @@ extension SimulatedCluster {
     }
 
     func finish(_ client: SimulatedClient, _ outcome: SimulatedClient.Outcome) {
+        if case .unknown = outcome { client.unknownOutcomeCount += 1 }
         if case .committed = outcome, let lock = client.lock, lock.number != 0 { client.lockedIncrements += 1 }
         releaseLock(of: client)
         client.pendingNode = nil

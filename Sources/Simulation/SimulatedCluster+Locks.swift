@@ -32,11 +32,13 @@ extension SimulatedCluster {
         client.pendingNode = node.index
         client.pendingIncarnation = node.incarnation
         let (answers, index, operation) = (answers, client.index, client.operation)
-        engine.lock(
-            .node(NodeID(0)), .exclusive, session: lock.number, isFirst: true, timeout: Self.lockTimeout, now: node.now
-        ) { error in
-            answers.give(
-                .init(client: index, operation: operation, outcome: error.map { .notApplied($0.message) } ?? .locked))
+        var request = ReplicationMessage.LockRequest(
+            session: lock.number, isFirst: true, entity: .node(NodeID(0)), mode: .exclusive, timeout: Self.lockTimeout)
+        if engine.lockSite(now: node.now) == .master { request.batch = LockBatch(exclusive: LockTable.Key(NodeID(0))) }
+        engine.lock(request, isHeldHere: true, now: node.now, onWait: { _ in }) { result in
+            let outcome: SimulatedClient.Outcome =
+                if case .failure(let error) = result { .notApplied(error.message) } else { .locked }
+            answers.give(.init(client: index, operation: operation, outcome: outcome))
         }
         settle(node)
     }

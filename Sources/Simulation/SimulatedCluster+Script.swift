@@ -1,5 +1,6 @@
 import GraphModel
 import Replication
+import Storage
 
 // Runs that follow a script instead of drawn faults. Members are numbered from 1, arbiters after them.
 extension SimulatedCluster {
@@ -72,6 +73,31 @@ extension SimulatedCluster {
 
     /// A client writes at a member and does not wait.
     package func beginWrite(at member: Int) { ask(nodes[member - 1], for: clients[0]) }
+
+    /// Creates a node with a long string, and waits up to two minutes. Returns whether the commit was acknowledged.
+    package func writeLargeValue(at member: Int, byteCount: Int) -> Bool {
+        let node = nodes[member - 1]
+        guard let engine = node.engine, let transaction = engine.store?.beginWrite(engine.reserve),
+            (try? transaction.createNode(properties: [("text", .string(String(repeating: "x", count: byteCount)))]))
+                != nil,
+            let writeSet = try? transaction.finish()
+        else { return false }
+        let answers = Answers()
+        engine.commit(writeSet, now: node.now) { result in
+            answers.give(
+                .init(client: 0, operation: 0, outcome: (try? result.get()).map { .committed($0) } ?? .unknown))
+        }
+        settle(node)
+        for _ in 0..<120 {
+            advance(milliseconds: 1000)
+            guard let answer = answers.takeAll().first else { continue }
+            if case .committed = answer.outcome { return violation == nil } else { return false }
+        }
+        return false
+    }
+
+    /// How often a client was told that the outcome of its write is unknown.
+    package var unknownOutcomeCount: Int { clients.reduce(0) { $0 + $1.unknownOutcomeCount } }
 
     /// Every message and every sync takes as long as any other.
     package func useConstantDelays() {

@@ -211,7 +211,10 @@ package final class SimulatedCluster {
             events.schedule(.diskSynced(node: node.index, incarnation: node.incarnation), at: now + delay)
         }
         var due: Instant?
-        if let engine = node.engine { due = engine.nextTickAt(now: node.now) }
+        if let engine = node.engine {
+            let tick = engine.nextTickAt(now: node.now)
+            due = min(tick, node.offloadDueAt ?? tick)
+        }
         if let coordinator = node.coordinator {
             due = due.map { min($0, coordinator.nextTickAt) } ?? coordinator.nextTickAt
         }
@@ -232,8 +235,13 @@ package final class SimulatedCluster {
         if let transcript, let frame = try? ClusterFrame(decoding: frame) {
             transcript.sent(frame, from: nodes[source].name, to: nodes[target].name)
         }
+        var sentAt = now
+        if let bandwidth = schedule.bandwidth, source != target {
+            sentAt = max(now, nodes[source].sendsUntil) + UInt64(frame.count) * 1_000_000_000 / bandwidth
+            nodes[source].sendsUntil = sentAt
+        }
         for delay in network.delays(source, target, &random) {
-            events.schedule(.deliver(frame, to: address, from: source), at: now + delay)
+            events.schedule(.deliver(frame, to: address, from: source), at: sentAt + delay)
         }
     }
 

@@ -44,6 +44,10 @@ final class SimulatedNode: MemberHost {
     var hasBitRot = false
     private var acknowledgedSyncedAt: UInt64 = 0
     var scheduledTickAt: UInt64?
+    /// What other threads are doing, and when they will be done.
+    private var offloaded: [(dueAt: UInt64, work: () -> Void)] = []
+    /// Until when its network interface sends what is queued.
+    var sendsUntil: UInt64 = 0
 
     init(
         index: Int, memberID: MemberID?, hostsCoordinator: Bool, isSlaveOnly: Bool, copying original: Int? = nil,
@@ -128,6 +132,7 @@ final class SimulatedNode: MemberHost {
         isSyncScheduled = false
         scheduledTickAt = nil
         backlog = []
+        offloaded = []
         let send: (([UInt8], String) -> Void) = { [unowned self] frame, address in
             cluster.send(frame, from: index, to: address)
         }
@@ -163,6 +168,8 @@ final class SimulatedNode: MemberHost {
     private func configure(_ options: inout ReplicationOptions) {
         let schedule = cluster.schedule
         options.commitMode = schedule.commitMode
+        options.announcesCapabilities = schedule.bulkByteCount != nil
+        options.bulkByteCount = schedule.bulkByteCount ?? .max
         options.pushFactor = schedule.pushFactor
         options.pushStrategy = schedule.pushStrategy
         options.branchedDataPolicy = schedule.branchedDataPolicy
@@ -214,8 +221,20 @@ final class SimulatedNode: MemberHost {
 
     var resume: @Sendable (@escaping Mailbox.Work) -> Void { mailbox.put }
 
+    func offload(_ work: @escaping @Sendable () -> Void) {
+        offloaded.append((cluster.now + cluster.random.below(cluster.schedule.offloadMilliseconds * 1_000_000), work))
+    }
+
+    /// When the next work on another thread is done, by this machine's clock.
+    var offloadDueAt: Instant? {
+        offloaded.map(\.dueAt).min().map { Instant(nanoseconds: now.nanoseconds + $0 - min($0, cluster.now)) }
+    }
+
     /// Does what was brought back to the engine since the last time.
     func doResumedWork() {
+        while engine != nil, let index = offloaded.firstIndex(where: { $0.dueAt <= cluster.now }) {
+            offloaded.remove(at: index).work()
+        }
         for work in mailbox.take() { if let engine { work(engine, now) } }
         guard let error = mailbox.takeFailure(), let engine else { return }
         engine.fail(error)

@@ -113,7 +113,7 @@ package final class Transcript {
         case .namesakeQuestion: return ("do you have my id?", false)
         case .namesakeAnswer: return ("yes, and I am at work", false)
         case .pull, .pullReply, .lock, .lockReply, .unlock, .lockCheck, .graphChecksum, .graphChecksumWanted,
-            .graphChecksumFailed:
+            .graphChecksumFailed, .lockWaiting, .capabilities, .chunk, .chunkReply:
             return nil
         }
     }

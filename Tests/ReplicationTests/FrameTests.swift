@@ -64,7 +64,11 @@ import Testing
                 .lockReply(id: 5, session: 9, .failed(.deadlock, message: "a cycle")),
                 .unlock(session: 9), .lockCheck(sessions: [9, .max]), .lockCheck(sessions: []),
                 .graphChecksum(position, GraphChecksum(.max)), .graphChecksumWanted(.zero),
-                .graphChecksumFailed(position),
+                .graphChecksumFailed(position), .capabilities(isBusy: true),
+                .chunk(Chunk(transfer: 7, index: 1, count: 2, sentAt: Instant(nanoseconds: 3), bytes: [4, 5])),
+                .chunkReply(
+                    ChunkReply(transfer: 7, receivedCount: 2, isDelivered: true, sentAt: Instant(nanoseconds: 3))),
+                .lockWaiting(id: 4, LockWait(resource: "node 3", holders: ["query-1"])),
                 .commitReply(id: 1, .failed(.requestCommitted, message: "before", winner: TransactionID(3))),
                 .commitReply(id: 1, .committed(TransactionID(5), Epoch(2))),
                 .commitReply(id: 1, .failed(.conflict, message: "no", winner: TransactionID(3))),

@@ -1,0 +1,127 @@
+internal import GraphModel
+internal import Storage
+
+/// Carries a member's large frames: it encodes and decodes them on other threads, and sends them in chunks.
+final class BulkTransport {
+    private unowned let engine: MemberEngine
+    private var senders: [MemberID: ChunkSender] = [:]
+    private var receiver = ChunkReceiver()
+    /// Frames that are being encoded, with their receivers.
+    private var encoding: [UInt64: MemberID] = [:]
+    /// The slaves to which entries are on their way here. They are sent no others meanwhile.
+    private(set) var shippingTargets: Set<MemberID> = []
+
+    /// A transfer waits for its delivery, so it carries more than a plain message.
+    private static let batchByteCount = 8 << 20
+    /// A member that has so much left to apply takes no further frame.
+    private static let backlogByteCountMaximum = 64 << 20
+
+    init(_ engine: MemberEngine) { self.engine = engine }
+
+    func isMoving(now: Instant) -> Bool {
+        senders.values.contains { !$0.isIdle && now < $0.progressAt + engine.options.leaseTime }
+    }
+
+    // MARK: Sending
+
+    /// Ships the entries after `envelope.previous`. The core hears of them only when they are delivered, so heartbeats
+    /// that overtake them still fit the slave's log.
+    func ship(_ envelope: ReplicationMessage.Append, from store: Store, to member: MemberID) {
+        shippingTargets.insert(member)
+        send(to: member) {
+            let after = envelope.previous.transactionID
+            guard let records = try? store.records(after: after, maximumByteCount: Self.batchByteCount) else {
+                return nil
+            }
+            var append = envelope
+            append.records = records
+            return .append(append)
+        }
+    }
+
+    /// - Parameter make: runs on another thread; nil when the log lacks the entries.
+    func send(to member: MemberID, _ make: @escaping @Sendable () -> ReplicationMessage?) {
+        let (id, sender, version) = (engine.waiters.makeID(), engine.options.member.id, engine.spokenVersion)
+        encoding[id] = member
+        engine.background.run {
+            make().map { message in
+                var transfer = ChunkSender.Transfer(
+                    id: id, frame: ClusterFrame.member(message, from: sender, version: version).encode())
+                if case .append(let append) = message {
+                    let after = append.previous.transactionID
+                    transfer.entries = (after, append.records.last?.position.transactionID ?? after)
+                }
+                return transfer
+            }
+        } then: { engine, transfer, now in
+            engine.bulk.encoded(id, transfer, now)
+        }
+    }
+
+    private func encoded(_ id: UInt64, _ transfer: ChunkSender.Transfer?, _ now: Instant) {
+        guard let member = encoding.removeValue(forKey: id) else { return }
+        guard let transfer else {
+            shippingTargets.remove(member)
+            return engine.step(.shipImpossible(to: member), now)
+        }
+        senders[member, default: ChunkSender(engine.options, now: now)].add(transfer, now: now)
+        pump(member, now)
+    }
+
+    private func pump(_ member: MemberID, _ now: Instant) {
+        while let chunk = senders[member]?.next(now: now) { engine.send(.chunk(chunk), to: member) }
+    }
+
+    func accept(_ reply: ChunkReply, from member: MemberID, _ now: Instant) {
+        let delivered = senders[member]?.accept(reply, now: now)
+        if shippingTargets.contains(member) { engine.step(.transferAdvanced(to: member), now) }
+        if let delivered, let (after, through) = delivered.entries {
+            shippingTargets.remove(member)
+            // The slave may have acknowledged or refused them already.
+            if engine.core.sentThrough(to: member) == after {
+                engine.step(.shipped(to: member, through: through, byteCount: delivered.frame.count), now)
+            }
+        }
+        pump(member, now)
+    }
+
+    /// Gives up the frames for a member, as if the network had lost them.
+    func cancel(to member: MemberID) {
+        senders[member] = nil
+        encoding = encoding.filter { $0.value != member }
+        shippingTargets.remove(member)
+    }
+
+    func cancelAll() { (senders, encoding, shippingTargets) = ([:], [:], []) }
+
+    func tick(_ now: Instant) {
+        let timeout = engine.options.syncTimeout
+        for (member, sender) in senders.sorted(by: { $0.key < $1.key }) where !sender.isIdle {
+            if now < sender.progressAt + timeout { pump(member, now) } else { cancel(to: member) }
+        }
+        receiver.forget(silentFor: Milliseconds(2 * timeout.rawValue), now: now)
+        decodeFrames()
+    }
+
+    // MARK: Receiving
+
+    func accept(_ chunk: Chunk, from member: MemberID, _ now: Instant) {
+        engine.send(.chunkReply(receiver.accept(chunk, from: member, now: now)), to: member)
+        decodeFrames()
+    }
+
+    private func decodeFrames() {
+        if engine.background.isApplying, engine.store?.unappliedByteCount ?? 0 > Self.backlogByteCountMaximum { return }
+        while let (key, parts) = receiver.takeFrame() {
+            engine.background.run {
+                var bytes: [UInt8] = []
+                bytes.reserveCapacity(parts.reduce(0) { $0 + $1.count })
+                for part in parts { bytes += part }
+                return try? ClusterFrame(decoding: bytes)
+            } then: { engine, frame, now in
+                if let frame { engine.receive(frame, now: now) }
+                engine.send(.chunkReply(engine.bulk.receiver.markDelivered(key, now: now)), to: key.member)
+            }
+        }
+    }
+}
