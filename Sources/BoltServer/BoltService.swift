@@ -28,6 +28,8 @@ public final class BoltService: Sendable {
         public var advertisedPort: Int?
         /// Longest message.
         public var messageByteCountMaximum = 64 << 20
+        /// Drivers are told to give up a server that is silent for so long. A busy one sends keep-alive messages.
+        public var receiveTimeout: Milliseconds = 5000
         public var tlsLevel = TLSLevel.disabled
         /// What TLS shows; needed where it is not disabled.
         public var security: TLSServer?
@@ -92,8 +94,9 @@ public final class BoltService: Sendable {
     /// What sets up the channel of each new client.
     private func makePreparation() -> @Sendable (any Channel) throws -> Void {
         let backend = BoltBackend(
-            database: database, isClustered: database.status.mode == .ha,
+            database: database,
             messageByteCountMaximum: options.messageByteCountMaximum,
+            receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit,
             routes: { [weak self] clientAddress in self?.routes(clientAddress) ?? RoutingTable(alone: "") })
         return { [options, connections] channel in
@@ -134,16 +137,16 @@ public final class BoltService: Sendable {
 /// What connections work with.
 struct BoltBackend: Sendable {
     let database: Database
-    let isClustered: Bool
     let waiting = WaitingResults()
     let messageByteCountMaximum: Int
+    let receiveTimeoutSeconds: Int64
     /// nil while authentication is off.
     let authenticator: Authenticator?
     let audit: AuditLog?
     let routes: @Sendable (_ clientAddress: String?) -> RoutingTable
 
     /// Whether what is written now has somebody to order it.
-    var hasMaster: Bool { !isClustered || database.status.masterID != nil }
+    var hasMaster: Bool { database.hasMaster }
 
     /// Waits for the next master, for as long as an election may take. A transaction that begins earlier would fail at its
     /// end, and its driver would pause before it runs it again.

@@ -57,6 +57,7 @@ public final class ClusterMember: CommitPipeline {
     let meter = FetchMeter()
     let onFailure: @Sendable (GraphError) -> Void
     public let reserve = IDReserve()
+    let sequencer = SharedSequencer()
     private let epochs = CommitEpochs()
     private let fileSystem: any FileSystem
     private let directory: StoreDirectory
@@ -145,13 +146,14 @@ public final class ClusterMember: CommitPipeline {
             options: options, coordinators: configuration.coordinators, store: store,
             hardStatePath: configuration.directory + ".member", fileSystem: fileSystem, reserve: reserve,
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
+        engine.sharedSequencer = sequencer
         let confined = Confined(engine, host)
         host.enqueue = { [weak self] job in self?.enqueue(job) }
         host.storeChanged = { [weak self] store in self?.openStore.withLock { $0 = store } }
         if let store { host.watch(store) }
         let started = DedicatedThread(name: "martlet-member") { [self] in
             run(confined.engine)
-            _ = confined.host
+            confined.host.bulkWorkers.close()
         }
         thread.withLock { $0 = started }
         checkpointer.start { [weak self] in self?.openStore.withLock { $0 } }
@@ -247,7 +249,7 @@ public final class ClusterMember: CommitPipeline {
         }
     }
 
-    private func wait(
+    func wait(
         deadline: Instant?, until holds: @escaping @Sendable (MemberSnapshot) -> Bool,
         done: @escaping @Sendable () -> Void
     ) {
@@ -296,9 +298,10 @@ public final class ClusterMember: CommitPipeline {
     }
 
     public func commit(_ request: CommitRequest) {
-        let session = (request.authority as? ClusterLocks)?.session ?? 0
+        let locks = request.authority as? ClusterLocks
         let accepted = enqueue { engine, now in
-            engine.commit(request.writeSet, lockSession: session, now: now, done: request.done)
+            if let locks { return locks.commit(request, engine, now) }
+            engine.commit(request.writeSet, now: now, done: request.done)
         }
         if !accepted { request.done(.failure(Self.closed)) }
     }

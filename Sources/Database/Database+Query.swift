@@ -71,24 +71,28 @@ extension Database {
         let write: @Sendable (Transaction, PreparedQuery) throws(GraphError) -> Consumer = {
             [self] transaction, plan throws(GraphError) in
             try workers.attending(control) { () throws(GraphError) in
+                transaction.locks?.cancellation = control
                 let query = try engine.prepare(
-                    statement.text, dialect: statement.dialect, over: transaction, known: plan)
+                    statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
                 return try run(query, statement, control, makeConsumer(), in: transaction)
             }
         }
         if let plan = ready.plan, plan.isWrite {
             try statement.requireMayWrite()
-            let result = try await self.write(statement.request.requestID) { transaction throws(GraphError) in
+            let result = try await self.write(statement.request.requestID, statement.request.isolation) {
+                transaction throws(GraphError) in
                 try write(transaction, plan)
             }
             return (result.value, result.transactionID)
         }
         typealias Run = (consumer: Consumer, transactionID: TransactionID?)
-        let result = try await readOrWrite(statement.request.requestID, at: statement.request.snapshot) {
+        let result = try await readOrWrite(
+            statement.request.requestID, statement.request.isolation, at: statement.request.snapshot
+        ) {
             [self] transaction throws(GraphError) -> FirstLook<Run, PreparedQuery> in
             try workers.attending(control) { () throws(GraphError) in
                 let query = try engine.prepare(
-                    statement.text, dialect: statement.dialect, over: transaction, known: ready.plan)
+                    statement.text, dialect: statement.dialect, control: control, over: transaction, known: ready.plan)
                 if query.changesGraph { try statement.requireMayWrite() }
                 if query.isWrite { return .writes(query) }
                 return .read(try runAlone(query, statement, control, makeConsumer(), in: transaction))
@@ -166,10 +170,11 @@ extension Database {
     package func run<Consumer: ResultConsumer>(
         _ statement: Statement, plan: PreparedQuery?, _ consumer: Consumer, in transaction: Transaction
     ) throws(GraphError) -> Consumer {
-        let query = try engine.prepare(statement.text, dialect: statement.dialect, over: transaction, known: plan)
+        let control = statement.control ?? makeControl(statement.request)
+        let query = try engine.prepare(
+            statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
         if query.changesGraph { try statement.requireMayWrite() }
-        return try run(
-            query, statement, statement.control ?? makeControl(statement.request), consumer, in: transaction)
+        return try run(query, statement, control, consumer, in: transaction)
     }
 
     /// The plan of a query as it would run now, see ``PlanDescription/text``. Plans again, on the caller's thread.

@@ -21,12 +21,13 @@ extension Database {
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try await waitUntilReady(for: request)
-        return try await readOrWrite(request.requestID, at: request.snapshot, look: look, write: write)
+        return try await readOrWrite(
+            request.requestID, request.isolation, at: request.snapshot, look: look, write: write)
     }
 
     /// The same for a request whose bookmark is applied here.
     func readOrWrite<R: Sendable, Plan: Sendable>(
-        _ requestID: RequestID?, at snapshot: Snapshot?,
+        _ requestID: RequestID?, _ isolation: IsolationLevel?, at snapshot: Snapshot?,
         look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
@@ -41,7 +42,7 @@ extension Database {
                     }
                     try requireNotReadOnly()
                     try requireNew(requestID)
-                    let (session, deadline) = (try makeSession(.suspending), retryDeadline())
+                    let (session, deadline) = (try makeSession(.suspending, isolation), retryDeadline())
                     attemptHere(session) { () throws(TryFailure) in
                         try run(session, requestID) { transaction throws(GraphError) in try write(transaction, plan) }
                     } done: { attempt in
@@ -56,7 +57,7 @@ extension Database {
         switch start {
         case .hasRead(let value): return (value, nil)
         case .writes(let plan, let begun):
-            return try await self.write(requestID, begun: begun) { transaction throws(GraphError) in
+            return try await self.write(requestID, isolation, begun: begun) { transaction throws(GraphError) in
                 try write(transaction, plan)
             }
         }

@@ -27,6 +27,8 @@ public final class Database: Sendable {
         public var retryTimeout: Milliseconds = 10_000
         /// Longest time a transaction waits for one lock.
         public var lockTimeout: Milliseconds = 20_000
+        /// The level of transactions that ask for none.
+        public var isolation = IsolationLevel.snapshot
         /// Longest write set of one transaction, in bytes, roughly.
         public var transactionByteCountMaximum = WriteOptions().writeSetByteCountMaximum
         /// Whether every write is refused with `.readOnly`.
@@ -60,6 +62,8 @@ public final class Database: Sendable {
         public var timeout: Milliseconds?
         /// The client's name for the request, if it writes: sent again under the same one it has no second effect.
         public var requestID: RequestID?
+        /// nil for ``Options/isolation``.
+        public var isolation: IsolationLevel?
         /// Who asks, for whoever looks at what runs.
         public var origin: QueryOrigin?
         /// Which form answers have, where there are two.
@@ -74,6 +78,9 @@ public final class Database: Sendable {
     }
 
     public let pipeline: any CommitPipeline
+    /// The same pipeline, by its kind.
+    let clusterMember: ClusterMember?
+    let single: SingleDatabase?
     private let currentOptions: BriefMutex<SharedOptions>
     public let engine = QueryEngine()
     let workers: WorkerPool
@@ -92,6 +99,8 @@ public final class Database: Sendable {
 
     public init(_ pipeline: any CommitPipeline, options: Options = Options()) {
         self.pipeline = pipeline
+        clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
+        single = pipeline as? SingleDatabase
         currentOptions = BriefMutex(SharedOptions(options))
         let count = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
         workers = WorkerPool(threadCount: count, niceness: options.queryNiceness)
@@ -102,6 +111,8 @@ public final class Database: Sendable {
 
     var sharedOptions: SharedOptions { currentOptions.withLock { $0 } }
 
+    package var defaultIsolation: IsolationLevel { sharedOptions.all.isolation }
+
     /// Changes limits while the database runs, for what begins from now on. Threads stay as they are.
     public func change(_ body: (inout Options) -> Void) {
         var options = options
@@ -111,7 +122,8 @@ public final class Database: Sendable {
 
     public var status: DatabaseStatus { pipeline.status }
 
-    var clusterMember: ClusterMember? { pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member }
+    /// Whether somebody orders what is written now.
+    package var hasMaster: Bool { clusterMember?.snapshot.withLock { $0.isMaster || $0.master != nil } ?? true }
 
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {

@@ -12,6 +12,7 @@ struct MemberSnapshot: Sendable {
     var epoch = Epoch.zero
     /// As long as nobody else can have been elected.
     var leaseEnd: Instant?
+    var lockSite: MemberEngine.LockSite?
     /// As long as it may say that it is the master.
     var claimEnd: Instant?
     var answersUntil: Instant?
@@ -56,6 +57,7 @@ struct MemberSnapshot: Sendable {
         let epoch: Epoch
         let revision: UInt64
         let mayAnswer: Bool
+        let lockSite: MemberEngine.LockSite?
         let isCopying: Bool
         let hasStore: Bool
         let isHandingOver: Bool
@@ -68,6 +70,7 @@ struct MemberSnapshot: Sendable {
             epoch = engine.core.masterEpoch ?? .zero
             revision = engine.core.register?.revision ?? 0
             mayAnswer = engine.core.claimEnd(now: now) != nil
+            lockSite = engine.lockSite(now: now)
             isCopying = engine.core.isCopyingStore
             hasStore = engine.store != nil
             isHandingOver = engine.core.isHandingOver
@@ -85,6 +88,7 @@ struct MemberSnapshot: Sendable {
         epoch = core.masterEpoch ?? core.register?.epoch ?? .zero
         leaseEnd = core.leaseEnd(now: now)
         claimEnd = core.claimEnd(now: now)
+        lockSite = engine.lockSite(now: now)
         answersUntil = core.answersUntil(now: now)
         commitPoint = core.commitPoint
         behindSince = core.behindSince

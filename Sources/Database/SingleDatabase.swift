@@ -10,6 +10,10 @@ public final class SingleDatabase: CommitPipeline {
     private let checkpointer: Checkpointer
     private let schemaKeeper = SchemaKeeper()
     private let isClosed = Atomic<Bool>(false)
+    private let largeCommitCount = Atomic(0)
+
+    /// Whether a commit would have to wait for the validation of a large one.
+    var isBusy: Bool { largeCommitCount.load(ordering: .relaxed) > 0 }
 
     public init(_ store: Store) throws(GraphError) {
         self.store = store
@@ -30,7 +34,10 @@ public final class SingleDatabase: CommitPipeline {
         if isClosed.load(ordering: .relaxed) {
             return request.done(.failure(GraphError(.unavailable, "the database is closed")))
         }
+        guard request.writeSet.count > 128 << 10 else { return committer.commit(request) }
+        largeCommitCount.add(1, ordering: .relaxed)
         committer.commit(request)
+        largeCommitCount.subtract(1, ordering: .relaxed)
     }
 
     public func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
@@ -45,6 +52,8 @@ public final class SingleDatabase: CommitPipeline {
         // conflict may be waiting for a commit that is on its way to the disk.
         committer.whenApplied(transactionID, done: done)
     }
+
+    func lastChange(under batch: LockBatch) -> TransactionID { committer.lastChange(under: batch) }
 
     public func mayAcknowledge() -> Bool { true }
     public func requireLinearizable() {}

@@ -33,15 +33,18 @@ extension GraphDatabase {
     /// - Parameter requestID: a name for these changes. If changes were already committed under this name, by this or
     ///   another process, nothing is done and `.requestCommitted` is thrown, with that transaction. So a caller can
     ///   repeat a request whose outcome it does not know. Inside another write transaction it cannot be used.
+    /// - Parameter isolation: nil for the database's default. `body` reads one snapshot at every level.
     /// - Throws: errors of `body`, `.constraintViolation` when a deleted node still has relationships, `.conflict`,
     ///   `.deadlock` and `.lockTimeout` when trying again did not help, `.transactionTooLarge`, `.readOnly`,
     ///   `.storageIO`.
     @available(*, noasync, message: "blocks its thread: use the async write")
     @discardableResult
-    public func write<R>(requestID: RequestID? = nil, _ body: (Transaction) throws -> R) throws -> R {
+    public func write<R>(
+        requestID: RequestID? = nil, isolation: IsolationLevel? = nil, _ body: (Transaction) throws -> R
+    ) throws -> R {
         let thrown = ThrownError()
         return try thrown.rethrow { () throws(GraphError) in
-            try database.writeBlocking(requestID: requestID) { transaction throws(GraphError) in
+            try database.writeBlocking(requestID: requestID, isolation: isolation) { transaction throws(GraphError) in
                 try thrown.catching { try body(transaction) }
             }.value
         }
@@ -50,11 +53,13 @@ extension GraphDatabase {
     /// The same on a thread of the database.
     @discardableResult
     public func write<R: Sendable>(
-        requestID: RequestID? = nil, _ body: @escaping @Sendable (Transaction) throws -> R
+        requestID: RequestID? = nil, isolation: IsolationLevel? = nil,
+        _ body: @escaping @Sendable (Transaction) throws -> R
     ) async throws -> R {
         let thrown = ThrownError()
         var request = Database.RequestOptions()
         request.requestID = requestID
+        request.isolation = isolation
         let options = request
         return try await thrown.rethrow { () async throws(GraphError) in
             try await database.write(options) { transaction throws(GraphError) in
@@ -66,10 +71,12 @@ extension GraphDatabase {
     /// Begins a write transaction that the caller finishes. If this thread already has an open one, the new one is
     /// nested in it.
     ///
-    /// - Parameter requestID: as for ``write(requestID:_:)``. A nested transaction cannot have one.
+    /// - Parameter requestID: as for ``write(requestID:isolation:_:)``. A nested transaction cannot have one.
     @available(*, noasync, message: "belongs to a thread: use the async write")
-    public func beginTransaction(requestID: RequestID? = nil) throws(GraphError) -> OpenTransaction {
-        try database.beginTransaction(requestID: requestID)
+    public func beginTransaction(requestID: RequestID? = nil, isolation: IsolationLevel? = nil) throws(GraphError)
+        -> OpenTransaction
+    {
+        try database.beginTransaction(requestID: requestID, isolation: isolation)
     }
 }
 

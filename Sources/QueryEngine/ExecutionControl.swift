@@ -1,6 +1,7 @@
 internal import FileSystem
 package import GraphModel
 package import Security
+internal import Storage
 internal import Synchronization
 
 /// Controls a running query. Another thread can cancel it, and it ends at a deadline. The limits for its memory are
@@ -141,11 +142,16 @@ public final class ExecutionControl: Sendable {
 
     /// Throws `.executionLimit` when the query must end.
     package func check() throws(GraphError) {
-        if isCancelled { throw GraphError(.executionLimit, "the query was cancelled") }
-        if deadline != .max, monotonicNanoseconds() >= deadline {
-            throw GraphError(.executionLimit, "the query did not end within its time limit")
-        }
+        if let error = cancellationError { throw error }
         checkLong()
+    }
+}
+
+extension ExecutionControl: CancellationToken {
+    package var cancellationError: GraphError? {
+        guard isOver else { return nil }
+        return GraphError(
+            .executionLimit, isCancelled ? "the query was cancelled" : "the query did not end within its time limit")
     }
 }
 

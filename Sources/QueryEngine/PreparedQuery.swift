@@ -80,7 +80,9 @@ public final class PreparedQuery: Sendable {
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
         self.allowance = allowance
-        let logical = try Planner.plan(query, over: transaction, options)
+        let logical = try transaction.untracked { () throws(GraphError) in
+            try Planner.plan(query, over: transaction, options)
+        }
         plan = Plan(logical, options, mode: query.mode)
         variants = PlanVariants(query, options, logical.context)
         var plain = options
@@ -90,7 +92,7 @@ public final class PreparedQuery: Sendable {
             plan.assumptions.isEmpty ? nil : try PreparedQuery(query, over: transaction, plain, running, allowance)
         isExplain = query.mode == .explain
         columns = isExplain ? ["plan"] : plan.columns.map(\.name)
-        plannedNodeCount = transaction.nodeCount()
+        plannedNodeCount = transaction.estimatedNodeCount
         plannedIndexesVersion = transaction.readableIndexesVersion
     }
 

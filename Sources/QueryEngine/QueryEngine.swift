@@ -134,6 +134,17 @@ public final class QueryEngine: Sendable {
         return prepared
     }
 
+    /// The same under a statement's time limit. While it is planned, it can be listed and terminated.
+    package func prepare(
+        _ text: String, dialect: Dialect, control: ExecutionControl, over transaction: Transaction,
+        known earlier: PreparedQuery? = nil
+    ) throws(GraphError) -> PreparedQuery {
+        if let earlier, isCurrent(earlier, transaction) { return earlier }
+        transaction.cancellation = control
+        defer { transaction.cancellation = nil }
+        return try prepare(text, dialect: dialect, over: transaction)
+    }
+
     /// The plan of a query that was prepared before. nil when it is no longer kept, or would have to be made again.
     public func prepared(_ text: String, dialect: Dialect, over transaction: Transaction) -> PreparedQuery? {
         guard text.utf8.count <= options.cachedTextByteCountMaximum else { return nil }
@@ -148,8 +159,12 @@ public final class QueryEngine: Sendable {
     private func plan(
         _ text: String, _ dialect: Dialect, _ transaction: Transaction
     ) throws(GraphError) -> PreparedQuery {
-        try PreparedQuery(
-            try Parser.parse(text, dialect: dialect), over: transaction, options, running, allowance)
+        let query = try Parser.parse(text, dialect: dialect)
+        func plan() throws(GraphError) -> PreparedQuery {
+            try PreparedQuery(query, over: transaction, options, running, allowance)
+        }
+        guard let control = transaction.cancellation as? ExecutionControl else { return try plan() }
+        return try running.tracking(String(decoding: query.source, as: UTF8.self), control, plan)
     }
 
     private func dropIdleExecutions(of cache: Cache) {
@@ -180,7 +195,7 @@ public final class QueryEngine: Sendable {
     /// Whether the graph still has roughly the size for which the plan was made, and the same indexes.
     private func isCurrent(_ query: PreparedQuery, _ transaction: Transaction) -> Bool {
         if query.plannedIndexesVersion != transaction.readableIndexesVersion { return false }
-        let (before, now) = (query.plannedNodeCount + 100, transaction.nodeCount() + 100)
+        let (before, now) = (query.plannedNodeCount + 100, transaction.estimatedNodeCount + 100)
         return now < before * 8 && before < now * 8
     }
 }

@@ -1,8 +1,9 @@
 internal import FileSystem
 package import Security
+package import Storage
 internal import Synchronization
 
-/// The queries that run now. They can be listed, and ended by name.
+/// The queries that run now, and the open transactions. They can be listed, and ended by name.
 public final class RunningQueries: Sendable {
     public struct Entry: Sendable {
         /// The name in SHOW TRANSACTIONS, such as `query-12`.
@@ -11,6 +12,9 @@ public final class RunningQueries: Sendable {
         public let elapsedNanoseconds: UInt64
         public let isCancelled: Bool
         public let origin: QueryOrigin?
+        /// Whether it is an open transaction between two statements.
+        package var isIdle = false
+        package var wait: LockWait?
     }
 
     private struct Running: Sendable {
@@ -24,6 +28,10 @@ public final class RunningQueries: Sendable {
         var last: UInt64 = 0
         /// There is about one for each thread, so a search through them is short.
         var queries: ContiguousArray<Running> = []
+        var transactions: [UInt64: Open] = [:]
+    }
+    private struct Open {
+        weak var transaction: ListedTransaction?
     }
     private let state = BriefMutex(State())
     /// Those that took long.
@@ -51,23 +59,50 @@ public final class RunningQueries: Sendable {
         return try body()
     }
 
-    /// The running queries, the oldest first.
-    public func list() -> [Entry] {
-        let now = monotonicNanoseconds()
-        return state.withLock { $0.queries }.sorted { $0.number < $1.number }.map { query in
-            Entry(
-                name: "query-\(query.number)", text: query.text, elapsedNanoseconds: now - min(now, query.start),
-                isCancelled: query.control.isCancelled, origin: query.control.origin)
+    static func name(_ number: UInt64) -> String { "query-\(number)" }
+
+    func nextNumber() -> UInt64 {
+        state.withLock { state in
+            state.last += 1
+            return state.last
         }
     }
 
-    /// Cancels a query. Returns false when no query of this name runs.
+    func add(_ transaction: ListedTransaction) {
+        state.withLock { $0.transactions[transaction.number] = Open(transaction: transaction) }
+    }
+
+    func remove(transaction number: UInt64) { state.withLock { $0.transactions[number] = nil } }
+
+    /// The oldest first. A query of an open transaction is listed under the name of that.
+    public func list() -> [Entry] {
+        let now = monotonicNanoseconds()
+        let state = state.withLock { $0 }
+        var (queries, entries) = (state.queries, [UInt64: Entry]())
+        for transaction in state.transactions.values.compactMap(\.transaction) {
+            let (control, activity) = (transaction.control, transaction.activity())
+            let running = queries.firstIndex { $0.control === control }.map { queries.remove(at: $0) }
+            let text = running?.text ?? (control == nil ? "" : activity.statement)
+            entries[transaction.number] = Entry(
+                name: transaction.name, text: text, elapsedNanoseconds: now - min(now, transaction.start),
+                isCancelled: transaction.isTerminated, origin: transaction.origin, isIdle: text.isEmpty,
+                wait: activity.wait)
+        }
+        for query in queries {
+            entries[query.number] = Entry(
+                name: Self.name(query.number), text: query.text, elapsedNanoseconds: now - min(now, query.start),
+                isCancelled: query.control.isCancelled, origin: query.control.origin)
+        }
+        return entries.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    /// Cancels a query, or rolls a transaction back. Returns false when there is none of this name.
     public func terminate(_ name: String) -> Bool {
-        guard let number = name.hasPrefix("query-") ? UInt64(name.dropFirst("query-".count)) : nil,
-            let query = state.withLock({ $0.queries.first { $0.number == number } })
-        else { return false }
-        query.control.cancel()
-        return true
+        guard let number = name.hasPrefix("query-") ? UInt64(name.dropFirst("query-".count)) : nil else { return false }
+        let (query, open) = state.withLock { ($0.queries.first { $0.number == number }, $0.transactions[number]) }
+        query?.control.cancel()
+        open?.transaction?.terminate()
+        return query != nil || open != nil
     }
 
     // MARK: For clients

@@ -37,6 +37,7 @@ extension BoltConnection {
         var statement = Statement(query.text, parameters: query.parameters)
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
         statement.request.bookmark = query.transaction.bookmark
+        statement.request.isolation = settings.isolation
         statement.request.timeout = query.transaction.timeout
         statement.request.origin = origin(of: query.transaction)
         let database = backend.database

@@ -8,8 +8,8 @@ internal import Storage
 /// A transaction that the client has begun and will end.
 struct OpenTransaction {
     enum Work {
-        /// - Parameter refusal: what statements that write are refused with.
-        case reads(Snapshot, refusal: GraphError)
+        /// The snapshot is nil at read committed. `refusal`: what statements that write are refused with.
+        case reads(Snapshot?, refusal: GraphError, ListedTransaction)
         case writes(DetachedTransaction)
     }
     let work: Work
@@ -29,8 +29,9 @@ struct OpenTransaction {
         self.origin = origin
     }
 
-    /// Throws `.executionLimit` once its time is over.
+    /// Throws `.executionLimit` once its time is over, and `.terminated`.
     func requireTime() throws(GraphError) {
+        if case .reads(_, _, let listed) = work { try listed.requireNotTerminated() }
         if let deadline, monotonicNanoseconds() >= deadline {
             throw GraphError(.executionLimit, "the transaction did not end within its time limit")
         }
@@ -70,16 +71,19 @@ extension BoltConnection {
     private func beginAtOnce(_ request: TransactionRequest) throws(GraphError) -> BoltSession.Ending {
         let database = backend.database
         let work: OpenTransaction.Work
-        if request.isReadOnly {
-            work = .reads(try database.snapshot(), refusal: .writeInReadMode)
-        } else if let refusal = database.refusalToWrite {
-            work = .reads(try database.snapshot(), refusal: refusal)
+        let origin = origin(of: request)
+        if let refusal = request.isReadOnly ? .writeInReadMode : database.refusalToWrite {
+            let (snapshot, level) = (try database.snapshot(), settings.isolation ?? database.defaultIsolation)
+            let listed = ListedTransaction(in: database.engine.running, origin: origin)
+            work = .reads(level == .readCommitted ? nil : snapshot, refusal: refusal, listed)
         } else {
-            work = .writes(try database.beginDetachedAtOnce())
+            var options = Database.RequestOptions()
+            (options.origin, options.isolation) = (origin, settings.isolation)
+            work = .writes(try database.beginInteractive(options))
         }
         lastStep = nil
         let deadline = request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 }
-        transaction = OpenTransaction(work, deadline: deadline, origin(of: request))
+        transaction = OpenTransaction(work, deadline: deadline, origin)
         if let timeout = request.timeout, case .writes(let detached) = work {
             // While a client does nothing its locks would be held for ever. A statement that runs has the limit itself.
             eventLoop.scheduleTask(in: .milliseconds(Int64(clamping: timeout.rawValue))) { [weak detached] in
@@ -105,10 +109,11 @@ extension BoltConnection {
             statement.request.timeout = Milliseconds((deadline - min(now, deadline)) / 1_000_000 + 1)
         }
         switch transaction.work {
-        case .reads(let snapshot, let refusal):
+        case .reads(let snapshot, let refusal, let listed):
             statement.refusalToWrite = refusal
             statement.request.snapshot = snapshot
             guard let ready = try runAtOnce(statement, queryID: queryID) else { return .done }
+            listed.control = ready.control
             return start(ready.control, queryID: queryID, keepsWritten: false) {
                 [backend] _, makeEncoder throws(GraphError) in
                 try await backend.database.query(ready, makeEncoder)
@@ -125,7 +130,9 @@ extension BoltConnection {
             return start(control, queryID: queryID, keepsWritten: false) {
                 [backend, statement] pipe, makeEncoder throws(GraphError) in
                 await previous?.value
-                let encoder = try await detached.run { transaction throws(GraphError) -> RecordEncoder? in
+                let encoder = try await detached.run(control) {
+                    !pipe.hasSentRecords
+                } _: { transaction throws(GraphError) -> RecordEncoder? in
                     do throws(GraphError) {
                         return try backend.database.attending(pipe.control) { () throws(GraphError) in
                             try backend.database.run(statement, makeEncoder(), in: transaction)

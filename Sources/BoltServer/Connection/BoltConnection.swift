@@ -209,7 +209,7 @@ final class BoltConnection: @unchecked Sendable {
         writer.key("hints")
         writer.map(count: 1)
         writer.string("connection.recv_timeout_seconds" as StaticString)
-        writer.value(Self.silenceSecondsMaximum)
+        writer.value(backend.receiveTimeoutSeconds)
         if isPatched(greeting) {
             writer.key("patch_bolt")
             writer.list(count: 1)
@@ -291,14 +291,10 @@ final class BoltConnection: @unchecked Sendable {
 
     // MARK: Silence
 
-    /// A client may take a server for dead that says nothing for so long.
-    private static let silenceSecondsMaximum: Int64 = 30
-    private static let keepAliveInterval = TimeAmount.seconds(8)
-
     /// While something is under way the client hears every now and then that the server is still there.
     private func keepAlive() {
         guard keepAliveTimer == nil, context != nil else { return }
-        keepAliveTimer = eventLoop.scheduleTask(in: Self.keepAliveInterval) { [weak self] in
+        keepAliveTimer = eventLoop.scheduleTask(in: .milliseconds(backend.receiveTimeoutSeconds * 200)) { [weak self] in
             guard let self else { return }
             keepAliveTimer = nil
             guard session?.isBusy ?? false else { return }

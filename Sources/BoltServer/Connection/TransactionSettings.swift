@@ -5,16 +5,21 @@ internal import GraphModel
 struct TransactionSettings {
     private(set) var notifications = NotificationFilter()
     private(set) var database = DatabaseName.standard
+    private(set) var isolation: IsolationLevel?
     /// When the client's own timeout expires, on the monotonic clock.
     private var deadline: UInt64?
 
     init() {}
 
-    /// Throws `.databaseNotFound`.
+    /// Throws `.databaseNotFound`, and `.invalidRequest` for an unknown isolation level.
     init(_ request: TransactionRequest) throws(GraphError) {
         if let name = request.database, name != database {
             try DatabaseName.require(name)
             if name.lowercased() == DatabaseName.system { database = DatabaseName.system }
+        }
+        if let level = request.metadata?["martlet.isolation"] {
+            let text = if case .string(let name) = level { name.text } else { level.kindName }
+            isolation = try IsolationLevel(parsing: text, from: "martlet.isolation in the transaction's metadata")
         }
         notifications = request.notifications
         deadline = request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 }

@@ -1,4 +1,5 @@
 package import GraphModel
+internal import QueryEngine
 
 /// An error in the words of drivers: by the code they choose the class of an exception, decide whether to run a transaction
 /// again, and whether to look for another server first.
@@ -89,8 +90,3 @@ package struct BoltFailure: Sendable, Equatable {
 }
 
 // Errors that only this protocol has.
-extension ErrorCode {
-    /// The client said so itself, or is gone. Drivers do not run such a transaction again.
-    package static let terminated = ErrorCode(
-        "Neo.TransientError.Transaction.Terminated", httpStatus: 503, legacyException: "TransactionFailureException")
-}

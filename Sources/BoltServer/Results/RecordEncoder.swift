@@ -8,8 +8,8 @@ package import Storage
 /// Writes a query's rows as records while it runs.
 ///
 /// Those of a read leave through the pipe in pieces. Those of a write outside of a client's transaction are kept until the
-/// commit is acknowledged: before that they may never have happened, and a lost conflict makes them again. Without a pipe
-/// all are kept.
+/// commit is acknowledged: before that they may never have happened, and a lost conflict makes them again. Within a
+/// client's transaction they are kept until the statement has its locks, as far as memory allows. Without a pipe all are kept.
 package struct RecordEncoder: ResultConsumer, Sendable {
     private let form: ValueForm
     private let pipe: RecordPipe?
@@ -51,7 +51,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         firstChange = transaction.changeCount
         summary.notifications.removeAll { !$0.subject.holds(in: transaction) }
         if summary.kind == .changesSchema { summary.schemaRules = transaction.schemaRules.map(\.id) }
-        isKept = pipe == nil || keepsWritten && !transaction.isReadOnly
+        isKept = pipe == nil || !transaction.isReadOnly && (keepsWritten || summary.kind != .reads)
         pipe?.begin(summary)
         if !isKept { lastSent = monotonicNanoseconds() }
     }
@@ -106,6 +106,10 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         guard recordCount > 0 else { return }
         let count = recordCount
         recordCount = 0
+        if isKept, !keepsWritten, let pipe, kept.byteCount + writer.byteCount > byteCountMaximum {
+            pipe.send(kept)
+            (kept, isKept) = (RecordQueue(), false)
+        }
         if !isKept, let pipe {
             try pipe.send(writer.take(nextCapacity: Self.pieceByteCount + 4096), count: count)
             lastSent = monotonicNanoseconds()

@@ -35,6 +35,7 @@ package final class RecordPipe: Sendable {
         var hasDemand = false
         /// Whether the query has done all but commit.
         var isPrepared = false
+        var hasSentRecords = false
     }
 
     private let state = Monitor(State())
@@ -82,10 +83,22 @@ package final class RecordPipe: Sendable {
         }
     }
 
+    /// Whether the client may have seen a record, so that the statement cannot run again.
+    package var hasSentRecords: Bool { state.withLock { $0.hasSentRecords } }
+
+    /// Queues records that were held back.
+    package func send(_ records: RecordQueue) {
+        state.withLock { state in
+            if case .dropped = state.mode { return }
+            state.records.append(records)
+        }
+    }
+
     /// Queues records. Waits while too many are there; throws when the query has to end.
     package func send(_ bytes: ByteBuffer, count: Int) throws(GraphError) {
         let (isNews, isFull) = state.withLock { state in
             if case .dropped = state.mode { return (false, false) }
+            state.hasSentRecords = true
             state.records.append(bytes, count: count)
             return (Self.takeAwaited(&state), !Self.hasRoom(state))
         }

@@ -1,13 +1,22 @@
+internal import FileSystem
 internal import GraphModel
+internal import Replication
 public import Storage
 internal import Synchronization
 
-/// The explicit locks of one transaction of a cluster member, as far as the master has to grant them.
+/// The locks of one transaction of a cluster member, as far as the master has to grant them.
 final class ClusterLocks: LockAuthority {
     private struct State {
         /// Identifies the transaction at the master; 0 before it asks for anything.
         var session: UInt64 = 0
+        /// The explicit locks.
         var held: [EntityID: LockMode] = [:]
+        var hasBatches = false
+        /// The mastership of this member under which it has locks that the engine does not know of.
+        var epoch: Epoch?
+        var isCommitted = false
+        var wait: LockWait?
+        var isFirst: Bool { held.isEmpty && !hasBatches }
     }
 
     private let member: ClusterMember
@@ -27,7 +36,7 @@ final class ClusterLocks: LockAuthority {
         let missing = state.withLock { state -> (session: UInt64, isFirst: Bool)? in
             if let held = state.held[entity], held == mode || held == .exclusive { return nil }
             if state.session == 0 { state.session = .random(in: 1 ... .max) }
-            return (state.session, state.held.isEmpty)
+            return (state.session, state.isFirst)
         }
         guard let missing else { return }
         var failure: GraphError?
@@ -41,12 +50,110 @@ final class ClusterLocks: LockAuthority {
         state.withLock { $0.held[entity] = $0.held[entity] == nil ? mode : .exclusive }
     }
 
-    func release() {
-        let session = state.withLock { state in
-            defer { state = State() }
-            return state.session
+    // MARK: Batches
+
+    /// A longer batch goes in parts, so that none holds up the master's thread.
+    private static let requestCountMaximum = 4096
+    private static let cancellationPollNanoseconds: UInt64 = 50_000_000
+
+    var site: MemberEngine.LockSite? { member.snapshot.withLock { $0.lockSite } }
+
+    /// Waits for an election if there is no master.
+    func awaitSite(_ cancellation: (any CancellationToken)?) throws(GraphError) -> MemberEngine.LockSite {
+        if let site { return site }
+        whileBlocked {
+            waitForOutcome { done in
+                member.wait(deadline: .now + member.configuration.replication.writeTimeout) {
+                    $0.lockSite != nil || cancellation?.cancellationError != nil
+                } done: {
+                    done(())
+                }
+            }
         }
-        if session != 0 { member.unlock(session: session) }
+        if let site { return site }
+        throw cancellation?.cancellationError
+            ?? GraphError(.noMaster, "there is no master now that could grant locks: nothing was applied, try again")
+    }
+
+    /// What the master has said of the present wait.
+    var wait: LockWait? { state.withLock { $0.wait } }
+
+    /// Returns the last transaction that may have changed what the locks protect, once it is readable here.
+    func acquire(_ batch: LockBatch, for owner: LockSession, isHeldHere: Bool) throws(GraphError) -> TransactionID {
+        if isHeldHere, batch.requests.count <= Self.requestCountMaximum,
+            let (last, epoch) = member.sequencer.lastChange(under: batch),
+            last <= (try member.readableStore().applied.transactionID)
+        {
+            state.withLock { $0.epoch = $0.epoch ?? epoch }
+            return last
+        }
+        var last = TransactionID.zero
+        for start in stride(from: 0, to: batch.requests.count, by: Self.requestCountMaximum) {
+            let (session, isFirst) = state.withLock { state in
+                if state.session == 0 { state.session = .random(in: 1 ... .max) }
+                return (state.session, state.isFirst)
+            }
+            let first = batch.requests[start]
+            var request = ReplicationMessage.LockRequest(
+                session: session, isFirst: isFirst, entity: first.key.entity, mode: first.mode, timeout: owner.timeout)
+            request.batch = LockBatch(batch.requests[start...].prefix(Self.requestCountMaximum))
+            request.name = owner.name ?? owner.id.description
+            last = max(last, try send(request, isHeldHere: isHeldHere, owner.cancellation))
+            state.withLock { ($0.hasBatches, $0.wait) = (true, nil) }
+        }
+        return last
+    }
+
+    private func send(
+        _ request: ReplicationMessage.LockRequest, isHeldHere: Bool, _ cancellation: (any CancellationToken)?
+    ) throws(GraphError) -> TransactionID {
+        let reply = Monitor<Result<TransactionID, GraphError>?>(nil)
+        let accepted = member.enqueue { [self] engine, now in
+            engine.lock(request, isHeldHere: isHeldHere, now: now) { [self] wait in
+                state.withLock { $0.wait = wait }
+            } done: { [self] result in
+                // A request that the engine held back may outlive its cancelled transaction.
+                if session != request.session { member.unlock(session: request.session) }
+                reply.withLock { $0 = result }
+                reply.signal()
+            }
+        }
+        guard accepted else { throw ClusterMember.closed }
+        var outcome: Result<TransactionID, GraphError>?
+        whileBlocked {
+            while outcome == nil {
+                outcome = reply.wait(untilNanoseconds: monotonicNanoseconds() + Self.cancellationPollNanoseconds) { $0 }
+                if let error = cancellation?.cancellationError { outcome = .failure(error) }
+            }
+        }
+        return try outcome?.get() ?? .zero
+    }
+
+    // MARK: The end
+
+    /// Commits unless the locks are lost. Runs on the member's thread.
+    func commit(_ request: CommitRequest, _ engine: MemberEngine, _ now: Instant) {
+        let (session, epoch, hasBatches) = state.withLock { ($0.session, $0.epoch, $0.hasBatches) }
+        if let epoch, epoch != engine.core.masterEpoch {
+            return request.done(.failure(MemberEngine.lostLocks("this member lost the mastership of \(epoch)")))
+        }
+        guard hasBatches else {
+            return engine.commit(request.writeSet, lockSession: session, now: now, done: request.done)
+        }
+        engine.commit(request.writeSet, lockSession: session, now: now) { [self, done = request.done] outcome in
+            if case .success = outcome { state.withLock { $0.isCommitted = true } }
+            done(outcome)
+        }
+    }
+
+    func release() {
+        let (session, isCommitted) = state.withLock { state in
+            defer { state = State() }
+            return (state.session, state.isCommitted)
+        }
+        guard session != 0 else { return }
+        guard isCommitted else { return member.unlock(session: session) }
+        member.enqueue { engine, _ in engine.forgetLocks(session: session) }
     }
 }
 

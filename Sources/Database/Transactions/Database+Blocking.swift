@@ -26,26 +26,28 @@ extension Database {
     /// - Parameter requestID: as in ``RequestOptions``; not inside another transaction.
     @available(*, noasync, message: "blocks its thread: use the async write")
     public func writeBlocking<R>(
-        requestID: RequestID? = nil, _ body: (Transaction) throws(GraphError) -> R
+        requestID: RequestID? = nil, isolation: IsolationLevel? = nil, _ body: (Transaction) throws(GraphError) -> R
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         if let scope = TransactionScope.current(of: self) {
             try Self.requireNone(requestID)
+            try scope.require(isolation)
             return (try scope.join(body), nil)
         }
-        return try writeHere(.blocking, requestID: requestID, body)
+        return try writeHere(.blocking, requestID: requestID, isolation, body)
     }
 
     /// The same in a transaction of its own, on a thread that may belong to a pool.
     func writeHere<R>(
-        _ waiting: LockSession.Waiting, requestID: RequestID?, _ body: (Transaction) throws(GraphError) -> R
+        _ waiting: LockSession.Waiting, requestID: RequestID?, _ isolation: IsolationLevel?,
+        _ body: (Transaction) throws(GraphError) -> R
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         let deadline = retryDeadline()
-        var session = try makeSession(waiting)
+        var session = try makeSession(waiting, isolation)
         defer { session.release() }
         while true {
-            if try pipeline.readableStore().locks !== session.manager { session = try makeSession(waiting) }
+            if try pipeline.readableStore().locks !== session.manager { session = try makeSession(waiting, isolation) }
             try requireNew(requestID)
             do throws(TryFailure) {
                 let (value, ready) = try run(session, requestID, body)
@@ -94,7 +96,7 @@ extension Database {
         return transactionID
     }
 
-    private func waitUntilAppliedBlocking(_ transactionID: TransactionID) throws(GraphError) {
+    func waitUntilAppliedBlocking(_ transactionID: TransactionID) throws(GraphError) {
         if try pipeline.readableStore().applied.transactionID >= transactionID { return }
         let arrived = waitForOutcome { done in
             pipeline.waitUntilApplied(transactionID, timeout: options.bookmarkTimeout, done: done)
@@ -117,7 +119,8 @@ extension Database {
         // Not a tuple: its type would be looked up at run time in each call.
         var committed: TransactionID?
         let found = try readBlocking { transaction throws(GraphError) -> Consumer? in
-            let query = try engine.prepare(statement.text, dialect: statement.dialect, over: transaction)
+            let query = try engine.prepare(
+                statement.text, dialect: statement.dialect, control: control, over: transaction)
             plan = query
             if query.isWrite && transaction.isReadOnly { return nil }
             if !query.commitsParts { return try run(query, statement, control, makeConsumer(), in: transaction) }
@@ -126,9 +129,11 @@ extension Database {
             return consumer
         }
         if let found { return (found, committed) }
-        let result = try writeBlocking(requestID: statement.request.requestID) {
+        let result = try writeBlocking(requestID: statement.request.requestID, isolation: statement.request.isolation) {
             transaction throws(GraphError) -> Consumer in
-            let query = try engine.prepare(statement.text, dialect: statement.dialect, over: transaction, known: plan)
+            transaction.locks?.cancellation = control
+            let query = try engine.prepare(
+                statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
             return try run(query, statement, control, makeConsumer(), in: transaction)
         }
         return (result.value, result.transactionID)

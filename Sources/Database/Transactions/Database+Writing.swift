@@ -1,5 +1,7 @@
 internal import FileSystem
 public import GraphModel
+internal import QueryEngine
+internal import Replication
 public import Storage
 internal import Synchronization
 
@@ -20,7 +22,7 @@ extension Database {
         try requireNotReadOnly()
         try await waitUntilReady(for: request)
         let (access, origin) = (request.access, request.origin)
-        return try await write(request.requestID) { transaction throws(GraphError) in
+        return try await write(request.requestID, request.isolation) { transaction throws(GraphError) in
             let value = try body(transaction)
             try access.requireChanges(of: transaction)
             transaction.author = origin
@@ -32,7 +34,7 @@ extension Database {
     ///
     /// - Parameter begun: the first try, if the caller has made it already.
     func write<R: Sendable>(
-        _ requestID: RequestID?, begun: BegunWrite<R>? = nil,
+        _ requestID: RequestID?, _ isolation: IsolationLevel?, begun: BegunWrite<R>? = nil,
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         var first = begun?.attempt
@@ -45,7 +47,7 @@ extension Database {
         }
         let deadline = begun?.deadline ?? retryDeadline()
         var idBlock = 256
-        var session = if let begun { begun.session } else { try makeSession(.suspending) }
+        var session = if let begun { begun.session } else { try makeSession(.suspending, isolation) }
         defer { session.release() }
         while true {
             let attempt: Attempt<R>
@@ -53,7 +55,9 @@ extension Database {
                 attempt = made
                 first = nil
             } else {
-                if try pipeline.readableStore().locks !== session.manager { session = try makeSession(.suspending) }
+                if try pipeline.readableStore().locks !== session.manager {
+                    session = try makeSession(.suspending, isolation)
+                }
                 try requireNew(requestID)
                 attempt = await self.attempt(session) { [self, session] () throws(TryFailure) in
                     try run(session, requestID, body)
@@ -64,6 +68,8 @@ extension Database {
                 try await reserveIDs(idBlock)
                 idBlock = min(idBlock * 8, 1 << 22)
             case .waitsForLock:
+                let listed = listWaiting(session)
+                defer { listed?.close() }
                 let failure = await withCheckedContinuation { continuation in
                     session.whenLocked { continuation.resume(returning: $0) }
                 }
@@ -108,10 +114,10 @@ extension Database {
         }
     }
 
-    /// The same on the caller's thread, which must be a query thread. This thread commits the write set itself: to return to
+    /// The same on the caller's thread, a query thread if `mayBlock`. This thread commits the write set itself: to return to
     /// the task first would take two more changes of thread.
     func attemptHere<R: Sendable>(
-        _ session: LockSession, _ work: () throws(TryFailure) -> (R, ReadyTransaction?),
+        _ session: LockSession, mayBlock: Bool = true, _ work: () throws(TryFailure) -> (R, ReadyTransaction?),
         done: @escaping @Sendable (Attempt<R>) -> Void
     ) {
         do throws(TryFailure) {
@@ -121,7 +127,8 @@ extension Database {
                 return done(.done(value, nil, nil))
             }
             // A commit that has no other to share a sync with need not wake the log's thread, while a core is free.
-            let isAlone = openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && workers.idleCoreCount > 0
+            let isAlone =
+                openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && mayBlock && workers.idleCoreCount > 0
             pipeline.commit(
                 CommitRequest(ready.writeSet, under: session.authority, callerWaits: isAlone) { [self] outcome in
                     openCommitCount.subtract(1, ordering: .relaxed)
@@ -214,7 +221,7 @@ extension Database {
         throw .committedBefore(requestID, in: first)
     }
 
-    func makeSession(_ waiting: LockSession.Waiting) throws(GraphError) -> LockSession {
+    func makeSession(_ waiting: LockSession.Waiting, _ isolation: IsolationLevel?) throws(GraphError) -> LockSession {
         let authority =
             switch waiting {
             case .blocking: pipeline.makeLockAuthority { $0() }
@@ -223,6 +230,7 @@ extension Database {
             }
         let session = try pipeline.readableStore().locks.makeSession(
             waiting, timeout: sharedOptions.all.lockTimeout, authority: authority)
+        session.isolation = isolation ?? defaultIsolation
         writingTransactions.begin(session)
         return session
     }
@@ -231,6 +239,12 @@ extension Database {
 
     /// Whether to run a transaction again, and what has to happen to its locks.
     func isWorthAnotherTry(_ error: GraphError, _ deadline: UInt64, _ session: LockSession) -> Bool {
+        if error == DeferredLocking.staleStatement { return true }
+        // A slave's first try is optimistic. The next one queues at the master, so that it is not overtaken again.
+        if error.code == .conflict, !session.defersLocks, (session.authority as? ClusterLocks)?.site == .master {
+            session.deferLocks(name: session.id.description)
+            return true
+        }
         guard monotonicNanoseconds() < deadline else { return false }
         // The others in the cycle wait for what this one holds; and what another master granted is worth nothing.
         if error.code == .deadlock || error.code == .masterChanged { session.release() }
@@ -238,8 +252,13 @@ extension Database {
     }
 
     /// A write transaction of the current snapshot. Where ids run out it waits for more as its session waits for locks.
-    func beginWrite(_ session: LockSession, _ requestID: RequestID?) throws(GraphError) -> Transaction {
+    func beginWrite(_ session: LockSession, _ requestID: RequestID?, isInteractive: Bool = false) throws(GraphError)
+        -> Transaction
+    {
         var writeOptions = WriteOptions()
+        let isolation = session.isolation
+        writeOptions.isSerializable = isolation == .serializable
+        writeOptions.tracksReads = isolation == .serializable || isolation == .snapshot && isInteractive
         writeOptions.requestID = requestID
         let options = sharedOptions
         writeOptions.serverName = options.all.serverName
@@ -292,13 +311,32 @@ extension Database {
         .conflict, "the transaction got a lock after a commit that it does not see: run it again")
 
     /// Asks the handlers, and checks what can be checked here.
-    func makeReady(_ transaction: Transaction) throws(GraphError) -> ReadyTransaction? {
+    ///
+    /// - Parameter hasLocks: whether the caller has acquired the deferred locks of all writes.
+    func makeReady(_ transaction: Transaction, hasLocks: Bool = false) throws(GraphError) -> ReadyTransaction? {
         if let failure = transaction.failure { throw failure }
         guard transaction.hasWrites else { return nil }
         let pending = try events.beforeCommit(transaction)
-        do throws(GraphError) { return ReadyTransaction(writeSet: try transaction.finish(), events: pending) } catch {
+        do throws(GraphError) {
+            let writeSet = try lockForCommit(transaction, hasLocks: hasLocks).finish()
+            if let error = transaction.locks?.cancellation?.cancellationError { throw error }
+            return ReadyTransaction(writeSet: writeSet, events: pending)
+        } catch {
             pending?.ended(error)
             throw error
         }
+    }
+
+    /// Returns the transaction to commit, which may have a newer snapshot.
+    private func lockForCommit(_ transaction: Transaction, hasLocks: Bool) throws(GraphError) -> Transaction {
+        guard let session = transaction.locks else { return transaction }
+        let (locking, isSerializable) = (DeferredLocking(self, session), session.isolation == .serializable)
+        if !hasLocks, transaction.defersLocks || isSerializable {
+            let listed = listWaiting(session)
+            defer { listed?.close() }
+            let isStale = try locking.lockWrites(of: transaction, since: .start)
+            if isStale, transaction.defersLocks { throw DeferredLocking.staleStatement }
+        }
+        return isSerializable ? try locking.validateSerializable(transaction) : transaction
     }
 }

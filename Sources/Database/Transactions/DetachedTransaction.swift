@@ -1,5 +1,6 @@
 internal import FileSystem
 public import GraphModel
+package import QueryEngine
 public import Storage
 internal import Synchronization
 
@@ -9,16 +10,20 @@ internal import Synchronization
 /// One step runs at a time; another one meanwhile is refused, not kept waiting. A step that throws ends the transaction,
 /// which is rolled back. Nothing is run again by itself. It sees what was committed when its first step began, and its
 /// own writes. Dropped without an end it is rolled back.
+///
+/// The server's front ends begin *interactive* ones. These queue for their locks, and run a stale statement again.
 public final class DetachedTransaction: Sendable {
     private struct State {
         /// Made by the first step.
-        var transaction: Transaction?
+        var runner: StatementRunner?
         var hasEnded = false
     }
 
     private let database: Database
     private let session: LockSession
     private let requestID: RequestID?
+    /// Set for an interactive one.
+    private let listed: ListedTransaction?
     /// Locked for the time of a step; ``isBusy`` sees to it that nobody waits for that.
     private let state = Monitor(State())
     private let isBusy = Atomic<Bool>(false)
@@ -26,10 +31,12 @@ public final class DetachedTransaction: Sendable {
     /// Steps that may be under way at once. Each may wait for a lock and needs a thread that stands in for its own.
     static let stepCountMaximum = 1024
 
-    init(_ database: Database, _ session: LockSession, _ requestID: RequestID?) {
+    init(_ database: Database, _ session: LockSession, _ requestID: RequestID?, listed: ListedTransaction? = nil) {
         self.database = database
         self.session = session
         self.requestID = requestID
+        self.listed = listed
+        listed?.onTermination { [weak self] in try? self?.rollBack() }
     }
 
     /// Runs a step on a query thread.
@@ -40,13 +47,23 @@ public final class DetachedTransaction: Sendable {
     public func run<R: Sendable>(
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> R {
+        try await run(nil, isRepeatable: { false }, body)
+    }
+
+    /// - Parameter isRepeatable: whether `body` may run again, because the client has seen nothing of it.
+    package func run<R: Sendable>(
+        _ control: ExecutionControl?, isRepeatable: @escaping @Sendable () -> Bool,
+        _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
+    ) async throws(GraphError) -> R {
         try claim()
         defer { release() }
         do throws(GraphError) {
             try enter()
             defer { leave() }
             return try await database.workers.run { [self] in
-                Result { () throws(GraphError) -> R in try step(body) }
+                Result { () throws(GraphError) -> R in
+                    try step(control) { runner throws(GraphError) in try runner.run(isRepeatable: isRepeatable, body) }
+                }
             }
         } catch {
             end()
@@ -59,22 +76,70 @@ public final class DetachedTransaction: Sendable {
     public func commit<R: Sendable>(
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
+        try await commit(nil, body)
+    }
+
+    /// With a control, `body` runs statements, and may run again. Without, that of an interactive transaction only checks.
+    package func commit<R: Sendable>(
+        _ control: ExecutionControl?, _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
+    ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try claim()
         defer {
             end()
             release()
         }
-        // Not counted: the steps of others may wait for just this.
-        let attempt = await database.attempt(session) { [self] () throws(TryFailure) in
+        let result = Monitor<R?>(nil)
+        var attempt = await attemptCommit(control, inline: control == nil && isQuickToCommit) {
+            runner throws(GraphError) in
+            let value = control == nil ? try runner.execute(body) : try runner.run(isRepeatable: { true }, body)
+            result.withLock { $0 = value }
+            return value
+        }
+        // Locks do not prevent every conflict: a new constraint is one. A newer snapshot resolves those that no read sees.
+        let deadline = database.retryDeadline()
+        while listed != nil, session.isolation != .serializable, case .lost(let error, nil) = attempt,
+            error.code == .conflict, let winner = error.conflictingTransaction, let value = result.withLock({ $0 }),
+            monotonicNanoseconds() < deadline
+        {
+            try await database.waitUntilApplied(winner)
+            attempt = await attemptCommit(control) { runner throws(GraphError) in
+                guard try runner.refresh() else { throw GraphError(.conflict, error.message) }
+                return value
+            }
+        }
+        return try await database.outcome(of: attempt)
+    }
+
+    /// Whether the commit waits for nothing, and takes less time than a change of thread.
+    private var isQuickToCommit: Bool {
+        listed != nil && session.isolation != .serializable && database.events.isEmpty
+            && database.single?.isBusy != true
+            && state.withLock { $0.runner?.transaction.changeCount ?? 0 } <= 16
+    }
+
+    /// Not counted as a step: those of others may wait for just this.
+    private func attemptCommit<R: Sendable>(
+        _ control: ExecutionControl?, inline: Bool = false,
+        _ prepare: @escaping @Sendable (inout StatementRunner) throws(GraphError) -> R
+    ) async -> Database.Attempt<R> {
+        let work: @Sendable () throws(TryFailure) -> (R, ReadyTransaction?) = { [self] () throws(TryFailure) in
             do throws(GraphError) {
-                return try step { transaction throws(GraphError) in
-                    (try body(transaction), try database.makeReady(transaction))
+                return try step(control) { runner throws(GraphError) in
+                    let value = try prepare(&runner)
+                    let ready = try runner.execute { transaction throws(GraphError) in
+                        try database.makeReady(transaction, hasLocks: transaction.defersLocks)
+                    }
+                    try listed?.requireNotTerminated()
+                    return (value, ready)
                 }
             } catch {
                 throw TryFailure.failed(error)
             }
         }
-        return try await database.outcome(of: attempt)
+        guard inline else { return await database.attempt(session, work) }
+        return await withCheckedContinuation { continuation in
+            database.attemptHere(session, mayBlock: false, work) { continuation.resume(returning: $0) }
+        }
     }
 
     /// Rolls back and releases the locks. Does nothing when it has ended. Throws `.transactionConfined` while a step runs.
@@ -83,7 +148,7 @@ public final class DetachedTransaction: Sendable {
             throw Self.busy
         }
         end()
-        release()
+        isBusy.store(false, ordering: .releasing)
     }
 
     // MARK: Steps
@@ -92,6 +157,7 @@ public final class DetachedTransaction: Sendable {
         .transactionConfined, "another request uses this transaction right now: a transaction does one thing at a time")
 
     private func claim() throws(GraphError) {
+        try listed?.requireNotTerminated()
         guard isBusy.compareExchange(expected: false, desired: true, ordering: .acquiringAndReleasing).exchanged else {
             throw Self.busy
         }
@@ -101,7 +167,11 @@ public final class DetachedTransaction: Sendable {
         }
     }
 
-    private func release() { isBusy.store(false, ordering: .releasing) }
+    private func release() {
+        isBusy.store(false, ordering: .sequentiallyConsistent)
+        // Whoever terminated it during the step could not roll it back.
+        if listed?.isTerminated == true { try? rollBack() }
+    }
 
     private func enter() throws(GraphError) {
         let count = database.detachedSteps.wrappingAdd(1, ordering: .relaxed).newValue
@@ -116,36 +186,34 @@ public final class DetachedTransaction: Sendable {
 
     private func leave() { database.detachedSteps.wrappingSubtract(1, ordering: .relaxed) }
 
-    private func step<R>(_ body: (Transaction) throws(GraphError) -> R) throws(GraphError) -> R {
-        try state.withLock { state throws(GraphError) in
+    private func step<R>(
+        _ control: ExecutionControl?, _ body: (inout StatementRunner) throws(GraphError) -> R
+    ) throws(GraphError) -> R {
+        listed?.control = control
+        session.cancellation = control
+        defer {
+            listed?.control = nil
+            session.cancellation = nil
+        }
+        return try state.withLock { state throws(GraphError) in
             guard try database.pipeline.readableStore().locks === session.manager else {
                 throw GraphError(.masterChanged, "the store that this transaction began in is gone: begin another one")
             }
-            let transaction: Transaction
-            if let begun = state.transaction {
-                begun.takeOver()
-                transaction = begun
-            } else {
-                transaction = try database.beginWrite(session, requestID)
-                state.transaction = transaction
-            }
-            let scope = TransactionScope(database, session, transaction)
-            scope.enter()
-            defer { scope.leave() }
-            do throws(GraphError) { return try body(transaction) } catch {
-                // What ended the transaction counts more than what the body made of it.
-                if let failure = transaction.failure, failure.isRetryable || error.code == .transactionFailed {
-                    throw failure
+            var runner =
+                if let begun = state.runner.take() { begun } else {
+                    StatementRunner(
+                        database, session, try database.beginWrite(session, requestID, isInteractive: listed != nil))
                 }
-                throw error
-            }
+            defer { state.runner = runner }
+            runner.transaction.takeOver()
+            return try body(&runner)
         }
     }
 
     private func end() {
+        listed?.close()
         state.withLock { state in
-            state.transaction?.close()
-            state.transaction = nil
+            state.runner.take()?.transaction.close()
             state.hasEnded = true
         }
         session.release()
@@ -161,14 +229,28 @@ extension Database {
     ) async throws(GraphError) -> DetachedTransaction {
         try requireNotReadOnly()
         try await waitUntilReady(for: request)
-        return try beginDetachedAtOnce(requestID: request.requestID)
+        return DetachedTransaction(
+            self, try makeDetachedSession(request.requestID, request.isolation), request.requestID)
     }
 
     /// The same for who has nothing to wait for.
     public func beginDetachedAtOnce(requestID: RequestID? = nil) throws(GraphError) -> DetachedTransaction {
+        DetachedTransaction(self, try makeDetachedSession(requestID, nil), requestID)
+    }
+
+    /// Begins the explicit transaction of a client whose bookmark is applied here.
+    package func beginInteractive(_ request: RequestOptions) throws(GraphError) -> DetachedTransaction {
+        let session = try makeDetachedSession(request.requestID, request.isolation)
+        let listed = list(session, origin: request.origin)
+        session.deferLocks(name: listed.name)
+        return DetachedTransaction(self, session, request.requestID, listed: listed)
+    }
+
+    private func makeDetachedSession(_ requestID: RequestID?, _ isolation: IsolationLevel?) throws(GraphError)
+        -> LockSession
+    {
         try requireNotReadOnly()
         try requireNew(requestID)
-        let session = try makeSession(.standingIn { [workers] body in workers.whileBlocked(body) })
-        return DetachedTransaction(self, session, requestID)
+        return try makeSession(.standingIn { [workers] body in workers.whileBlocked(body) }, isolation)
     }
 }

@@ -132,14 +132,17 @@ extension Database {
     /// - Parameter requestID: the client's name for it; not for a nested one. When it was committed before under that
     ///   name, here or in ``OpenTransaction/finish()`` `.requestCommitted` is thrown.
     @available(*, noasync, message: "belongs to a thread: use the async write")
-    public func beginTransaction(requestID: RequestID? = nil) throws(GraphError) -> OpenTransaction {
+    public func beginTransaction(requestID: RequestID? = nil, isolation: IsolationLevel? = nil) throws(GraphError)
+        -> OpenTransaction
+    {
         try requireNotReadOnly()
         if let scope = TransactionScope.current(of: self) {
             try Self.requireNone(requestID)
+            try scope.require(isolation)
             return OpenTransaction(scope, isOutermost: false)
         }
         try requireNew(requestID)
-        let scope = TransactionScope(self, try makeSession(.blocking), requestID: requestID)
+        let scope = TransactionScope(self, try makeSession(.blocking, isolation), requestID: requestID)
         scope.enter()
         return OpenTransaction(scope, isOutermost: true)
     }

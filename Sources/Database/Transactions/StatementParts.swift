@@ -8,11 +8,13 @@ package import Storage
 final class StatementParts: PartialCommits {
     private let database: Database
     private let control: ExecutionControl
+    private let isolation: IsolationLevel?
     private var reading: Transaction?
     /// The last commit; nil when nothing was written.
     private(set) var lastTransactionID: TransactionID?
 
-    init(_ database: Database, _ control: ExecutionControl) {
+    init(_ database: Database, _ control: ExecutionControl, _ isolation: IsolationLevel?) {
+        self.isolation = isolation
         self.database = database
         self.control = control
     }
@@ -25,8 +27,9 @@ final class StatementParts: PartialCommits {
         if delay > 0 { pause(nanoseconds: delay) }
         let workers = database.workers
         let control = control
-        let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil) {
+        let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil, isolation) {
             transaction throws(GraphError) in
+            transaction.locks?.cancellation = control
             try body(transaction)
             try control.access.requireNames(of: transaction, at: .namesOfPart)
             transaction.author = control.origin
@@ -65,7 +68,7 @@ extension Database {
                 "a statement that commits in parts cannot have a request id (\(requestID)): it is more than one transaction"
             )
         }
-        let parts = StatementParts(self, control)
+        let parts = StatementParts(self, control, statement.request.isolation)
         let consumer = try run(query, statement, control, consumer, in: transaction, parts)
         return (consumer, parts.lastTransactionID)
     }

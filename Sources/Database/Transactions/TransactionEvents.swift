@@ -42,6 +42,7 @@ final class TransactionEvents: Sendable {
         var lastNumber: UInt64 = 0
     }
     private let state = Mutex(State())
+    var isEmpty: Bool { count.load(ordering: .relaxed) == 0 }
     /// Looked at by every write: without handlers that is all it costs.
     private let count = Atomic<Int>(0)
 
@@ -65,7 +66,7 @@ final class TransactionEvents: Sendable {
 
     /// Asks all handlers about a transaction that is about to be committed; nil when there are none.
     func beforeCommit(_ transaction: Transaction) throws(GraphError) -> PendingEvents? {
-        if count.load(ordering: .relaxed) == 0 { return nil }
+        if isEmpty { return nil }
         var pending = PendingEvents(data: transaction.changes())
         for (_, handler) in state.withLock({ $0.handlers }) {
             let failure: GraphError

@@ -44,6 +44,13 @@ final class TransactionScope {
         }
     }
 
+    /// Throws when a nested transaction asks for more isolation than this one has.
+    func require(_ isolation: IsolationLevel?) throws(GraphError) {
+        guard isolation == .serializable, session.isolation != .serializable else { return }
+        throw GraphError(
+            .invalidRequest, "a nested transaction cannot be serializable on its own: give the level to the outermost")
+    }
+
     /// The transaction, begun now if it was not yet.
     func openTransaction() throws(GraphError) -> Transaction {
         try requireUsable()

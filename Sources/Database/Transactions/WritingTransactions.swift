@@ -53,6 +53,10 @@ package final class WritingTransactions: Sendable {
         }
     }
 
+    func statement(of session: LockSession) -> String? {
+        state.withLock { $0.open[ObjectIdentifier(session)]?.statement }
+    }
+
     func commit(_ session: LockSession) { end(ObjectIdentifier(session), isCommitted: true) }
 
     private func end(_ key: ObjectIdentifier, isCommitted: Bool) {

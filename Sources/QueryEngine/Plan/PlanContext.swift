@@ -64,6 +64,7 @@ final class PlanContext {
     /// Counts a clause that is planned on its own. Throws `.syntaxError` when there are too many.
     func countClause(at offset: Int) throws(GraphError) {
         if ThreadStack.position < stackFloor { throw fail("too many subqueries inside one another", at: offset) }
+        if let error = transaction.cancellation?.cancellationError { throw error }
         clauseCount += 1
         if clauseCount <= Self.clauseCountMaximum { return }
         throw fail(

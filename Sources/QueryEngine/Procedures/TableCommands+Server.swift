@@ -107,16 +107,21 @@ extension TableCommand {
                     months: 0, days: 0, seconds: milliseconds / 1000,
                     nanoseconds: Int32(milliseconds % 1000) * 1_000_000)
             ).map { Value.temporal($0) } ?? .null
-        let status = Value.string(entry.isCancelled ? "Terminated" : "Running")
+        let blocked = entry.wait.map { "Blocked by: [\($0.holders.joined(separator: ", "))]" }
+        let status = Value.string(entry.isCancelled ? "Terminated" : blocked ?? "Running")
+        let details = entry.wait.map { "waits for the lock of \($0.resource)" } ?? (entry.isIdle ? "idle" : "")
         return [
             "database": .string(entry.origin?.database ?? ""), "transactionId": .string(entry.name),
-            "currentQueryId": .string(entry.name), "connectionId": .string(entry.origin?.connection ?? ""),
+            "currentQueryId": .string(entry.isIdle ? "" : entry.name),
+            "connectionId": .string(entry.origin?.connection ?? ""),
             "clientAddress": .string(entry.origin?.clientAddress ?? ""),
             "username": .string(entry.origin?.user ?? ""), "currentQuery": .string(entry.text),
             "startTime": startTime, "status": status, "elapsedTime": elapsed,
             "outerTransactionId": .string(""), "metaData": .map(entry.origin?.metadata ?? MapValue([])),
-            "currentQueryStartTime": startTime, "currentQueryStatus": status, "currentQueryElapsedTime": elapsed,
-            "protocol": .string(entry.origin == nil ? "" : "bolt"), "statusDetails": .string(""),
+            "currentQueryStartTime": startTime,
+            "currentQueryStatus": entry.isIdle ? .string("") : entry.wait == nil ? status : .string("waiting"),
+            "currentQueryElapsedTime": elapsed,
+            "protocol": .string(entry.origin == nil ? "" : "bolt"), "statusDetails": .string(details),
             "elapsedTimeMillis": .integer(milliseconds),
         ]
     }

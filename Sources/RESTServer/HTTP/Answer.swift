@@ -61,6 +61,7 @@ extension HTTPField.Name {
     static let highAvailabilityRole = HTTPField.Name("X-HA-Role")
     static let highAvailabilityEpoch = HTTPField.Name("X-HA-Epoch")
     static let highAvailabilityTransaction = HTTPField.Name("X-HA-Tx")
+    static let isolationLevel = HTTPField.Name("X-Isolation-Level")
     static let highAvailabilityRead = HTTPField.Name("X-HA-Read")
     static let requestID = HTTPField.Name("X-Request-Id")
     static let requestReplayed = HTTPField.Name("X-Request-Replayed")

@@ -158,6 +158,9 @@ extension Database.RequestOptions {
             }
             isLinearizable = true
         }
+        if let text = fields[.isolationLevel] {
+            isolation = try IsolationLevel(parsing: text, from: "X-Isolation-Level")
+        }
         if let text = fields[.maximumExecutionTime] {
             guard let number = UInt64(text) else {
                 throw GraphError(

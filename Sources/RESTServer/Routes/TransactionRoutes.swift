@@ -90,9 +90,9 @@ struct TransactionRoutes: Sendable {
         return await answering(request, orEnding: (id, transaction)) { work throws(GraphError) in
             defer { open.remove(id) }
             let access = request.call.options.access
-            let result = try await transaction.commit { transaction throws(GraphError) in
+            let result = try await transaction.commit(work.control) { transaction throws(GraphError) in
                 try access.requireCommit(of: transaction)
-                try work.run(in: transaction)
+                try work.run(in: transaction, isExplicit: true)
             }
             return Outcome(committed: result.transactionID, work, request)
         }
@@ -136,7 +136,11 @@ struct TransactionRoutes: Sendable {
         _ id: UInt64, _ transaction: DetachedTransaction, _ work: StatementBatch, status: HTTPResponse.Status
     ) async throws(GraphError) -> Outcome {
         do throws(GraphError) {
-            try await transaction.run { transaction throws(GraphError) in try work.run(in: transaction) }
+            try await transaction.run(work.control) {
+                true
+            } _: { transaction throws(GraphError) in
+                try work.run(in: transaction, isExplicit: true)
+            }
         } catch {
             open.remove(id)
             throw error

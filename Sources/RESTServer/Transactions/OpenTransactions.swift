@@ -89,7 +89,8 @@ package final class OpenTransactions: Sendable {
             state.reservedCount += 1
         }
         do throws(GraphError) {
-            let transaction = try await database.beginDetached(request)
+            try await database.waitUntilReady(for: request)
+            let transaction = try database.beginInteractive(request)
             let id = state.withLock { state in
                 state.reservedCount -= 1
                 var id: UInt64

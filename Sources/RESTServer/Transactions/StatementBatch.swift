@@ -10,7 +10,7 @@ final class StatementBatch: Sendable {
     private let statements: [StatementInput]
     private let database: Database
     private let call: Call
-    private let control: ExecutionControl
+    let control: ExecutionControl
     private let showsMetadata: Bool
     /// Whether statements that write are refused.
     let isReadOnly: Bool
@@ -41,7 +41,9 @@ final class StatementBatch: Sendable {
 
     /// Whether any of it writes. What is no statement at all does not count: the run will come to it in its turn.
     func writes(_ transaction: Transaction) -> Bool {
-        let found = statements.map { try? database.engine.prepare($0.text, dialect: .cypher9, over: transaction) }
+        let found = statements.map {
+            try? database.engine.prepare($0.text, dialect: .cypher9, control: control, over: transaction)
+        }
         plans.withLock { $0 = found }
         return found.contains { $0?.isWrite ?? false }
     }
@@ -67,9 +69,12 @@ final class StatementBatch: Sendable {
     }
 
     /// Runs all statements. May run again in another transaction.
-    func run(in transaction: Transaction) throws(GraphError) {
+    ///
+    /// - Parameter isExplicit: whether the transaction spans requests. Then each statement reports its duplicate keys.
+    func run(in transaction: Transaction, isExplicit: Bool = false) throws(GraphError) {
         finished.withLock { $0 = [] }
         seen.withLock { $0 = transaction.snapshotTransactionID }
+        transaction.locks?.cancellation = control
         try database.attending(control) { () throws(GraphError) in
             let maximum = database.options.queryByteCountMaximum
             var left = maximum > 0 ? maximum : .max
@@ -80,9 +85,11 @@ final class StatementBatch: Sendable {
                 statement.control = control
                 if isReadOnly { statement.refusalToWrite = .writeInReadMode }
                 let result = StatementResult(input, call, showsMetadata: showsMetadata, byteCountMaximum: left)
+                let firstChange = transaction.changeCount
                 let bytes = try database.run(
                     statement, plan: number < plans.count ? plans[number] : nil, result, in: transaction
                 ).bytes
+                if isExplicit { try transaction.checkUniqueness(since: firstChange) }
                 left -= bytes.count
                 finished.withLock { $0.append(bytes) }
             }

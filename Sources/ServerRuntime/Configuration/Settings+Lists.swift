@@ -2,7 +2,7 @@ extension Settings {
     /// Those that may change while a server runs.
     static let changeable: [SettingKey] = [
         logLevel.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key, queryMemory.key, dialect.key,
-        bookmarkTimeout.key, lockTimeout.key,
+        bookmarkTimeout.key, lockTimeout.key, isolation.key,
         transactionLimit.key, queryParallelism.key,
     ]
 
@@ -10,7 +10,7 @@ extension Settings {
     public static let all: [SettingKey] = [
         mode.key, location.key, webAddress.key, webPort.key, webAdvertisedAddress.key, secureEnabled.key,
         securePort.key, certificate.key, certificateKey.key,
-        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key,
+        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key, boltReceiveTimeout.key,
         tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
         allowedOrigins.key, consoleEngines.key, activityLocation.key, drainDelay.key, stopLimit.key, logLevel.key,
         logFile.key, logFormat.key,
@@ -22,7 +22,7 @@ extension Settings {
         dialect.key,
         importDirectory.key, csvSources.key, documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
         relationshipAutoIndexing.key,
-        relationshipKeys.key, readOnly.key, lockTimeout.key,
+        relationshipKeys.key, readOnly.key, lockTimeout.key, isolation.key,
         transactionLimit.key, checkpointThreshold.key, logRotation.key,
         logRetention.key, changeAge.key, changeSize.key,
         serverID.key, haServer.key, haListenAddress.key, mayFound.key, coordinators.key,

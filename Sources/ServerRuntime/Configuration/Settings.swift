@@ -78,6 +78,10 @@ public enum Settings {
     public static let boltAdvertisedAddress = OptionalSetting<String>(
         "server.bolt.advertised_address", allowed: "host:port, or :port",
         "Where clients reach this server for Bolt, when that is not where it listens", parse: Parse.listenAddress)
+    public static let boltReceiveTimeout = Setting<Milliseconds>(
+        "martlet.bolt.receive_timeout", default: "5s", allowed: "a duration",
+        "How long drivers wait for a silent server, in whole seconds; a busy server sends keep-alive messages",
+        parse: Parse.duration)
     public static let boltTLSLevel = Setting<BoltService.TLSLevel>(
         "server.bolt.tls_level", default: "OPTIONAL", allowed: "DISABLED, OPTIONAL or REQUIRED",
         "Whether clients of Bolt use TLS, with the certificate of HTTPS",
@@ -209,6 +213,9 @@ public enum Settings {
     public static let lockTimeout = Setting<Milliseconds>(
         "martlet.lock.timeout", default: "20s", allowed: "a duration",
         "Longest time a transaction waits for one lock; deadlocks are found without it", parse: Parse.duration)
+    public static let isolation = Setting<IsolationLevel>(
+        "martlet.transaction.isolation", default: "snapshot", allowed: "read_committed, snapshot or serializable",
+        "Isolation level of transactions that ask for none", parse: { IsolationLevel(rawValue: $0.lowercased()) })
     public static let transactionLimit = Setting<UInt64>(
         "martlet.transaction.limit", default: "512M", allowed: "bytes, or with k, M, G",
         "Longest write set of one transaction; its memory is a small multiple of that", parse: Parse.byteCount)

@@ -48,6 +48,7 @@ extension Server {
             current.threadCountOfOneQuery = options.threadCountOfOneQuery
             current.dialect = options.dialect
             current.bookmarkTimeout = options.bookmarkTimeout
+            current.isolation = options.isolation
             current.lockTimeout = options.lockTimeout
             current.transactionByteCountMaximum = options.transactionByteCountMaximum
             for (index, setting) in options.settings.enumerated() where setting.isDynamic {

@@ -265,6 +265,7 @@ extension Database.Options {
         queryByteCountMaximum = Int(clamping: configuration.value(Settings.queryMemory))
         dialect = configuration.value(Settings.dialect).dialect
         isReadOnly = configuration.value(Settings.readOnly)
+        isolation = configuration.value(Settings.isolation)
         lockTimeout = configuration.value(Settings.lockTimeout)
         transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)

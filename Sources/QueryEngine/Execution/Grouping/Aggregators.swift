@@ -259,7 +259,8 @@ private final class DistinctIDCounter: Aggregator {
         if ids == nil {
             let transaction = frame.transaction
             ids = IDSet(
-                expectedMaximum: slot.holding == .node ? transaction.nodeCount() : transaction.relationshipCount())
+                expectedMaximum: slot.holding == .node
+                    ? transaction.estimatedNodeCount : transaction.estimatedRelationshipCount)
         }
         ids?.insert(contentsOf: frame.batch.columns[slot.index].ids, count: frame.batch.rowCount)
     }

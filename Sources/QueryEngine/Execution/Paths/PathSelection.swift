@@ -93,7 +93,7 @@ private final class PathSelectionOperator: BatchingOperator {
             end == last || stretch < matchers.count - 1 ? try self.mayEnd(stretch, at: end) : false
         }
         let lastLength = min(plan.step.stretches.lengthMaximum, Self.ownSearchLengthMaximum)
-        var (missingCount, length, budget) = (count, 0, frame.transaction.relationshipCount() / 4)
+        var (missingCount, length, budget) = (count, 0, frame.transaction.estimatedRelationshipCount / 4)
         while missingCount > 0 {
             let isLast = types == nil || budget < 0 || length >= lastLength
             let search = PatternSearch(

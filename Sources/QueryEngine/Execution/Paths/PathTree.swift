@@ -34,7 +34,7 @@ struct PathTree {
         let (transaction, end) = (frame.transaction, Int(frame.transaction.nodeIDEnd))
         // The first search may be the only one.
         guard visitedCount > max(more, end), transaction.isReadOnly, root < end,
-            visitedCount > transaction.relationshipCount() / 2, end * 24 <= frame.control.byteCountMaximum / 8
+            visitedCount > transaction.estimatedRelationshipCount / 2, end * 24 <= frame.control.byteCountMaximum / 8
         else { return }
         try frame.hold(end * 16)
         parents = ContiguousArray(repeating: (noID, noID), count: end)

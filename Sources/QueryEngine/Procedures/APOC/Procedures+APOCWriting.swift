@@ -15,6 +15,13 @@ extension Procedure {
             return [[.node(NodeID(id))]]
         },
         Procedure(
+            "apoc.lock.nodes", [Parameter("nodes", .any)], gives: [:], mode: .write,
+            "Takes the write locks of nodes until the transaction ends."
+        ) { frame, arguments throws(GraphError) in
+            for case .node(let id) in try nodes(arguments[0]) { try frame.transaction.lockAsIfChanged(.node(id)) }
+            return []
+        },
+        Procedure(
             "apoc.create.addLabels", [Parameter("nodes", .any), Parameter("labels", .strings)],
             gives: ["node": .node], mode: .write, "Adds labels that are computed to nodes."
         ) { frame, arguments throws(GraphError) in
