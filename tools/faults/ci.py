@@ -1,10 +1,10 @@
-"""The short form for every run of the tests: about a minute and a half."""
+"""The short form for every run of the tests: about two minutes."""
 
 import os
 import shutil
 import tempfile
 
-from . import schedule, selftest
+from . import large, list_append, schedule, selftest
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -38,6 +38,8 @@ def run(net, program):
             print(f"seed {seed}: {'ok' if holds else 'VIOLATED'}, the loss of a quorum's data is noticed: {holds}")
         else:
             print(outcome.line(), flush=True)
+        passed, failed = passed + holds, failed + (not holds)
+    for holds in list_append.run(net, program, rounds=1) + large.run(net, program, [large.SLOW_LINK]):
         passed, failed = passed + holds, failed + (not holds)
     if failed:
         print(f"what they left is in {directory}")

@@ -239,6 +239,16 @@ class Cluster:
             ]
             raise NotInTime(f"{error}: {json.dumps(state)}") from None
 
+    def wait_until_applied(self, seconds=60):
+        """Waits until the cluster is whole, and every member can read all that any log has."""
+
+        def applied():
+            statuses = self.statuses()
+            return all(statuses) and len({one[key]["tx"] for one in statuses for key in ("last", "applied")}) == 1
+
+        self.wait_until_whole(seconds)
+        wait_until("all members have applied everything", applied, seconds)
+
     def heal(self):
         """Ends every fault and starts what does not run."""
         self.network.heal()

@@ -6,7 +6,7 @@ import signal
 import sys
 import tempfile
 
-from . import ci, figures, network, report, schedule
+from . import ci, figures, large, list_append, network, report, schedule
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
@@ -30,6 +30,10 @@ def _arguments(text):
         command.add_argument("--seconds", type=float, default=11.0, help="how long faults go on in a schedule")
         _common(command)
     _common(commands.add_parser("ci"))
+    _common(commands.add_parser("large"))
+    command = commands.add_parser("isolation")
+    command.add_argument("--rounds", type=int, default=3, help="kills and partitions for each level")
+    _common(command)
     command = commands.add_parser("failover")
     command.add_argument("--runs", type=int, default=50, help="losses of a master of each kind; others are fewer")
     command.add_argument("--only", help="figures whose name holds one of these words, with commas between")
@@ -61,6 +65,10 @@ def main(text):
     net = network.Router() if inside else network.Loopback()
     if options.command == "ci":
         return ci.run(net, _program(options))
+    if options.command == "large":
+        return large.run(net, _program(options), large.CASES).count(False)
+    if options.command == "isolation":
+        return list_append.run(net, _program(options), options.rounds).count(False)
     if options.command == "failover":
         directory = options.directory or tempfile.mkdtemp(prefix="martlet-faults.")
         missed = figures.take(

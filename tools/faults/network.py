@@ -165,6 +165,13 @@ class Router:
         for a, b in self.delayed:
             self._rule("add", a, b, 20000, "table", "77")
 
+    def limit_bandwidth(self, rate):
+        """Limits what each machine sends, to all others together. Raises OSError where the kernel cannot."""
+        for machine in self.machines:
+            _run(
+                "tc", "-n", f"m{machine}", *f"qdisc add dev eth0 root tbf rate {rate} burst 128kb latency 30ms".split()
+            )
+
     def stop_delay(self):
         if self.relay:
             for a, b in self.delayed:
