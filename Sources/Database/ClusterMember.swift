@@ -129,6 +129,9 @@ public final class ClusterMember: CommitPipeline {
                 )
             }
         }
+        if let store {
+            try AppliedPosition.restore(store, hardStatePath: configuration.directory + ".member", fileSystem)
+        }
         openStore = BriefMutex(store)
     }
 

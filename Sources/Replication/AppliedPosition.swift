@@ -1,10 +1,10 @@
-internal import FileSystem
-internal import GraphModel
-internal import Storage
+package import FileSystem
+package import GraphModel
+package import Storage
 
 /// The last transaction that a member has made readable. The log does not tell that: an entry has only the commit point
 /// of the ones before it. The file has the layout and the durability of ``AcknowledgedPosition``.
-struct AppliedPosition {
+package struct AppliedPosition {
     private var noted: AcknowledgedPosition
     var file: any File { noted.file }
 
@@ -19,6 +19,13 @@ struct AppliedPosition {
         // The member finds damage at its first tick, and copies the store.
         do throws(GraphError) { try store.apply(upTo: noted.latest.transactionID) } catch  where error.code == .corrupt
         {}
+    }
+
+    /// The same for a store that is read before its engine exists.
+    package static func restore(_ store: Store, hardStatePath: String, _ fileSystem: any FileSystem) throws(GraphError)
+    {
+        let path = hardStatePath + ".applied"
+        if fileSystem.exists(path) { _ = try AppliedPosition(path, fileSystem, restoring: store) }
     }
 
     /// Call it before the transaction becomes readable.
