@@ -33,14 +33,20 @@ extension GraphDatabase {
     /// - Parameter requestID: a name for these changes. If changes were already committed under this name, by this or
     ///   another process, nothing is done and `.requestCommitted` is thrown, with that transaction. So a caller can
     ///   repeat a request whose outcome it does not know. Inside another write transaction it cannot be used.
-    /// - Parameter isolation: nil for the database's default. `body` reads one snapshot at every level.
     /// - Throws: errors of `body`, `.constraintViolation` when a deleted node still has relationships, `.conflict`,
     ///   `.deadlock` and `.lockTimeout` when trying again did not help, `.transactionTooLarge`, `.readOnly`,
     ///   `.storageIO`.
     @available(*, noasync, message: "blocks its thread: use the async write")
     @discardableResult
+    public func write<R>(requestID: RequestID? = nil, _ body: (Transaction) throws -> R) throws -> R {
+        try write(requestID: requestID, isolation: nil, body)
+    }
+
+    /// The same at an isolation level; nil for the database's default. `body` reads one snapshot at every level.
+    @available(*, noasync, message: "blocks its thread: use the async write")
+    @discardableResult
     public func write<R>(
-        requestID: RequestID? = nil, isolation: IsolationLevel? = nil, _ body: (Transaction) throws -> R
+        requestID: RequestID? = nil, isolation: IsolationLevel?, _ body: (Transaction) throws -> R
     ) throws -> R {
         let thrown = ThrownError()
         return try thrown.rethrow { () throws(GraphError) in
@@ -53,7 +59,15 @@ extension GraphDatabase {
     /// The same on a thread of the database.
     @discardableResult
     public func write<R: Sendable>(
-        requestID: RequestID? = nil, isolation: IsolationLevel? = nil,
+        requestID: RequestID? = nil, _ body: @escaping @Sendable (Transaction) throws -> R
+    ) async throws -> R {
+        try await write(requestID: requestID, isolation: nil, body)
+    }
+
+    /// The same at an isolation level; nil for the database's default.
+    @discardableResult
+    public func write<R: Sendable>(
+        requestID: RequestID? = nil, isolation: IsolationLevel?,
         _ body: @escaping @Sendable (Transaction) throws -> R
     ) async throws -> R {
         let thrown = ThrownError()
@@ -71,7 +85,7 @@ extension GraphDatabase {
     /// Begins a write transaction that the caller finishes. If this thread already has an open one, the new one is
     /// nested in it.
     ///
-    /// - Parameter requestID: as for ``write(requestID:isolation:_:)``. A nested transaction cannot have one.
+    /// - Parameter requestID: as for ``write(requestID:_:)``. A nested transaction cannot have one.
     @available(*, noasync, message: "belongs to a thread: use the async write")
     public func beginTransaction(requestID: RequestID? = nil, isolation: IsolationLevel? = nil) throws(GraphError)
         -> OpenTransaction

@@ -26,7 +26,15 @@ extension Database {
     /// - Parameter requestID: as in ``RequestOptions``; not inside another transaction.
     @available(*, noasync, message: "blocks its thread: use the async write")
     public func writeBlocking<R>(
-        requestID: RequestID? = nil, isolation: IsolationLevel? = nil, _ body: (Transaction) throws(GraphError) -> R
+        requestID: RequestID? = nil, _ body: (Transaction) throws(GraphError) -> R
+    ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
+        try writeBlocking(requestID: requestID, isolation: nil, body)
+    }
+
+    /// The same at an isolation level; nil for the default.
+    @available(*, noasync, message: "blocks its thread: use the async write")
+    public func writeBlocking<R>(
+        requestID: RequestID? = nil, isolation: IsolationLevel?, _ body: (Transaction) throws(GraphError) -> R
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         if let scope = TransactionScope.current(of: self) {
