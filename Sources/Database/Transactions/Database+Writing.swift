@@ -240,8 +240,10 @@ extension Database {
     /// Whether to run a transaction again, and what has to happen to its locks.
     func isWorthAnotherTry(_ error: GraphError, _ deadline: UInt64, _ session: LockSession) -> Bool {
         if error == DeferredLocking.staleStatement { return true }
-        // A slave's first try is optimistic. The next one queues at the master, so that it is not overtaken again.
-        if error.code == .conflict, !session.defersLocks, (session.authority as? ClusterLocks)?.site == .master {
+        // The first try is optimistic between members. The next one has locks that all of them respect.
+        if error.code == .conflict, !session.defersLocks, let site = (session.authority as? ClusterLocks)?.site,
+            site == .master || site == .here && error.conflictingTransaction != nil
+        {
             session.deferLocks(name: session.id.description)
             return true
         }
