@@ -2,18 +2,19 @@
 import Foundation
 import PackageDescription
 
-// The module graph of docs/internals/architecture.md: a target depends only on targets above it.
-// MARTLET_CORE_ONLY=1 leaves out everything that needs a networking package, so that the core and its
-// tests build in seconds.
-let coreOnly = Context.environment["MARTLET_CORE_ONLY"] != nil
-// MARTLET_BENCH=1 adds the measuring program of tools/bench.
-let withBenchmarks = Context.environment["MARTLET_BENCH"] != nil
-// MARTLET_TSAN=1, with `swift build --sanitize=thread`: mutexes that the sanitizer sees; see tools/test.
-let sanitizesThreads = Context.environment["MARTLET_TSAN"] != nil
-let warningsAsErrors = Context.environment["CI"] != nil || Context.environment["MARTLET_STRICT"] != nil
+// docs/internals/architecture.md explains the modules, and docs/internals/testing.md the MARTLET_ variables.
+// Only our own scripts set those.
+let environment = Context.environment
+let sanitizesThreads = environment["MARTLET_TSAN"] != nil
 
-// What the program calls itself beside its version. An archive without a repository has no commit.
-let commit = Context.gitInformation.map { String($0.currentCommit.prefix(12)) }
+// MARK: Settings
+
+// An archive without a repository has no commit.
+let commit = (environment["MARTLET_COMMIT"] ?? Context.gitInformation?.currentCommit ?? "").prefix(12)
+let buildInfo: [CSetting] = [
+    .define("MARTLET_COMMIT", to: String(commit))
+
+]
 
 // Checks of exclusive access at run time take a fifth of a query's time. Debug and sanitizer builds keep them, and the
 // compiler's own checks stay in all builds.
@@ -37,112 +38,6 @@ let swiftSettings: [SwiftSetting] =
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
     ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks] + alignedJumps)
-    + (warningsAsErrors ? [.treatAllWarnings(as: .error)] : [])
-
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
-}
-
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: swiftSettings)
-}
-
-var targets: [Target] = [
-    .target(name: "CBuild"),
-    .target(name: "CCommit", cSettings: commit.map { [.define("MARTLET_COMMIT", to: $0)] }),
-    module("GraphModel", ["CBuild"]),
-    module("Security", ["GraphModel"], exclude: ["DESIGN.md"]),
-    .systemLibrary(name: "COpenSSL", providers: [.apt(["libssl-dev"])]),
-    .target(name: "CCRC32C"),
-    .target(name: "CPrefetch"),
-    .target(name: "CWords", cSettings: alignedJumpsInC),
-    .target(name: "CMalloc"),
-    .target(name: "CBriefLock"),
-    .target(name: "CByteSearch"),
-    .target(name: "CThreadStack"),
-    .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
-    module("Gzip", ["CZlib"]),
-    module("FileSystem", ["CBriefLock", "CByteSearch", "CMalloc", "CCRC32C", "CThreadStack"]),
-    module("LuceneQuery", ["GraphModel"]),
-    module("JSON", ["GraphModel"]),
-    module("Tar", ["GraphModel"]),
-    module("Cryptography", ["COpenSSL"]),
-    module("Authentication", ["GraphModel", "Security", "FileSystem", "JSON", "COpenSSL", "Cryptography"]),
-    module(
-        "Storage", ["GraphModel", "Security", "FileSystem", "LuceneQuery", "Gzip", "JSON", "CPrefetch", "CWords"],
-        exclude: ["DESIGN.md"]),
-    module("Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
-    module("Cypher", ["GraphModel"]),
-    module("Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
-    module(
-        "QueryEngine",
-        [
-            "GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "CPrefetch",
-            "CWords",
-        ],
-        exclude: ["DESIGN.md"]),
-    module("Gremlin", ["GraphModel", "JSON", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
-    module("Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
-    module("EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),
-    module("Replication", ["GraphModel", "FileSystem", "Storage", "Coordination"], exclude: ["DESIGN.md"]),
-    module(
-        "Database",
-        ["GraphModel", "Security", "FileSystem", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication"]),
-    module(
-        "Martlet",
-        ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "QueryEngine", "Traversal", "Database"]),
-    // Built with everything else, so that the pages that quote it stay true.
-    .executableTarget(
-        name: "EmbeddedExample",
-        // What Martlet exports, too: or a change in there would not build this anew.
-        dependencies: [
-            "GraphModel", "LuceneQuery", "Storage", "Cypher", "QueryEngine", "Traversal", "Database", "Martlet",
-        ], path: "Examples/Embedded", swiftSettings: swiftSettings),
-    module("TestSupport", ["GraphModel", "Security", "FileSystem", "Authentication", "Storage"]),
-    module("Simulation", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
-    tests("GraphModelTests", ["GraphModel", "TestSupport"]),
-    tests("SecurityTests", ["GraphModel", "Security"]),
-    tests("AuthenticationTests", ["GraphModel", "Security", "Authentication"]),
-    tests("JSONTests", ["GraphModel", "JSON", "TestSupport"]),
-    tests("TransferTests", ["GraphModel", "Transfer", "TestSupport"]),
-    tests("FileSystemTests", ["FileSystem", "TestSupport"]),
-    tests("LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
-    tests("CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"]),
-    tests(
-        "EtcdCoordinationTests",
-        ["GraphModel", "FileSystem", "JSON", "Coordination", "EtcdCoordination", "TestSupport"]),
-    tests("ReplicationTests", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
-    tests(
-        "SimulationTests", ["GraphModel", "FileSystem", "Replication", "Simulation", "TestSupport"],
-        exclude: ["Transcripts"]),
-    .executableTarget(
-        name: "crash-writer", dependencies: ["GraphModel", "FileSystem", "Storage"], path: "Tests/CrashWriter",
-        swiftSettings: swiftSettings),
-    tests(
-        "StorageTests",
-        [
-            "GraphModel", "Security", "FileSystem", "LuceneQuery", "Storage", "CWords", "CZlib", "crash-writer",
-            "TestSupport",
-        ]),
-    tests(
-        "DatabaseTests",
-        [
-            "GraphModel", "Security", "FileSystem", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication",
-            "Database", "TestSupport",
-        ]),
-    tests(
-        "MartletTests",
-        [
-            "GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "QueryEngine", "Traversal", "Database",
-            "Martlet",
-            "EmbeddedExample",
-        ]),
-    tests("CypherTests", ["GraphModel", "Cypher"]),
-    tests("TraversalTests", ["GraphModel", "Storage", "Traversal", "TestSupport"]),
-    tests("GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
-    tests("QueryEngineTests", ["GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
-]
-var dependencies: [Package.Dependency] = []
 
 // The program is one file that travels: the Swift runtime is linked into it. The last four are what Foundation's archives need
 // of each other, which modules that are compiled against the shared libraries do not say. A test
@@ -155,192 +50,266 @@ let oneFile: [LinkerSetting] = [
         ], .when(platforms: [.linux], configuration: .release))
 ]
 
-if !coreOnly {
-    dependencies = [
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    ]
+// MARK: Kinds of targets
+
+func dependency(_ name: String) -> Target.Dependency {
+    if name.hasPrefix("NIO") { return .product(name: name, package: "swift-nio") }
+    return name == "ArgumentParser" ? .product(name: name, package: "swift-argument-parser") : .byName(name: name)
+}
+
+func name(of path: String) -> String { path.split(separator: "/").suffix(1).joined() }
+
+func module(_ path: String, in root: String = "Sources", _ imports: [String], exclude: [String] = []) -> Target {
+    .target(
+        name: name(of: path), dependencies: imports.map(dependency), path: "\(root)/\(path)", exclude: exclude,
+        swiftSettings: swiftSettings)
+}
+
+func systemLibrary(_ name: String, apt: String) -> Target {
+    .systemLibrary(name: name, path: "Sources/Base/\(name)", providers: [.apt([apt])])
+}
+
+func program(_ name: String, at path: String, _ imports: [String], linking: [LinkerSetting] = []) -> Target {
+    .executableTarget(
+        name: name, dependencies: imports.map(dependency), path: path, swiftSettings: swiftSettings,
+        linkerSettings: linking)
+}
+
+func tests(_ path: String, _ imports: [String], exclude: [String] = []) -> Target {
+    .testTarget(
+        name: name(of: path), dependencies: imports.map(dependency), path: "Tests/\(path)", exclude: exclude,
+        swiftSettings: swiftSettings)
+}
+
+// MARK: Targets
+
+// Layer by layer: a target depends only on targets before it.
+var targets: [Target] = [
+    .target(name: "CMartlet", path: "Sources/Base/CMartlet"),
+    .target(name: "CCommit", path: "Sources/Base/CCommit", cSettings: buildInfo),
+    .target(name: "CWords", path: "Sources/Base/CWords", cSettings: alignedJumpsInC),
+    systemLibrary("COpenSSL", apt: "libssl-dev"),
+    systemLibrary("CZlib", apt: "zlib1g-dev"),
+    systemLibrary("CZstd", apt: "libzstd-dev"),
+    module("Base/GraphModel", ["CMartlet"]),
+    module("Base/FileSystem", ["CMartlet"]),
+    module("Base/JSON", ["GraphModel"]),
+    module("Base/Gzip", ["CZlib"]),
+    module("Base/Tar", ["GraphModel"]),
+    module("Base/Cryptography", ["COpenSSL"]),
+    module("Base/MartletText", ["GraphModel"]),
+    module("Base/MartletTime", ["GraphModel", "FileSystem"]),
+
+    module("Engine/Security", ["GraphModel"], exclude: ["DESIGN.md"]),
+    module("Engine/LuceneQuery", ["GraphModel"]),
+    module(
+        "Engine/Storage",
+        ["GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "CMartlet", "CWords"],
+        exclude: ["DESIGN.md"]),
+    module("Engine/Cypher", ["GraphModel"]),
+    module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
+    module(
+        "Engine/QueryEngine",
+        [
+            "GraphModel", "FileSystem", "MartletText", "MartletTime", "Security", "LuceneQuery", "Storage", "Cypher",
+            "Traversal", "CMartlet", "CWords",
+        ], exclude: ["DESIGN.md"]),
+    module("Engine/Gremlin", ["GraphModel", "JSON", "MartletText", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
+
+    module("Cluster/Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
+    module("Cluster/EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),
+    module("Cluster/Replication", ["GraphModel", "FileSystem", "Storage", "Coordination"], exclude: ["DESIGN.md"]),
+
+    module(
+        "Library/Database",
+        ["GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication"]),
+    module(
+        "Library/Martlet",
+        ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database"]),
+
+    module("Network/TLS", ["COpenSSL", "NIOCore", "NIOTLS"]),
+    module("Network/Transport", ["GraphModel", "FileSystem", "TLS", "NIOCore", "NIOPosix", "NIOTLS"]),
+    module("Network/HTTPClient", ["GraphModel", "FileSystem", "JSON", "Transport", "NIOCore", "NIOHTTP1", "NIOPosix"]),
+    module("Network/HTTPServer", ["GraphModel", "NIOCore", "NIOHTTP1", "NIOPosix"]),
+    module("Network/BoltProtocol", ["GraphModel", "FileSystem", "MartletTime", "NIOCore"]),
+    module("Network/BoltClient", ["GraphModel", "FileSystem", "Transport", "BoltProtocol", "NIOCore", "NIOPosix"]),
+    module("Network/S3", ["GraphModel", "FileSystem", "Cryptography", "Transport", "HTTPClient"]),
+
+    module("Data/Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
+    module(
+        "Data/Backup",
+        [
+            "GraphModel", "FileSystem", "Gzip", "Tar", "Cryptography", "Storage", "Transport", "S3", "NIOCore",
+            "NIOPosix",
+        ]),
+    module("Data/Neo4jStore", ["GraphModel", "FileSystem", "Gzip", "Tar", "CZstd"], exclude: ["DESIGN.md"]),
+
+    // The files of the web administration become part of the program.
+    .target(name: "CWebAdmin", path: "Sources/Server/CWebAdmin", exclude: ["DESIGN.md", "page"]),
+    module("Server/Authentication", ["GraphModel", "FileSystem", "JSON", "Cryptography", "Security", "COpenSSL"]),
+    module(
+        "Server/RESTServer",
+        [
+            "GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "Storage", "Cypher", "Traversal",
+            "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer", "Transfer", "Authentication", "CWebAdmin",
+            "NIOCore", "NIOPosix",
+        ], exclude: ["DESIGN.md"]),
+    module(
+        "Server/BoltServer",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "Transport", "HTTPServer",
+            "BoltProtocol", "Authentication", "COpenSSL", "NIOCore", "NIOPosix",
+        ], exclude: ["DESIGN.md"]),
+    module(
+        "Server/ServerRuntime",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination",
+            "EtcdCoordination", "Replication", "Database", "TLS", "Transport", "HTTPClient", "Backup", "Authentication",
+            "RESTServer", "BoltServer", "NIOCore", "NIOHTTP1", "NIOPosix",
+        ], exclude: ["DESIGN.md"]),
+
+    module(
+        "CLI/Tools",
+        [
+            "GraphModel", "FileSystem", "JSON", "Gzip", "Cryptography", "MartletTime", "Security", "Storage", "Cypher",
+            "QueryEngine", "Replication", "Database", "HTTPClient", "BoltClient", "Transfer", "Neo4jStore",
+        ], exclude: ["DESIGN.md"]),
+    module(
+        "CLI/Shell", ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CMartlet"],
+        exclude: ["DESIGN.md"]),
+    program(
+        "martlet", at: "Sources/CLI/MartletCommand",
+        [
+            "GraphModel", "FileSystem", "JSON", "Transport", "BoltClient", "Backup", "ServerRuntime", "Tools", "Shell",
+            "CCommit", "ArgumentParser",
+        ], linking: oneFile),
+
+    // Built with the tests, so that the pages that quote it stay true. It lists what Martlet exports, too: or a change in
+    // there would not build it anew.
+    program(
+        "EmbeddedExample", at: "Examples/Embedded",
+        ["GraphModel", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database", "Martlet"]),
+]
+
+targets += [
+    module("Support/TestSupport", in: "Tests", ["GraphModel", "FileSystem", "Security", "Storage", "Authentication"]),
+    module(
+        "Support/Simulation", in: "Tests",
+        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
+    program("crash-writer", at: "Tests/Support/CrashWriter", ["GraphModel", "FileSystem", "Storage"]),
+    tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
+    tests("Base/GraphModelTests", ["GraphModel", "TestSupport"]),
+    tests("Base/JSONTests", ["GraphModel", "JSON", "TestSupport"]),
+    tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
+    tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
+    tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
+    tests(
+        "Engine/QueryEngineTests",
+        ["GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
+    tests("Engine/SecurityTests", ["GraphModel", "Security"]),
+    tests(
+        "Engine/StorageTests",
+        [
+            "GraphModel", "FileSystem", "Security", "LuceneQuery", "Storage", "TestSupport", "CWords", "CZlib",
+            "crash-writer",
+        ]),
+    tests("Engine/TraversalTests", ["GraphModel", "Storage", "Traversal", "TestSupport"]),
+    tests("Cluster/CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"]),
+    tests(
+        "Cluster/EtcdCoordinationTests",
+        ["GraphModel", "FileSystem", "JSON", "Coordination", "EtcdCoordination", "TestSupport"]),
+    tests(
+        "Cluster/ReplicationTests",
+        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
+    tests(
+        "Cluster/SimulationTests", ["GraphModel", "FileSystem", "Replication", "Simulation", "TestSupport"],
+        exclude: ["Transcripts"]),
+    tests(
+        "Library/DatabaseTests",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication",
+            "Database", "TestSupport",
+        ]),
+    tests(
+        "Library/MartletTests",
+        [
+            "GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database",
+            "Martlet", "EmbeddedExample",
+        ]),
+    tests("Network/HTTPServerTests", ["GraphModel", "HTTPServer", "TestSupport", "NIOCore"]),
+    tests("Network/S3Tests", ["S3"]),
+    tests(
+        "Network/TLSTests",
+        ["FileSystem", "TLS", "TestSupport", "CMartlet", "COpenSSL", "NIOCore", "NIOEmbedded", "NIOPosix", "NIOTLS"]),
+    tests("Network/TransportTests", ["GraphModel", "FileSystem", "Transport", "TestSupport", "NIOCore", "NIOPosix"]),
+    tests(
+        "Data/BackupTests",
+        ["GraphModel", "FileSystem", "Storage", "Transport", "Backup", "TestSupport", "NIOCore", "NIOPosix"]),
+    tests("Data/TransferTests", ["GraphModel", "Transfer", "TestSupport"]),
+    tests("Server/AuthenticationTests", ["GraphModel", "Security", "Authentication"]),
+    tests(
+        "Server/BoltServerTests",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "BoltProtocol", "BoltServer",
+            "TestSupport", "NIOCore",
+        ]),
+    tests(
+        "Server/RESTServerTests",
+        [
+            "GraphModel", "FileSystem", "JSON", "Gzip", "Security", "Storage", "Traversal", "QueryEngine", "Database",
+            "Authentication", "RESTServer", "TestSupport", "NIOCore",
+        ]),
+    tests(
+        "Server/ServerRuntimeTests",
+        [
+            "GraphModel", "FileSystem", "Storage", "Coordination", "Database", "RESTServer", "ServerRuntime",
+            "TestSupport",
+        ]),
+    tests(
+        "CLI/ToolsTests",
+        ["GraphModel", "FileSystem", "JSON", "Storage", "Transfer", "ServerRuntime", "Tools", "TestSupport"]),
+    tests(
+        "EndToEnd/EndToEndTests", ["GraphModel", "FileSystem", "JSON", "Storage", "Database", "Tools", "TestSupport"]),
+]
+
+if environment["MARTLET_BENCH"] != nil {
     targets += [
-        module(
-            "TLS",
+        program(
+            "storage-bench", at: "Benchmarks/Storage",
+            ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Traversal"]),
+        program(
+            "cypher-bench", at: "Benchmarks/Cypher",
+            ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "QueryEngine", "Database", "Martlet"]),
+        program(
+            "martlet-bench", at: "Benchmarks/Server",
             [
-                "COpenSSL",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ]),
-        module(
-            "Transport",
-            [
-                "GraphModel", "FileSystem", "TLS",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ]),
-        module(
-            "Backup",
-            [
-                "GraphModel", "FileSystem", "Gzip", "Tar", "Cryptography", "Storage", "Transport", "S3",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        tests(
-            "TLSTests",
-            [
-                "FileSystem", "CMalloc", "COpenSSL", "TLS", "TestSupport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOTLS", package: "swift-nio"),
-            ]),
-        tests(
-            "TransportTests",
-            [
-                "GraphModel", "FileSystem", "Transport", "TestSupport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        tests(
-            "BackupTests",
-            [
-                "GraphModel", "FileSystem", "Storage", "Transport", "Backup", "S3", "TestSupport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module(
-            "HTTPClient",
-            [
-                "GraphModel", "FileSystem", "JSON", "Transport",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        module("S3", ["GraphModel", "FileSystem", "Cryptography", "Transport", "HTTPClient"]),
-        .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
-        module("Neo4jStore", ["GraphModel", "FileSystem", "Gzip", "Tar", "CZstd"], exclude: ["DESIGN.md"]),
-        module(
-            "Tools",
-            [
-                "GraphModel", "Security", "FileSystem", "Gzip", "JSON", "Storage", "Transfer", "Cypher", "QueryEngine",
-                "Replication", "Database", "HTTPClient", "BoltClient", "Neo4jStore", "Cryptography",
-            ], exclude: ["DESIGN.md"]),
-        module(
-            "HTTPServer",
-            [
-                "GraphModel",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        // The files of the web administration become part of the program.
-        .target(name: "CWebAdmin", exclude: ["DESIGN.md", "page"]),
-        module(
-            "RESTServer",
-            [
-                "GraphModel", "Security", "FileSystem", "Gzip", "JSON", "Authentication", "LuceneQuery", "Storage",
-                "Transfer", "Cypher", "QueryEngine", "Traversal", "Gremlin", "Database", "Transport", "CWebAdmin",
-                "HTTPServer",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ], exclude: ["DESIGN.md"]),
-        module(
-            "BoltServer",
-            [
-                "GraphModel", "Security", "FileSystem", "Authentication", "Storage", "QueryEngine", "COpenSSL",
-                "Database", "Transport", "HTTPServer",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ], exclude: ["DESIGN.md"]),
-        module(
-            "BoltClient",
-            [
-                "GraphModel", "FileSystem", "Transport", "BoltServer",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ]),
-        .systemLibrary(name: "CWideCharacters"),
-        module(
-            "Shell",
-            ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CWideCharacters"],
-            exclude: ["DESIGN.md"]),
-        module(
-            "ServerRuntime",
-            [
-                "GraphModel", "Security", "FileSystem", "Authentication", "Storage", "Cypher", "QueryEngine",
-                "Coordination", "EtcdCoordination", "Replication", "TLS", "Transport", "Database", "Backup",
-                "HTTPClient", "BoltServer", "RESTServer",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-            ], exclude: ["DESIGN.md"]),
-        .executableTarget(
-            name: "martlet",
-            dependencies: [
-                "GraphModel", "FileSystem", "JSON", "Transport", "Backup", "BoltClient", "Tools", "Shell",
-                "ServerRuntime", "CCommit",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Sources/MartletCommand", swiftSettings: swiftSettings, linkerSettings: oneFile),
-        tests(
-            "EndToEndTests",
-            ["GraphModel", "FileSystem", "JSON", "Storage", "Database", "Tools", "TestSupport"]),
-        tests(
-            "HTTPServerTests",
-            ["GraphModel", "HTTPServer", "TestSupport", .product(name: "NIOCore", package: "swift-nio")]),
-        tests(
-            "BoltServerTests",
-            [
-                "GraphModel", "Security", "FileSystem", "Storage", "QueryEngine", "Database", "BoltServer",
-                "TestSupport",
-                .product(name: "NIOCore", package: "swift-nio"),
-            ]),
-        tests(
-            "RESTServerTests",
-            [
-                "GraphModel", "Security", "FileSystem", "JSON", "Authentication", "Storage", "QueryEngine", "Traversal",
-                "Database",
-                "Gzip", "RESTServer", "TestSupport",
-                .product(name: "NIOCore", package: "swift-nio"),
-            ]),
-        tests(
-            "ToolsTests",
-            ["GraphModel", "FileSystem", "JSON", "Storage", "Transfer", "Tools", "ServerRuntime", "TestSupport"]),
-        tests(
-            "ServerRuntimeTests",
-            [
-                "GraphModel", "FileSystem", "Storage", "Coordination", "Database", "RESTServer", "ServerRuntime",
-                "TestSupport",
+                "GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "Database", "RESTServer", "BoltServer",
+                "NIOCore", "NIOHTTP1", "NIOPosix", "ArgumentParser",
             ]),
     ]
 }
 
-if withBenchmarks {
-    targets.append(
-        .executableTarget(
-            name: "storage-bench", dependencies: ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Traversal"],
-            path: "Benchmarks/Storage",
-            swiftSettings: swiftSettings))
-    targets.append(
-        .executableTarget(
-            name: "cypher-bench",
-            dependencies: [
-                "GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "QueryEngine", "Database", "Martlet",
-            ], path: "Benchmarks/Cypher", swiftSettings: swiftSettings))
-}
-if withBenchmarks && !coreOnly {
-    targets.append(
-        .executableTarget(
-            name: "martlet-bench",
-            dependencies: [
-                "GraphModel", "FileSystem", "Storage", "QueryEngine", "Cypher", "Database", "RESTServer", "BoltServer",
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Benchmarks", exclude: ["Storage", "Cypher", "questions.toml", "held-out.toml", "loops.c"],
-            swiftSettings: swiftSettings))
+var dependencies: [Package.Dependency] = [
+    .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+]
+
+// MARK: Partial builds
+
+if let layer = environment["MARTLET_LAYER"] {
+    targets.removeAll { $0.isTest && $0.path?.hasPrefix("Tests/\(layer)/") == false }
 }
 
-var products: [Product] = [.library(name: "Martlet", targets: ["Martlet"])]
-if !coreOnly { products.append(.library(name: "MartletBackup", targets: ["Backup"])) }
+// Only what needs no other package.
+if environment["MARTLET_CORE_ONLY"] != nil {
+    dependencies = []
+    targets = targets.reduce(into: []) { core, target in
+        let isCore = target.dependencies.allSatisfy {
+            if case .byNameItem(let name, _) = $0 { core.contains { $0.name == name } } else { false }
+        }
+        if isCore { core.append(target) }
+    }
+}
 
 // The sanitizer's build has only the files whose tests it runs, and what these need.
 if sanitizesThreads {
@@ -348,9 +317,8 @@ if sanitizesThreads {
         "StorageTests": ["ConcurrencyTests.swift"], "QueryEngineTests": ["VectorTests.swift", "Support.swift"],
     ]
     for target in targets {
-        guard let wanted = files[target.name] else { continue }
-        let all = try FileManager.default.contentsOfDirectory(
-            atPath: "\(Context.packageDirectory)/Tests/\(target.name)")
+        guard let wanted = files[target.name], let path = target.path else { continue }
+        let all = try FileManager.default.contentsOfDirectory(atPath: "\(Context.packageDirectory)/\(path)")
         target.sources = wanted
         // This only silences a warning. SwiftPM keeps what a manifest has returned, so the list may lack new files.
         target.exclude = all.filter { !wanted.contains($0) }
@@ -359,7 +327,11 @@ if sanitizesThreads {
     for target in targets.reversed() where needed.contains(target.name) {
         for case .byNameItem(let name, _) in target.dependencies { needed.insert(name) }
     }
-    (products, targets) = ([], targets.filter { needed.contains($0.name) })
+    targets.removeAll { !needed.contains($0.name) }
 }
+
+let products = [("Martlet", "Martlet"), ("MartletBackup", "Backup")]
+    .filter { _, module in targets.contains { $0.name == module } }
+    .map { name, module in Product.library(name: name, targets: [module]) }
 
 let package = Package(name: "Martlet", products: products, dependencies: dependencies, targets: targets)

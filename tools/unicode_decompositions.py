@@ -51,7 +51,7 @@ for code in range(0x110000):
         composes = len(parts) == 2 and unicodedata.normalize("NFC", chr(code)) == chr(code)
         canonical.append((code, [int(part, 16) for part in parts], "" if composes or len(parts) == 1 else "!"))
 
-directory = os.path.join(os.path.dirname(__file__), "..", "Sources/QueryEngine/Expressions/Normalization")
+directory = os.path.join(os.path.dirname(__file__), "..", "Sources/Base/MartletText/Unicode")
 with open(os.path.join(directory, "Decompositions.swift"), "w") as file:
     file.write(f'''/// What characters are made of, in Unicode {unicodedata.unidata_version}: `code:parts` in hexadecimal, or `first-last:part` for characters that
 /// follow one another as their parts do.

@@ -2,7 +2,7 @@
 """Writes the scripts and blocks of Unicode as the Swift file that regular expressions take them from.
 
     pip install fonttools
-    tools/unicode_ranges.py > Sources/QueryEngine/Expressions/RegularExpressions/UnicodeRanges.swift
+    tools/unicode_ranges.py > Sources/Base/MartletText/RegularExpressions/UnicodeRanges.swift
 
 The package fontTools brings the tables of the newest Unicode version.
 """

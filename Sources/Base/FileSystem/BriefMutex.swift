@@ -1,4 +1,4 @@
-internal import CBriefLock
+internal import CMartlet
 
 /// A mutex for short critical sections that every query or every commit enters, on any number of threads.
 ///

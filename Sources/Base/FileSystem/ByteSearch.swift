@@ -1,4 +1,4 @@
-internal import CByteSearch
+internal import CMartlet
 
 /// The offset at which `part` first occurs in `bytes`, at `start` or later; nil when it does not occur. Takes linear
 /// time.

@@ -1,4 +1,4 @@
-internal import CCRC32C
+internal import CMartlet
 
 /// CRC-32C (Castagnoli, RFC 3720). Uses the processor's instruction where there is one.
 public enum CRC32C {

@@ -1,4 +1,4 @@
-internal import CMalloc
+internal import CMartlet
 internal import Glibc
 
 /// Standard output and standard error. Each text is written at once, without a buffer. So lines of several threads do

@@ -1,4 +1,4 @@
-internal import CThreadStack
+internal import CMartlet
 internal import Glibc
 
 /// The stack of the calling thread, for code that recurses as deep as its input demands.

@@ -1,4 +1,4 @@
-internal import CBuild
+internal import CMartlet
 
 /// The product's version.
 public let martletVersion = "0.1.0"

@@ -1,6 +1,5 @@
 internal import FileSystem
 internal import GraphModel
-internal import Synchronization
 
 /// Knows how far the clocks of a named time zone are ahead of UTC at any time. The rules come from the system's tz
 /// database.
@@ -25,7 +24,7 @@ package final class TimeZoneRules: Sendable {
     ]
 
     /// The zones that have been read. There are about 600 in all.
-    private static let known = Mutex<[String: TimeZoneRules]>([:])
+    private static let known = BriefMutex<[String: TimeZoneRules]>([:])
 
     /// The rules of a zone such as `Europe/Berlin`; nil when the system does not know the name.
     package static func find(_ name: String) -> TimeZoneRules? {
@@ -279,19 +278,5 @@ struct RecurringTimeZoneRule: Sendable {
             guard let seconds = time() else { return nil }
             return Change(day: day, seconds: Int64(seconds))
         }
-    }
-}
-
-extension Int64 {
-    /// The quotient rounded towards negative infinity. `divisor` must be positive.
-    func flooredQuotient(_ divisor: Int64) -> Int64 {
-        let (quotient, remainder) = quotientAndRemainder(dividingBy: divisor)
-        return remainder < 0 ? quotient - 1 : quotient
-    }
-
-    /// The remainder for ``flooredQuotient(_:)``, from 0 to below `divisor`.
-    func flooredRemainder(_ divisor: Int64) -> Int64 {
-        let remainder = self % divisor
-        return remainder < 0 ? remainder + divisor : remainder
     }
 }

@@ -1,15 +1,15 @@
-internal import GraphModel
+package import GraphModel
 
 /// A time zone: a fixed offset from UTC, or the rules of a named zone.
-enum Zone: Sendable {
+package enum Zone: Sendable {
     /// Seconds ahead of UTC, at most 18 hours in either direction.
     case offset(Int32)
     case named(TimeZoneRules)
 
-    static let utc = Zone.offset(0)
+    package static let utc = Zone.offset(0)
 
     /// Reads `Z`, `+01:00`, `-0230`, `+05`, `+02:05:59`, `UTC+2` or a zone's name. Throws `.argumentError` for other texts.
-    init(_ text: String) throws(GraphError) {
+    package init(_ text: String) throws(GraphError) {
         var signed = text[...]
         if let prefix = ["UTC", "GMT", "UT"].first(where: { text.hasPrefix($0 + "+") || text.hasPrefix($0 + "-") }),
             TimeZoneRules.find(text) == nil
@@ -31,18 +31,18 @@ enum Zone: Sendable {
     }
 
     /// The zone of a stored value. When the system does not know its name, only the offset is used.
-    init(offset: Int32, name: String?) {
+    package init(offset: Int32, name: String?) {
         self = name.flatMap { TimeZoneRules.find($0) }.map { .named($0) } ?? .offset(offset)
     }
 
-    var name: String? {
+    package var name: String? {
         switch self {
         case .offset: nil
         case .named(let rules): rules.name
         }
     }
 
-    func offset(at seconds: Int64) -> Int32 {
+    package func offset(at seconds: Int64) -> Int32 {
         switch self {
         case .offset(let offset): offset
         case .named(let rules): rules.offset(at: seconds)
@@ -53,7 +53,7 @@ enum Zone: Sendable {
     ///
     /// When clocks are put forward, they leave out some times. Such a time is moved on by the same amount. When clocks
     /// are put back, some times come twice. Then the instant with the preferred offset is taken, or else the first one.
-    func instant(ofLocal local: Int64, preferring preferred: Int32? = nil) -> (seconds: Int64, offset: Int32) {
+    package func instant(ofLocal local: Int64, preferring preferred: Int32? = nil) -> (seconds: Int64, offset: Int32) {
         guard case .named(let rules) = self else {
             let offset = offset(at: 0)
             return (local - Int64(offset), offset)
@@ -70,19 +70,19 @@ enum Zone: Sendable {
     }
 
     /// A date and time in this zone.
-    func dateTime(_ local: LocalDateTime, preferring preferred: Int32? = nil) -> Temporal {
+    package func dateTime(_ local: LocalDateTime, preferring preferred: Int32? = nil) -> Temporal {
         let (seconds, offset) = instant(ofLocal: local.seconds, preferring: preferred)
         return .dateTime(
             seconds: seconds, nanoseconds: local.nanosecondsOfSecond, offsetSeconds: offset, zone: name)
     }
 
     /// The date and time in this zone at an instant.
-    func dateTime(seconds: Int64, nanoseconds: Int32) -> Temporal {
+    package func dateTime(seconds: Int64, nanoseconds: Int32) -> Temporal {
         .dateTime(seconds: seconds, nanoseconds: nanoseconds, offsetSeconds: offset(at: seconds), zone: name)
     }
 
     /// An offset as the component `timezone` shows it.
-    static func text(offset: Int32) -> String {
+    package static func text(offset: Int32) -> String {
         if offset == 0 { return "Z" }
         func two(_ number: UInt32) -> String { number < 10 ? "0\(number)" : "\(number)" }
         let size = offset.magnitude
@@ -91,37 +91,10 @@ enum Zone: Sendable {
     }
 }
 
-/// A date and time without a zone, as a calendar and a clock on the wall show them.
-struct LocalDateTime: Sendable {
-    /// Days since 1970-01-01.
-    var days: Int64
-    /// Nanoseconds since midnight.
-    var nanoseconds: Int64
-
-    static let nanosecondsPerDay: Int64 = 86_400_000_000_000
-
-    init(days: Int64, nanoseconds: Int64) {
-        self.days = days
-        self.nanoseconds = nanoseconds
-    }
-
-    /// - Parameter seconds: within the range of a valid ``Temporal``.
-    init(seconds: Int64, nanoseconds: Int32) {
-        days = seconds.flooredQuotient(86400)
-        self.nanoseconds = (seconds - days * 86400) * 1_000_000_000 + Int64(nanoseconds)
-    }
-
-    /// Seconds since 1970-01-01T00:00 on the same clock.
-    var seconds: Int64 { days * 86400 + nanoseconds / 1_000_000_000 }
-    var nanosecondsOfSecond: Int32 { Int32(nanoseconds % 1_000_000_000) }
-
-    var temporal: Temporal { .localDateTime(seconds: seconds, nanoseconds: nanosecondsOfSecond) }
-}
-
 extension Temporal {
     /// The date as days since 1970-01-01, and the time as nanoseconds since midnight. nil for a part that the value
     /// does not have.
-    var parts: (days: Int64?, nanoseconds: Int64?) {
+    package var parts: (days: Int64?, nanoseconds: Int64?) {
         switch self {
         case .date(let days): return (days, nil)
         case .localTime(let nanoseconds), .time(let nanoseconds, _): return (nil, nanoseconds)
@@ -136,7 +109,7 @@ extension Temporal {
     }
 
     /// The zone of a time, or of a date and time; nil for other values.
-    var zone: Zone? {
+    package var zone: Zone? {
         switch self {
         case .time(_, let offset): .offset(offset)
         case .dateTime(_, _, let offset, let name): Zone(offset: offset, name: name)
@@ -147,7 +120,7 @@ extension Temporal {
     /// The same as a ``Value``.
     ///
     /// - Throws: `.argumentError` when it cannot be stored.
-    func value() throws(GraphError) -> Value {
+    package func value() throws(GraphError) -> Value {
         guard let value = TemporalValue(self) else {
             throw GraphError(
                 .argumentError, "the result is not between the years -999999999 and 999999999, or a duration too long")

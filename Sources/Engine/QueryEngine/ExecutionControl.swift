@@ -1,3 +1,4 @@
+package import MartletText
 internal import FileSystem
 package import GraphModel
 package import Security
@@ -6,7 +7,7 @@ internal import Synchronization
 
 /// Controls a running query. Another thread can cancel it, and it ends at a deadline. The limits for its memory are
 /// here too. The query checks its control at least for each batch of rows.
-public final class ExecutionControl: Sendable {
+public final class ExecutionControl: Sendable, Interruptible {
     private let cancelled = Atomic<Bool>(false)
     private let deadline: UInt64
     /// The memory that the query may keep at a time, in bytes. It is estimated.

@@ -1,4 +1,4 @@
-internal import BoltServer
+internal import BoltProtocol
 internal import FileSystem
 package import GraphModel
 internal import NIOCore
@@ -124,7 +124,7 @@ package final class BoltLink {
     /// Queues a request. It leaves when an answer is awaited.
     package func send(_ request: Request, _ fields: Value...) {
         writer.beginMessage(request.rawValue, fieldCount: UInt8(fields.count))
-        for field in fields { writer.value(field, ValueForm(), in: nil) }
+        for field in fields { writer.value(field, ValueForm()) }
         writer.endMessage()
         unansweredCount += 1
     }

@@ -15,8 +15,8 @@ final class ConfigurationSet {
     static let login = TestUsers.header("neo4j", password)
 
     static var repository: String {
-        // Sources of this test lie at Tests/EndToEndTests.
-        parentDirectory(parentDirectory(parentDirectory(#filePath)))
+        // Sources of this test lie at Tests/EndToEnd/EndToEndTests.
+        parentDirectory(parentDirectory(parentDirectory(parentDirectory(#filePath))))
     }
 
     init(_ name: String) throws {

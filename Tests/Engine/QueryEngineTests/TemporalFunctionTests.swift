@@ -1,3 +1,4 @@
+import MartletTime
 import Cypher
 import FileSystem
 import GraphModel

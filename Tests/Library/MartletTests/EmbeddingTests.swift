@@ -154,7 +154,7 @@ import Testing
 
     /// The page of the library begins with the program that is built, as far as it shows it.
     @Test func theManualQuotesTheExampleAsItIs() throws {
-        let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3).joined(separator: "/")
+        let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4).joined(separator: "/")
         let fileSystem = POSIXFileSystem()
         let page = String(decoding: try fileSystem.readAll(root + "/docs/using/embedded.md"), as: UTF8.self)
         let example = String(decoding: try fileSystem.readAll(root + "/Examples/Embedded/main.swift"), as: UTF8.self)

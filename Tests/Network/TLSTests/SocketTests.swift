@@ -1,4 +1,4 @@
-import CMalloc
+import CMartlet
 import COpenSSL
 import Glibc
 import NIOCore

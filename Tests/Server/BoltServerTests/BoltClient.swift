@@ -1,3 +1,4 @@
+import BoltProtocol
 import BoltServer
 import Database
 import GraphModel

@@ -1,13 +1,11 @@
-internal import GraphModel
-
 /// Reads dates, times, offsets and durations in every form of ISO 8601 that openCypher accepts. They may be extended or
 /// basic. Dates may be given by month, week, quarter or day of the year, and parts on the right may be missing.
-struct ISOText {
-    var rest: ArraySlice<UInt8>
+package struct ISOText {
+    package var rest: ArraySlice<UInt8>
 
-    init(_ text: String) { rest = Array(text.utf8)[...] }
+    package init(_ text: String) { rest = Array(text.utf8)[...] }
 
-    mutating func take(_ character: Unicode.Scalar) -> Bool {
+    package mutating func take(_ character: Unicode.Scalar) -> Bool {
         guard rest.first == UInt8(ascii: character) else { return false }
         rest.removeFirst()
         return true
@@ -24,7 +22,7 @@ struct ISOText {
     }
 
     /// Reads a date, in days since 1970-01-01. nil when no date comes next, or the calendar does not have it.
-    mutating func date() -> Int64? {
+    package mutating func date() -> Int64? {
         let isNegative = rest.first == UInt8(ascii: "-")
         let isSigned = take("-") || take("+")
         let count = isSigned ? digitCount : 4
@@ -69,7 +67,7 @@ struct ISOText {
     }
 
     /// Reads a time, in nanoseconds since midnight. nil when no time comes next.
-    mutating func time() -> Int64? {
+    package mutating func time() -> Int64? {
         guard let hours = digits(2), hours < 24 else { return nil }
         let isExtended = rest.first == UInt8(ascii: ":")
         guard isExtended ? take(":") : digitCount > 0 else { return hours * 3_600_000_000_000 }
@@ -88,7 +86,7 @@ struct ISOText {
     }
 
     /// Reads an offset, in seconds ahead of UTC. nil when no offset comes next, or it is more than 18 hours.
-    mutating func offset() -> Int32? {
+    package mutating func offset() -> Int32? {
         if take("Z") || take("z") { return 0 }
         let isNegative = rest.first == UInt8(ascii: "-")
         guard take("-") || take("+"), let hours = digits(2) else { return nil }
@@ -106,66 +104,23 @@ struct ISOText {
     }
 
     /// Reads a zone's name in brackets, which must be the rest of the text.
-    private mutating func bracketedName() -> String? {
+    package mutating func bracketedName() -> String? {
         guard take("["), rest.last == UInt8(ascii: "]") else { return nil }
         defer { rest = rest.suffix(0) }
         return String(decoding: rest.dropLast(), as: UTF8.self)
     }
 
-    private mutating func localDateTime() -> LocalDateTime? {
+    package mutating func localDateTime() -> LocalDateTime? {
         guard let days = date() else { return nil }
         guard take("T") || take("t") else { return LocalDateTime(days: days, nanoseconds: 0) }
         return time().map { LocalDateTime(days: days, nanoseconds: $0) }
-    }
-
-    /// Reads the whole text as a value of one sort.
-    ///
-    /// - Parameter zone: used when the text has no offset.
-    /// - Throws: `.argumentError` when the text has another form.
-    static func parse(_ text: String, _ sort: Temporal.Sort, _ zone: Zone = .utc) throws(GraphError) -> Temporal {
-        var parser = ISOText(text)
-        var result: Temporal?
-        switch sort {
-        case .date: result = parser.date().map { .date(days: $0) }
-        case .localTime: result = parser.time().map { .localTime(nanoseconds: $0) }
-        case .time:
-            if let time = parser.time() {
-                let offset = parser.rest.isEmpty ? zone.offset(at: 0) : parser.offset()
-                result = offset.map { .time(nanoseconds: time, offsetSeconds: $0) }
-            }
-        case .localDateTime: result = parser.localDateTime()?.temporal
-        case .dateTime: result = try parser.dateTime(text, zone)
-        case .duration: result = parser.duration()
-        }
-        guard let result, parser.rest.isEmpty else {
-            throw GraphError(.argumentError, "'\(text)' is no \(sort.name) of ISO 8601, like \(sort.example)")
-        }
-        return result
-    }
-
-    private mutating func dateTime(_ text: String, _ zone: Zone) throws(GraphError) -> Temporal? {
-        guard let local = localDateTime() else { return nil }
-        if rest.isEmpty { return zone.dateTime(local) }
-        let isBracket = rest.first == UInt8(ascii: "[")
-        let offset = isBracket ? nil : offset()
-        if !isBracket, offset == nil { return nil }
-        guard let name = bracketedName() else { return offset.map { Zone.offset($0).dateTime(local) } }
-        let zone = try Zone(name)
-        let result = zone.dateTime(local, preferring: offset)
-        if let offset, case .dateTime(_, _, let found, _) = result, found != offset {
-            throw GraphError(
-                .argumentError,
-                "'\(text)': clocks in \(name) are not at \(Zone.text(offset: offset)) then, but at "
-                    + Zone.text(offset: found))
-        }
-        return result
     }
 
     // MARK: Durations
 
     /// Reads a duration such as `P1Y2M3W4DT5H6M7.8S`, where every number may have a sign and a fraction, or
     /// `P2012-02-02T14:37:21.545`.
-    mutating func duration() -> Temporal? {
+    package mutating func duration() -> Temporal? {
         let isNegative = rest.first == UInt8(ascii: "-")
         if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }
         guard take("P") else { return nil }
@@ -237,7 +192,7 @@ struct ISOText {
 }
 
 extension Temporal.Sort {
-    var name: String {
+    package var name: String {
         switch self {
         case .date: "date"
         case .localTime: "local time"
@@ -248,7 +203,7 @@ extension Temporal.Sort {
         }
     }
 
-    var example: String {
+    package var example: String {
         switch self {
         case .date: "2015-07-21"
         case .localTime: "21:40:32.142"

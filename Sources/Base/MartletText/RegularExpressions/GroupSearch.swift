@@ -43,7 +43,7 @@ struct GroupSearch {
 
     private let program: RegularExpression.Program
     private let text: SearchedText
-    private let control: ExecutionControl
+    private let control: any Interruptible
     private let pattern: String
     private var stepCount = 0
     private var wayCount = 0
@@ -53,7 +53,7 @@ struct GroupSearch {
     private static let wayCountMaximum = 400_000
 
     init(
-        _ program: RegularExpression.Program, _ text: SearchedText, _ control: ExecutionControl, _ pattern: String
+        _ program: RegularExpression.Program, _ text: SearchedText, _ control: any Interruptible, _ pattern: String
     ) {
         self.program = program
         self.text = text

@@ -1,4 +1,10 @@
-internal import GraphModel
+package import GraphModel
+
+/// Lets the caller cancel a long match.
+package protocol Interruptible: AnyObject {
+    /// Throws when the work must end.
+    func check() throws(GraphError)
+}
 
 /// A regular expression in Java's notation. It must match a whole string.
 ///
@@ -6,7 +12,7 @@ internal import GraphModel
 /// length of the text times that of the pattern. No pattern can run away. Look-aheads and look-behinds are tested
 /// beforehand for all places of the text at once. Only back-references need a search, which has limits
 /// (``GroupSearch``).
-final class RegularExpression {
+package final class RegularExpression {
     enum Instruction {
         case scalar(UInt32)
         case any(includingNewlines: Bool)
@@ -64,9 +70,10 @@ final class RegularExpression {
     private let program: Program
     private lazy var automaton = ASCIIAutomaton(program.instructions)
     /// The UTF-8 bytes with which each match begins, and others that it contains behind these. Either may be empty.
-    private(set) lazy var requiredTexts = Self.requiredTexts(of: program.instructions)
+    package private(set) lazy var requiredTexts: (prefix: [UInt8], inner: [UInt8]) = Self.requiredTexts(
+        of: program.instructions)
 
-    init(_ pattern: String) throws(GraphError) {
+    package init(_ pattern: String) throws(GraphError) {
         self.pattern = pattern
         var parser = RegularExpressionParser(pattern)
         program = try parser.program()
@@ -95,7 +102,7 @@ final class RegularExpression {
     /// Whether the whole text matches.
     ///
     /// - Throws: `.executionLimit` when the query must end, `.argumentError` when back-references take too many steps.
-    func matchesAll(of text: String, _ control: ExecutionControl) throws(GraphError) -> Bool {
+    package func matchesAll(of text: String, _ control: any Interruptible) throws(GraphError) -> Bool {
         var text = SearchedText(text)
         for look in program.looks {
             let found = try places(of: look, text, control)
@@ -116,7 +123,7 @@ final class RegularExpression {
     }
 
     /// The same for UTF-8 bytes. It is much faster from the first few texts on.
-    func matchesAll(of bytes: UnsafeRawBufferPointer, _ control: ExecutionControl) throws(GraphError) -> Bool {
+    package func matchesAll(of bytes: UnsafeRawBufferPointer, _ control: any Interruptible) throws(GraphError) -> Bool {
         if let matches = automaton?.matchesAll(of: bytes) { return matches }
         return try matchesAll(of: String(decoding: bytes, as: UTF8.self), control)
     }
@@ -124,7 +131,7 @@ final class RegularExpression {
     /// The places where a look-ahead or look-behind holds. The machine begins anew at each place, and knows there
     /// whether something matches up to it. For a look-ahead it goes from the end of the text to the start.
     private func places(
-        of look: Look, _ text: SearchedText, _ control: ExecutionControl
+        of look: Look, _ text: SearchedText, _ control: any Interruptible
     ) throws(GraphError) -> PlaceSet {
         let count = text.scalars.count
         var result = PlaceSet(count: count + 1)
@@ -282,13 +289,15 @@ extension RegularExpression.Instruction {
 }
 
 /// The compiled patterns of one execution. A pattern that comes with every row is parsed only once.
-struct PatternCache {
+package struct PatternCache {
     private var expressions: [Value: RegularExpression] = [:]
     private var last: (pattern: StringValue, expression: RegularExpression)?
 
-    mutating func removeAll() { if last != nil { self = PatternCache() } }
+    package init() {}
 
-    mutating func expression(_ pattern: StringValue) throws(GraphError) -> RegularExpression {
+    package mutating func removeAll() { if last != nil { self = PatternCache() } }
+
+    package mutating func expression(_ pattern: StringValue) throws(GraphError) -> RegularExpression {
         if let last, last.pattern === pattern { return last.expression }
         let key = Value.string(pattern)
         let expression: RegularExpression

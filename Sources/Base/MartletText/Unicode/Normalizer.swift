@@ -1,6 +1,6 @@
 /// The normal forms of Unicode: texts that look the same get the same characters.
-enum Normalizer {
-    enum Form: String, CaseIterable {
+package enum Normalizer {
+    package enum Form: String, CaseIterable {
         case nfc = "NFC"
         case nfd = "NFD"
         case nfkc = "NFKC"
@@ -11,7 +11,7 @@ enum Normalizer {
         var composes: Bool { self == .nfc || self == .nfkc }
     }
 
-    static func normalize(_ text: String, _ form: Form) -> String {
+    package static func normalize(_ text: String, _ form: Form) -> String {
         // ASCII is normal in every form. So is Latin-1 in NFC, but that is not worth a test.
         if text.utf8.allSatisfy({ $0 < 0x80 }) { return text }
         var scalars: [Unicode.Scalar] = []

@@ -1,5 +1,4 @@
-internal import GraphModel
-internal import Storage
+package import GraphModel
 
 /// Reads the parts of an XML document that data needs, one after the other: elements with attributes, text, the five
 /// named entities, characters by number, comments and CDATA sections. Names of elements and attributes lose their
@@ -7,8 +6,8 @@ internal import Storage
 ///
 /// Document types are refused, and with them entities that a document defines. Such an entity can stand for a whole
 /// file, or for gigabytes.
-struct XMLScanner {
-    enum Event: Equatable {
+package struct XMLScanner {
+    package enum Event: Equatable {
         /// `<name a="b">`. For `<name/>` the end follows as the next event.
         case start(String, attributes: [String: String])
         case end(String)
@@ -25,60 +24,17 @@ struct XMLScanner {
     private var open: [String] = []
     private var isEmptyElement = false
     private var hasRoot = false
+    private let errorCode: ErrorCode
 
-    /// - Throws: `.scriptFailure` when the text does not have the encoding that its byte order mark or its declaration
-    ///   names. Without either it must be UTF-8.
-    init(_ document: [UInt8]) throws(GraphError) {
-        let bytes: [UInt8]
-        if let (encoding, markByteCount) = TextEncoding.marked(document[...]) {
-            bytes = encoding.decode(document[markByteCount...])
-        } else if let name = Self.declaredEncoding(document), !Self.isWide(name) {
-            guard let encoding = TextEncoding(name) else {
-                throw GraphError(.scriptFailure, "the document's encoding \"\(name)\" is unknown; expected UTF-8")
-            }
-            bytes = encoding.decode(document[...])
-        } else {
-            bytes = document
-        }
-        guard String(validating: bytes, as: UTF8.self) != nil else {
-            throw GraphError(.scriptFailure, "the document is not UTF-8, and names no other encoding")
-        }
-        self.bytes = bytes
-    }
+    /// - Parameter errorCode: of the errors for a malformed document.
+    package init(utf8: [UInt8], errorCode: ErrorCode) { (bytes, self.errorCode) = (utf8, errorCode) }
 
-    /// The encoding in the declaration `<?xml … encoding="…"?>`; nil when there is none.
-    private static func declaredEncoding(_ document: [UInt8]) -> String? {
-        guard document.starts(with: "<?xml".utf8), let end = document.firstIndex(of: UInt8(ascii: ">")), end < 1000
-        else { return nil }
-        // Each value is in quotes, and the text before it ends with its name and `=`.
-        let parts = document[..<end].split(omittingEmptySubsequences: false) {
-            $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "'")
-        }
-        for (index, part) in parts.enumerated() where index % 2 == 0 && index + 1 < parts.count {
-            let name = part.filter { !isSpace($0) }
-            if name.suffix(9).elementsEqual("encoding=".utf8) {
-                return String(decoding: parts[index + 1], as: UTF8.self)
-            }
-        }
-        return nil
-    }
-
-    /// Whether an encoding has two or four bytes for every character. If the declaration can be read as ASCII, the
-    /// document is not in such an encoding, whatever it says. Some programs turn UTF-16 into UTF-8 without changing the
-    /// declaration.
-    private static func isWide(_ name: String) -> Bool {
-        let name = name.lowercased()
-        return ["utf-16", "utf16", "utf-32", "utf32", "ucs-", "iso-10646-ucs-", "unicode"].contains {
-            name.hasPrefix($0)
-        }
-    }
-
-    func fail(_ message: String) -> GraphError {
-        GraphError(.scriptFailure, "line \(line) of the document: \(message)")
+    package func fail(_ message: String) -> GraphError {
+        GraphError(errorCode, "line \(line) of the document: \(message)")
     }
 
     /// The next event; nil at the end of the document.
-    mutating func next() throws(GraphError) -> Event? {
+    package mutating func next() throws(GraphError) -> Event? {
         if isEmptyElement {
             isEmptyElement = false
             return .end(open.removeLast())
@@ -152,7 +108,7 @@ struct XMLScanner {
 
     // MARK: Characters
 
-    private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0D }
+    package static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0D }
 
     private mutating func advance(_ count: Int) {
         for byte in bytes[offset..<offset + count] where byte == 0x0A { line += 1 }

@@ -1,5 +1,5 @@
 internal import BoltClient
-internal import CWideCharacters
+internal import CMartlet
 internal import FileSystem
 internal import Glibc
 

@@ -1,5 +1,5 @@
+internal import MartletTime
 internal import GraphModel
-internal import QueryEngine
 internal import Storage
 
 /// What the command line names as sources of an import.

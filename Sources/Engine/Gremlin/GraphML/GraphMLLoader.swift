@@ -1,3 +1,4 @@
+internal import MartletText
 internal import GraphModel
 internal import JSON
 internal import Storage

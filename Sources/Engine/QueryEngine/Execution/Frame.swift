@@ -1,3 +1,4 @@
+internal import MartletText
 internal import Cypher
 internal import FileSystem
 internal import GraphModel

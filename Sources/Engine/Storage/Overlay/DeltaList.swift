@@ -1,4 +1,4 @@
-internal import CPrefetch
+internal import CMartlet
 internal import Synchronization
 
 /// A list in an arena. One thread appends while any number of threads read, without locks.

@@ -1,4 +1,4 @@
-internal import CPrefetch
+internal import CMartlet
 internal import Synchronization
 
 /// A hash table from ids of entities to addresses. One thread writes, any number of threads read without waiting.

@@ -1,4 +1,4 @@
-internal import CPrefetch
+internal import CMartlet
 internal import GraphModel
 
 /// Remembers for recently changed entities which transaction last changed or deleted them, or attached a relationship

@@ -58,7 +58,9 @@ package struct PackStreamReader {
         }
     }
 
-    static func error(_ detail: String) -> GraphError { GraphError(.invalidRequest, "malformed message: \(detail)") }
+    package static func error(_ detail: String) -> GraphError {
+        GraphError(.invalidRequest, "malformed message: \(detail)")
+    }
 
     // MARK: Parts
 

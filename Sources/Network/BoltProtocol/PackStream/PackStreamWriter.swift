@@ -1,4 +1,4 @@
-internal import GraphModel
+package import GraphModel
 package import NIOCore
 
 /// Writes messages of the Bolt protocol: PackStream values in chunks, each byte once.
@@ -66,7 +66,7 @@ package struct PackStreamWriter: Sendable {
     /// Writes the first rows as records, as long as they have only scalars and strings and need no new memory. Returns their
     /// number.
     @inline(never)
-    mutating func plainRecords(_ rows: Range<Int>, of columns: [UnsafeBufferPointer<Value>]) -> Int {
+    package mutating func plainRecords(_ rows: Range<Int>, of columns: [UnsafeBufferPointer<Value>]) -> Int {
         let room = bytes.count - byteCount
         var row = rows.lowerBound
         columns.withUnsafeBufferPointer { columns in

@@ -1,5 +1,5 @@
+internal import MartletTime
 internal import GraphModel
-internal import QueryEngine
 
 /// Values that are structures on the wire and may be parameters, by their tags.
 enum ValueStructure: UInt8 {

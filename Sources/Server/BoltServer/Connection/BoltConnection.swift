@@ -1,3 +1,4 @@
+internal import BoltProtocol
 internal import Database
 internal import FileSystem
 internal import GraphModel

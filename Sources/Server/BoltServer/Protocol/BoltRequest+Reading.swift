@@ -1,3 +1,4 @@
+internal import BoltProtocol
 internal import Database
 package import GraphModel
 package import NIOCore

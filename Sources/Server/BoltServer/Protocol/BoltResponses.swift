@@ -1,3 +1,4 @@
+package import BoltProtocol
 internal import NIOCore
 internal import QueryEngine
 

@@ -1,3 +1,4 @@
+internal import BoltProtocol
 internal import QueryEngine
 
 /// Which notifications a client wants. It says so for its connection, and may say otherwise for a transaction.

@@ -1,3 +1,4 @@
+package import BoltProtocol
 internal import Database
 internal import FileSystem
 package import GraphModel

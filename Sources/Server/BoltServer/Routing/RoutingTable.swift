@@ -1,3 +1,4 @@
+internal import BoltProtocol
 package import Database
 internal import GraphModel
 

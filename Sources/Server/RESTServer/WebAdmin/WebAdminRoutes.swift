@@ -3,7 +3,7 @@ internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
 
-/// The pages for people: files that ask this server by its own API. They are in `Sources/CWebAdmin/page`.
+/// The pages for people: files that ask this server by its own API. They are in `Sources/Server/CWebAdmin/page`.
 struct WebAdminRoutes: Sendable {
     private struct File: Sendable {
         let contentType: ContentType

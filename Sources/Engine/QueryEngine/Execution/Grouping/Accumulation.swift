@@ -1,4 +1,4 @@
-internal import CPrefetch
+internal import CMartlet
 internal import GraphModel
 internal import Storage
 

@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// Functions of dates, times and durations.

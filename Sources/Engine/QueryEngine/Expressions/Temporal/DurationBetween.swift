@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// The time between two values, for `duration.between` and similar functions.

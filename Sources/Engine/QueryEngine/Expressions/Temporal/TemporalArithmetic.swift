@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// Arithmetic with durations: `+ - * /`.

@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// The components of dates, times, durations and points that a query reads like properties, such as `d.year` and `p.x`.

@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// Implements `date()`, `localtime()`, `time()`, `localdatetime()` and `datetime()`. They make values from strings,

@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// The components that a map gives for a date or a time, such as `{year: 2015, week: 30}` or `{date: other, day: 5}`.

@@ -1,3 +1,4 @@
+internal import MartletTime
 internal import GraphModel
 
 /// Implements `date.truncate` and similar functions: the beginning of the unit that a value lies in, with some
