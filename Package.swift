@@ -200,6 +200,7 @@ targets += [
     tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
     tests("Base/GraphModelTests", ["GraphModel", "TestSupport"]),
     tests("Base/JSONTests", ["GraphModel", "JSON", "TestSupport"]),
+    tests("Base/MartletTextTests", ["GraphModel", "MartletText"]),
     tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
     tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),

@@ -1,6 +1,6 @@
 internal import GraphModel
 
-/// Matches an expression with back-references.
+/// Matches an expression with back-references or atomic groups, by backtracking with memoization.
 ///
 /// How such an expression goes on depends on the text that its groups have matched, so its state alone does not decide
 /// it. The search therefore tries one way after the other, the preferred one first. It never tries the same state at
@@ -37,8 +37,10 @@ struct GroupSearch {
 
     private struct Way: Hashable {
         var state: Int
-        var position: Int
+        var position: Int { didSet { if position != oldValue { emptyIterationCount = 0 } } }
         var groups: Groups
+        /// How many of the innermost open iterations began at `position`.
+        var emptyIterationCount = 0
     }
 
     private let program: RegularExpression.Program
@@ -67,12 +69,12 @@ struct GroupSearch {
         return try find(program.instructions, program.neededGroups, from: 0, to: text.scalars.count, groups) != nil
     }
 
-    /// Finds the first way that matches from `start`, up to `end` if that is given. Returns its groups; nil when there
+    /// Finds the first way that matches from `start`, up to `end` if that is given. Returns its end; nil when there
     /// is none.
     private mutating func find(
         _ instructions: [RegularExpression.Instruction], _ needed: [UInt64], from start: Int, to end: Int?,
         _ groups: Groups
-    ) throws(GraphError) -> Groups? {
+    ) throws(GraphError) -> Way? {
         var known: Set<Way> = []
         defer { wayCount -= known.count }
         var pending = [Way(state: 0, position: start, groups: groups)]
@@ -94,7 +96,8 @@ struct GroupSearch {
                     goesOn = known.insert(way).inserted
                     if !goesOn { break }
                     try countWay()
-                    pending.append(Way(state: second, position: way.position, groups: way.groups))
+                    way.state = second
+                    pending.append(way)
                     way.state = first
                 case .assert(let assertion):
                     goesOn = text.holds(assertion, way.position)
@@ -105,8 +108,19 @@ struct GroupSearch {
                 case .search(let number, let isNegated):
                     let found = try look(program.searches[number], way.position, way.groups)
                     goesOn = (found != nil) != isNegated
-                    if let found, !isNegated { way.groups = found }
+                    if let found, !isNegated { way.groups = found.groups }
                     way.state += 1
+                case .atomic(let number):
+                    let found = try look(program.searches[number], way.position, way.groups)
+                    goesOn = found != nil
+                    if let found { (way.position, way.groups) = (found.position, found.groups) }
+                    way.state += 1
+                case .beginIteration:
+                    way.emptyIterationCount += 1
+                    way.state += 1
+                case .endIteration(let exit):
+                    way.state = way.emptyIterationCount > 0 ? exit : way.state + 1
+                    way.emptyIterationCount = max(0, way.emptyIterationCount - 1)
                 case .open(let group):
                     way.groups.open(group, way.position)
                     way.state += 1
@@ -117,7 +131,7 @@ struct GroupSearch {
                     goesOn = try passes(group, rule, &way)
                     way.state += 1
                 case .match:
-                    if end == nil || end == way.position { return way.groups }
+                    if end == nil || end == way.position { return way }
                     goesOn = false
                 }
             }
@@ -129,7 +143,7 @@ struct GroupSearch {
     /// first.
     private mutating func look(
         _ look: RegularExpression.Look, _ position: Int, _ groups: Groups
-    ) throws(GraphError) -> Groups? {
+    ) throws(GraphError) -> Way? {
         if look.isAhead { return try find(look.instructions, [], from: position, to: nil, groups) }
         for start in stride(from: position, through: 0, by: -1) {
             if let found = try find(look.instructions, [], from: start, to: position, groups) { return found }
@@ -170,8 +184,9 @@ struct GroupSearch {
     private var tooMuch: GraphError {
         GraphError(
             .argumentError,
-            "the regular expression \"\(pattern.prefix(100))\" has back-references and too many ways to match a text "
-                + "of \(text.scalars.count) characters: let its groups match less, or do without the back-references")
+            "the regular expression \"\(pattern.prefix(100))\" has too many ways to match a string "
+                + "of \(text.scalars.count) characters: let its groups match less, or avoid back-references and atomic groups"
+        )
     }
 }
 

@@ -10,8 +10,8 @@ package protocol Interruptible: AnyObject {
 ///
 /// Nobody asks where its groups match. So it runs as a set of states over the text, and the time is proportional to the
 /// length of the text times that of the pattern. No pattern can run away. Look-aheads and look-behinds are tested
-/// beforehand for all places of the text at once. Only back-references need a search, which has limits
-/// (``GroupSearch``).
+/// beforehand for all places of the text at once. Only back-references and atomic groups need backtracking, which has
+/// limits (``GroupSearch``).
 package final class RegularExpression {
     enum Instruction {
         case scalar(UInt32)
@@ -25,6 +25,12 @@ package final class RegularExpression {
         case look(Int, isNegated: Bool)
         /// The same for one whose groups are referred to. The number is its index in ``Program/searches``.
         case search(Int, isNegated: Bool)
+        /// Consumes the first match of an atomic group. The number is its index in ``Program/searches``.
+        case atomic(Int)
+        /// An iteration of a loop within an atomic group begins.
+        case beginIteration
+        /// Leaves the loop if the iteration has consumed nothing, as Java does.
+        case endIteration(exit: Int)
         /// A group begins. Numbers count only groups that the expression refers to.
         case open(Int)
         /// A group ends.
@@ -108,7 +114,7 @@ package final class RegularExpression {
             let found = try places(of: look, text, control)
             text.places.append(found)
         }
-        if program.groupCount > 0 {
+        if program.groupCount > 0 || !program.searches.isEmpty {
             var search = GroupSearch(program, text, control, pattern)
             return try search.matchesAll()
         }
@@ -252,7 +258,7 @@ private struct StateMachine {
                 if text.places[number].contains(position) != isNegated { pending.append(state + 1) }
             case .scalar, .any, .set, .match: break
             // Only programs for searches have these.
-            case .search, .open, .close, .reference: break
+            case .search, .atomic, .beginIteration, .endIteration, .open, .close, .reference: break
             }
         }
     }
@@ -283,7 +289,9 @@ extension RegularExpression.Instruction {
         case .scalar(let wanted): wanted == scalar
         case .any(let includingNewlines): includingNewlines || !CharacterSet.isLineEnd(scalar)
         case .set(let set): set.contains(scalar)
-        case .split, .jump, .assert, .look, .search, .open, .close, .reference, .match: false
+        case .split, .jump, .assert, .look, .search, .atomic, .beginIteration, .endIteration, .open, .close, .reference,
+            .match:
+            false
         }
     }
 }

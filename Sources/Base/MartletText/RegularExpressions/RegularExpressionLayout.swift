@@ -13,6 +13,8 @@ indirect enum RegularExpressionNode {
     case group(Int, RegularExpressionNode)
     /// A look-ahead or look-behind. Numbers begin at 1; their order does not matter.
     case look(Int, RegularExpressionNode, isAhead: Bool, isNegated: Bool)
+    /// `(?>…)`: only its first match counts.
+    case atomic(RegularExpressionNode)
 }
 
 /// Turns the syntax tree of a regular expression into a program.
@@ -22,6 +24,8 @@ struct RegularExpressionLayout {
     private var instructions: [RegularExpression.Instruction] = []
     /// Whether these instructions will read the text backwards.
     private var isReversed = false
+    /// Within an atomic group the order of matches decides the result.
+    private var isAtomic = false
     /// The number of instructions in look-aheads and look-behinds that are complete.
     private var finishedCount = 0
     /// The groups that the expression refers to, with their numbers in the program.
@@ -79,6 +83,10 @@ struct RegularExpressionLayout {
             try append(.close(number))
         case .look(let number, let inner, let isAhead, let isNegated):
             try emit(look: number, inner, isAhead, isNegated)
+        case .atomic(let inner):
+            let body = try layOut(look: inner, isReversed: false, isAtomic: true)
+            try append(.atomic(program.searches.count))
+            program.searches.append(.init(instructions: body, isAhead: true))
         }
     }
 
@@ -105,15 +113,17 @@ struct RegularExpressionLayout {
         func split(_ inside: Int, _ outside: Int) -> RegularExpression.Instruction {
             isReluctant ? .split(outside, inside) : .split(inside, outside)
         }
+        var iterationEnds: [Int] = []
+        defer { for end in iterationEnds { instructions[end] = .endIteration(exit: instructions.count) } }
         for _ in 0..<minimum {
             let before = instructions.count
-            try emit(inner)
+            try emit(iteration: inner, &iterationEnds)
             if instructions.count == before { return }
         }
         guard let maximum else {
             let start = instructions.count
             try append(.split(0, 0))
-            try emit(inner)
+            try emit(iteration: inner, &iterationEnds)
             try append(.jump(start))
             instructions[start] = split(start + 1, instructions.count)
             return
@@ -122,9 +132,18 @@ struct RegularExpressionLayout {
         for _ in minimum..<maximum {
             starts.append(instructions.count)
             try append(.split(0, 0))
-            try emit(inner)
+            try emit(iteration: inner, &iterationEnds)
         }
         for start in starts { instructions[start] = split(start + 1, instructions.count) }
+    }
+
+    private mutating func emit(iteration inner: RegularExpressionNode, _ ends: inout [Int]) throws(GraphError) {
+        if case .single = inner { return try emit(inner) }
+        guard isAtomic else { return try emit(inner) }
+        try append(.beginIteration)
+        try emit(inner)
+        try append(.endIteration(exit: 0))
+        ends.append(instructions.count - 1)
     }
 
     private mutating func emit(
@@ -147,25 +166,25 @@ struct RegularExpressionLayout {
     }
 
     private mutating func layOut(
-        look inner: RegularExpressionNode, isReversed: Bool
+        look inner: RegularExpressionNode, isReversed: Bool, isAtomic: Bool = false
     ) throws(GraphError) -> [RegularExpression.Instruction] {
-        let (outer, wasReversed) = (instructions, self.isReversed)
+        let (outer, wasReversed, wasAtomic) = (instructions, self.isReversed, self.isAtomic)
+        defer { (instructions, self.isReversed, self.isAtomic) = (outer, wasReversed, wasAtomic) }
         finishedCount += outer.count
         instructions = []
-        self.isReversed = isReversed
+        (self.isReversed, self.isAtomic) = (isReversed, isAtomic)
         try emit(inner)
         try append(.match)
         let result = instructions
         finishedCount += result.count - outer.count
-        (instructions, self.isReversed) = (outer, wasReversed)
         return result
     }
 
-    /// Whether a part refers to groups, or has groups that the expression refers to.
+    /// Whether a part refers to groups, or has groups that are atomic or that the expression refers to.
     private func hasGroups(_ node: RegularExpressionNode) -> Bool {
         switch node {
         case .empty: false
-        case .single(.reference(_, _)): true
+        case .single(.reference(_, _)), .atomic: true
         case .single: false
         case .sequence(let parts), .choice(let parts): parts.contains { hasGroups($0) }
         case .repeat(let inner, _, _, _): hasGroups(inner)
@@ -189,7 +208,7 @@ struct RegularExpressionLayout {
                 case .split(let first, let second): needed = result[first] | result[second]
                 case .reference(let group, _): needed = result[index + 1] | RegularExpression.bit(ofGroup: group)
                 // A search may refer to any group.
-                case .search: needed = .max
+                case .search, .atomic: needed = .max
                 default: needed = result[index + 1]
                 }
                 needed |= result[index]

@@ -130,13 +130,13 @@ struct RegularExpressionParser {
         if isPossessive, case .single(let instruction) = atom, let set = CharacterSet(readBy: instruction) {
             return possessive(atom, set, minimum, maximum)
         }
+        // Java does not backtrack into an earlier iteration either.
+        if isPossessive { return .atomic(.repeat(.atomic(atom), minimum, maximum, isReluctant: false)) }
         return .repeat(atom, minimum, maximum, isReluctant: isReluctant)
     }
 
     /// A possessive repetition, which takes as many characters as it can and gives none back. So none of them may
-    /// follow, unless the maximum is reached.
-    ///
-    /// That cannot be expressed for a group. A group gives back what it took, as if it were not possessive.
+    /// follow, unless the maximum is reached. This form needs no backtracking.
     private func possessive(_ atom: Node, _ set: CharacterSet, _ minimum: Int, _ maximum: Int?) -> Node {
         let end = Node.single(.assert(.notBefore(set)))
         guard let maximum else { return .sequence([.repeat(atom, minimum, nil, isReluctant: false), end]) }
@@ -187,6 +187,7 @@ struct RegularExpressionParser {
         let outerFlags = flags
         var number: Int?
         var look: (isAhead: Bool, isNegated: Bool)?
+        var isAtomic = false
         if !accept("?") {
             number = beginGroup()
         } else if accept("=") {
@@ -203,14 +204,16 @@ struct RegularExpressionParser {
                 number = beginGroup()
                 groupNames[name] = number
             }
-        } else if !accept(">"), try acceptFlags() {
+        } else if accept(">") {
+            isAtomic = true
+        } else if try acceptFlags() {
             return .empty
         }
         let inner = try choice()
         guard accept(")") else { throw fail("unclosed group") }
         flags = outerFlags
         if let number { return .group(number, inner) }
-        guard let look else { return inner }
+        guard let look else { return isAtomic ? .atomic(inner) : inner }
         lookCount += 1
         guard lookCount <= Self.lookCountMaximum else {
             throw fail("more than \(Self.lookCountMaximum) look-aheads and look-behinds")
