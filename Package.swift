@@ -89,6 +89,7 @@ var targets: [Target] = [
     .target(name: "CCommit", path: "Sources/Base/CCommit", cSettings: buildInfo),
     .target(name: "CWords", path: "Sources/Base/CWords", cSettings: alignedJumpsInC),
     systemLibrary("COpenSSL", apt: "libssl-dev"),
+    systemLibrary("CUTF8Proc", apt: "libutf8proc-dev"),
     systemLibrary("CZlib", apt: "zlib1g-dev"),
     systemLibrary("CZstd", apt: "libzstd-dev"),
     module("Base/GraphModel", ["CMartlet"]),
@@ -97,7 +98,7 @@ var targets: [Target] = [
     module("Base/Gzip", ["CZlib"]),
     module("Base/Tar", ["GraphModel"]),
     module("Base/Cryptography", ["COpenSSL"]),
-    module("Base/MartletText", ["GraphModel"]),
+    module("Base/MartletText", ["GraphModel", "CUTF8Proc"]),
     module("Base/MartletTime", ["GraphModel", "FileSystem"]),
 
     module("Engine/Security", ["GraphModel"], exclude: ["DESIGN.md"]),

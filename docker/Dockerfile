@@ -9,7 +9,7 @@ ARG SWIFT_VERSION=6.3
 
 FROM swift:${SWIFT_VERSION}-bookworm AS build
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libssl-dev libzstd-dev zlib1g-dev \
+    && apt-get install -y --no-install-recommends libssl-dev libutf8proc-dev libzstd-dev zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -22,7 +22,7 @@ RUN install -D -s .build/release/martlet /out/martlet
 
 FROM debian:bookworm-slim
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libssl3 libstdc++6 libzstd1 zlib1g \
+    && apt-get install -y --no-install-recommends libssl3 libstdc++6 libutf8proc2 libzstd1 zlib1g \
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin martlet
 RUN install -d -o martlet -g martlet /data

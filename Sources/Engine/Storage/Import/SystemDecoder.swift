@@ -1,7 +1,6 @@
 internal import Glibc
 
-/// Converts text to UTF-8 by the C library's `iconv`. Used for encodings with several bytes for a character, such as
-/// those of East Asia.
+/// Converts text to UTF-8 by the C library's `iconv`.
 final class SystemDecoder {
     private let handle: iconv_t
     /// The first bytes of a character that is not complete yet.

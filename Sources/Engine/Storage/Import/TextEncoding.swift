@@ -17,7 +17,9 @@ public enum TextEncoding: Equatable, Sendable, CustomStringConvertible {
             self = .utf16(isBigEndian: false)
         case "utf-16be", "utf-16-be", "utf16be": self = .utf16(isBigEndian: true)
         default:
-            guard let index = CodePage.all.firstIndex(where: { $0.name == name || $0.otherNames.contains(name) }) else {
+            guard let index = CodePage.all.firstIndex(where: { $0.name == name || $0.otherNames.contains(name) }),
+                SystemDecoder(CodePage.all[index].name) != nil
+            else {
                 return nil
             }
             self = .codePage(index)
@@ -47,7 +49,7 @@ public enum TextEncoding: Equatable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The names of the encodings that are built in, for messages.
+    /// The names of the common encodings, for messages.
     public static var names: [String] { ["utf-8", "utf-16", "latin-1"] + CodePage.all.map(\.name) }
 
     /// Works out the encoding from the beginning of a file: by its byte order mark or, for UTF-16, by the zeros in it.
@@ -116,7 +118,7 @@ struct TextDecoder {
     init(_ encoding: TextEncoding) {
         self.encoding = encoding
         if case .codePage(let index) = encoding {
-            scalars = (0..<128).map { UInt32($0) } + CodePage.all[index].upperHalf.unicodeScalars.map(\.value)
+            scalars = CodePage.all[index].scalars
         } else {
             scalars = []
         }
