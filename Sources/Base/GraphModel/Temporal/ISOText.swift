@@ -2,8 +2,11 @@
 /// basic. Dates may be given by month, week, quarter or day of the year, and parts on the right may be missing.
 package struct ISOText {
     package var rest: ArraySlice<UInt8>
+    /// Accepts only complete calendar dates and times in the extended format. In a file, `2024` is no date.
+    private let isStrict: Bool
 
-    package init(_ text: String) { rest = Array(text.utf8)[...] }
+    package init(_ text: String) { (rest, isStrict) = (Array(text.utf8)[...], false) }
+    init(strict utf8: ArraySlice<UInt8>) { (rest, isStrict) = (utf8, true) }
 
     package mutating func take(_ character: Unicode.Scalar) -> Bool {
         guard rest.first == UInt8(ascii: character) else { return false }
@@ -16,9 +19,15 @@ package struct ISOText {
 
     /// Reads exactly this many digits; nil when there are fewer.
     private mutating func digits(_ count: Int) -> Int64? {
-        guard count <= 18, digitCount >= count else { return nil }
-        defer { rest = rest.dropFirst(count) }
-        return rest.prefix(count).reduce(0) { $0 * 10 + Int64($1 - 48) }
+        guard count <= min(19, rest.count) else { return nil }
+        var number: UInt64 = 0
+        for index in rest.startIndex..<rest.startIndex + count {
+            let digit = rest[index] &- 48
+            if digit > 9 { return nil }
+            number = number * 10 + UInt64(digit)
+        }
+        rest.removeFirst(count)
+        return Int64(exactly: number)
     }
 
     /// Reads a date, in days since 1970-01-01. nil when no date comes next, or the calendar does not have it.
@@ -31,6 +40,10 @@ package struct ISOText {
         }
         if isNegative { year = -year }
         let isExtended = take("-")
+        if isStrict {
+            guard count >= 4, isExtended, let month = digits(2), take("-"), let day = digits(2) else { return nil }
+            return Calendar.date(year, month, day)
+        }
         if take("W") {
             guard let week = digits(2) else { return nil }
             var day: Int64 = 1
@@ -70,6 +83,7 @@ package struct ISOText {
     package mutating func time() -> Int64? {
         guard let hours = digits(2), hours < 24 else { return nil }
         let isExtended = rest.first == UInt8(ascii: ":")
+        if isStrict, !isExtended { return nil }
         guard isExtended ? take(":") : digitCount > 0 else { return hours * 3_600_000_000_000 }
         guard let minutes = digits(2), minutes < 60 else { return nil }
         var nanoseconds = (hours * 3600 + minutes * 60) * 1_000_000_000
@@ -87,14 +101,14 @@ package struct ISOText {
 
     /// Reads an offset, in seconds ahead of UTC. nil when no offset comes next, or it is more than 18 hours.
     package mutating func offset() -> Int32? {
-        if take("Z") || take("z") { return 0 }
+        if take("Z") || !isStrict && take("z") { return 0 }
         let isNegative = rest.first == UInt8(ascii: "-")
         guard take("-") || take("+"), let hours = digits(2) else { return nil }
         var seconds = hours * 3600
         if take(":") || digitCount > 0 {
             guard let minutes = digits(2), minutes < 60 else { return nil }
             seconds += minutes * 60
-            if take(":") || digitCount > 0 {
+            if take(":") || !isStrict && digitCount > 0 {
                 guard let more = digits(2), more < 60 else { return nil }
                 seconds += more
             }
@@ -105,14 +119,14 @@ package struct ISOText {
 
     /// Reads a zone's name in brackets, which must be the rest of the text.
     package mutating func bracketedName() -> String? {
-        guard take("["), rest.last == UInt8(ascii: "]") else { return nil }
+        guard rest.last == UInt8(ascii: "]"), take("[") else { return nil }
         defer { rest = rest.suffix(0) }
         return String(decoding: rest.dropLast(), as: UTF8.self)
     }
 
     package mutating func localDateTime() -> LocalDateTime? {
         guard let days = date() else { return nil }
-        guard take("T") || take("t") else { return LocalDateTime(days: days, nanoseconds: 0) }
+        guard take("T") || take("t") else { return isStrict ? nil : LocalDateTime(days: days, nanoseconds: 0) }
         return time().map { LocalDateTime(days: days, nanoseconds: $0) }
     }
 
@@ -125,7 +139,7 @@ package struct ISOText {
         if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }
         guard take("P") else { return nil }
         var parts = DurationParts()
-        guard dateLikeDuration(&parts) || unitDuration(&parts) else { return nil }
+        guard !isStrict && dateLikeDuration(&parts) || unitDuration(&parts) else { return nil }
         return parts.duration(isNegative ? -1 : 1)
     }
 
@@ -163,6 +177,7 @@ package struct ISOText {
                 // writes them.
                 let count = digitCount
                 guard count > 0 else { return false }
+                if isStrict, count > 9 || rest.dropFirst(count).first != UInt8(ascii: "S") { return false }
                 fraction = digits(min(count, 9)) ?? 0
                 for _ in min(count, 9)..<9 { fraction *= 10 }
                 rest = rest.dropFirst(count - min(count, 9))
