@@ -134,7 +134,7 @@ var targets: [Target] = [
     module("Network/HTTPServer", ["GraphModel", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module("Network/BoltProtocol", ["GraphModel", "FileSystem", "MartletTime", "NIOCore"]),
     module("Network/BoltClient", ["GraphModel", "FileSystem", "Transport", "BoltProtocol", "NIOCore", "NIOPosix"]),
-    module("Network/S3", ["GraphModel", "FileSystem", "Cryptography", "Transport", "HTTPClient"]),
+    module("Network/S3", ["GraphModel", "FileSystem", "Cryptography", "MartletText", "Transport", "HTTPClient"]),
 
     module("Data/Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
     module(
@@ -151,9 +151,9 @@ var targets: [Target] = [
     module(
         "Server/RESTServer",
         [
-            "GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "Storage", "Cypher", "Traversal",
-            "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer", "Transfer", "Authentication", "CWebAdmin",
-            "NIOCore", "NIOPosix",
+            "GraphModel", "FileSystem", "JSON", "Gzip", "MartletText", "Security", "LuceneQuery", "Storage", "Cypher",
+            "Traversal", "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer", "Transfer", "Authentication",
+            "CWebAdmin", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/BoltServer",
@@ -201,7 +201,7 @@ targets += [
     tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
     tests("Base/GraphModelTests", ["GraphModel", "TestSupport"]),
     tests("Base/JSONTests", ["GraphModel", "JSON", "TestSupport"]),
-    tests("Base/MartletTextTests", ["GraphModel", "MartletText"]),
+    tests("Base/MartletTextTests", ["GraphModel", "MartletText", "TestSupport"]),
     tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
     tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),

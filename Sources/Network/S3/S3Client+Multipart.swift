@@ -1,3 +1,4 @@
+internal import MartletText
 package import FileSystem
 internal import HTTPClient
 

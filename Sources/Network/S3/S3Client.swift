@@ -1,3 +1,4 @@
+internal import MartletText
 internal import Cryptography
 package import FileSystem
 package import GraphModel
@@ -131,9 +132,9 @@ package final class S3Client: Sendable {
     }
 
     /// The answer to a request, whose name must begin with `root`. Stores differ in what follows.
-    func document(_ request: S3Request, _ root: String) throws(FileError) -> XMLPart {
-        let document = XMLPart(try send(request).body[...])
-        guard document.has(root) else {
+    func document(_ request: S3Request, _ root: String) throws(FileError) -> XMLTree {
+        let body = try send(request).body
+        guard let document = try? XMLTree(utf8: body), document.name.hasPrefix(root) else {
             throw failure(.other, request, "the answer is not that of an S3 server")
         }
         return document
@@ -155,7 +156,7 @@ package final class S3Client: Sendable {
             case .failure(let error): problem = failure(.other, request, error.message)
             case .success(let answer):
                 // S3 has sent status 200 already when it fails to join the parts of an upload.
-                let hasFailedLate = request.method == "POST" && XMLPart(answer.body[...]).has("Error>")
+                let hasFailedLate = request.method == "POST" && (try? XMLTree(utf8: answer.body))?.name == "Error"
                 if (200..<300).contains(answer.status), !hasFailedLate { return answer }
                 problem = refusal(request, answer)
                 guard problem.kind == .io || (problem.kind == .permission && renewCredentials(used)) else {
@@ -177,8 +178,8 @@ package final class S3Client: Sendable {
 
     /// Its kind is `.io` where another try may help.
     private func refusal(_ request: S3Request, _ answer: BlockingHTTPClient.Answer) -> FileError {
-        let document = XMLPart(answer.body[...])
-        let code = document["Code"] ?? ""
+        let document = try? XMLTree(utf8: answer.body)
+        let code = document?["Code"] ?? ""
         let kind: FileError.Kind =
             if answer.status == 507 || code.contains("Quota") {
                 .noSpace
@@ -193,12 +194,13 @@ package final class S3Client: Sendable {
             } else {
                 .other
             }
-        let other = answer.header("x-amz-bucket-region") ?? document["Region"] ?? region
+        let other = answer.header("x-amz-bucket-region") ?? document?["Region"] ?? region
         let advice = other == region ? "" : "; the bucket is in region \(other), not \(region)"
-        return failure(kind, request, "the store answers \(answer.status) \(Self.cause(document) ?? "")\(advice)")
+        return failure(
+            kind, request, "the store answers \(answer.status) \(document.flatMap(Self.cause) ?? "")\(advice)")
     }
 
-    private static func cause(_ document: XMLPart) -> String? {
+    private static func cause(_ document: XMLTree) -> String? {
         document["Code"].map { code in
             [code, String(document["Message"]?.prefix(300) ?? "")].filter { !$0.isEmpty }.joined(separator: ": ")
         }

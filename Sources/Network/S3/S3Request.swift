@@ -44,36 +44,3 @@ struct S3Request {
         return sorted.map { ($0.key, $0.value) } + [("authorization", authorization)]
     }
 }
-
-/// A part of an answer of S3. These are so plain that a search for tags reads them.
-struct XMLPart {
-    private let bytes: ArraySlice<UInt8>
-
-    init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
-
-    /// The contents of all elements with a name, which have no attributes.
-    func all(_ name: String) -> [XMLPart] {
-        let (opening, closing) = (Array("<\(name)>".utf8), Array("</\(name)>".utf8))
-        var (parts, rest) = ([XMLPart](), bytes)
-        while let start = rest.firstRange(of: opening)?.upperBound, let end = rest[start...].firstRange(of: closing) {
-            parts.append(XMLPart(rest[start..<end.lowerBound]))
-            rest = rest[end.upperBound...]
-        }
-        return parts
-    }
-
-    func has(_ name: String) -> Bool { bytes.firstRange(of: Array("<\(name)".utf8)) != nil }
-
-    /// The text of the first such element.
-    subscript(name: String) -> String? {
-        let escapes = [
-            ("&quot;", "\""), ("&#34;", "\""), ("&apos;", "'"), ("&#39;", "'"), ("&lt;", "<"), ("&gt;", ">"),
-            ("&amp;", "&"),
-        ]
-        return all(name).first.map { part in
-            let text = String(decoding: part.bytes, as: UTF8.self)
-            return part.bytes.contains(UInt8(ascii: "&"))
-                ? escapes.reduce(text) { $0.replacing($1.0, with: $1.1) } : text
-        }
-    }
-}

@@ -46,7 +46,7 @@ struct CSVExport: ExportFormat {
         tables.filter { $0.isNodes == isNodes }.map { "\($0.headerPath),\($0.file.path)" }
     }
 
-    mutating func take(_ rule: GraphLine.Rule) { schema.append(CypherText.creation(of: rule) + ";\n") }
+    mutating func take(_ rule: GraphLine.Rule) { schema.append(rule.statement + ";\n") }
 
     mutating func take(_ node: GraphLine.Node) throws(GraphError) {
         let labels = node.labels.map { CodeUnitKey($0) }

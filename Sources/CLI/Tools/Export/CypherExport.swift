@@ -40,7 +40,7 @@ struct CypherExport: ExportFormat {
         nodeCount += 1
         let labels = node.labels.map { CodeUnitKey($0) }
         var rows = nodes.removeValue(forKey: labels) ?? Rows()
-        let isFull = add("{i: \(node.id), p: \(CypherText.map(node.properties))}", &rows)
+        let isFull = add("{i: \(node.id), p: \(CypherWriter.script.map(node.properties))}", &rows)
         nodes[labels] = rows
         if isFull { try writeNodes(labels) }
         if waitingByteCount > Self.waitingByteCountMaximum { try writeNodes() }
@@ -52,7 +52,7 @@ struct CypherExport: ExportFormat {
         let type = CodeUnitKey(relationship.type)
         var rows = relationships.removeValue(forKey: type) ?? Rows()
         let isFull = add(
-            "{a: \(relationship.start.id), b: \(relationship.end.id), p: \(CypherText.map(relationship.properties))}",
+            "{a: \(relationship.start.id), b: \(relationship.end.id), p: \(CypherWriter.script.map(relationship.properties))}",
             &rows)
         relationships[type] = rows
         if isFull { try writeRelationships(type) }
@@ -113,10 +113,19 @@ struct CypherExport: ExportFormat {
             left -= limit
         }
         if hasBegun { try write("DROP CONSTRAINT `_exported`") }
-        for rule in rules { try write(CypherText.creation(of: rule)) }
+        for rule in rules { try write(rule.statement) }
         try file.finish()
         return ([file.path], file.byteCount)
     }
 
     mutating func discard() { file.discard() }
+}
+
+extension GraphLine.Rule {
+    /// The statement that creates this index or constraint.
+    var statement: String {
+        CypherWriter.script.schemaStatement(
+            name, token: label, isForNodes: entity == "node", keys: properties,
+            requires: kind == "index" ? nil : kind == "uniqueness" ? .unique : .notNull)
+    }
 }

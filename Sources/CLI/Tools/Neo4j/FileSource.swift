@@ -1,3 +1,4 @@
+internal import Cypher
 internal import GraphModel
 internal import Neo4jStore
 internal import QueryEngine
@@ -98,7 +99,7 @@ struct FileSource: Neo4jSource {
         for (key, value) in try files.readGraphProperties() {
             store.omissions.append(
                 Omission(
-                    "the graph's own property \(key) = \(CypherText.literal(value))",
+                    "the graph's own property \(key) = \(CypherWriter.script.literal(value))",
                     why: "only nodes and relationships have properties here"))
         }
         try store.add(schema: files.readSchema())

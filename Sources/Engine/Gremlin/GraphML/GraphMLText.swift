@@ -1,3 +1,4 @@
+internal import MartletText
 internal import GraphModel
 internal import Storage
 
@@ -15,36 +16,33 @@ struct GraphMLText {
         // Properties are declared before the elements that have them. So their names are collected first.
         try forEach(isOfVertices: true) { writer, id throws(GraphError) in
             for (key, value) in transaction.properties(ofNode: NodeID(id)) {
-                writer.nodeKeys[CodeUnitKey(transaction.name(.propertyKey, key))] = Self.type(value)
+                writer.nodeKeys[CodeUnitKey(transaction.name(.propertyKey, key))] = GraphMLWriter.type(of: value)
             }
         }
         try forEach(isOfVertices: false) { writer, id throws(GraphError) in
             for (key, value) in transaction.properties(ofRelationship: RelationshipID(id)) {
-                writer.edgeKeys[CodeUnitKey(transaction.name(.propertyKey, key))] = Self.type(value)
+                writer.edgeKeys[CodeUnitKey(transaction.name(.propertyKey, key))] = GraphMLWriter.type(of: value)
             }
         }
-        text = "<?xml version=\"1.0\" ?><graphml xmlns=\"http://graphml.graphdrawing.org/xmlns\">"
+        let xml = GraphMLWriter.blueprints
+        text = xml.prologue
         for (keys, element) in [(nodeKeys, "node"), (edgeKeys, "edge")] {
             for (key, type) in keys.sorted(by: { codeUnitOrder($0.key.text, $1.key.text) < 0 }) {
-                let name = Self.escaped(key.text)
-                text += "<key id=\"\(name)\" for=\"\(element)\" attr.name=\"\(name)\" attr.type=\"\(type)\"></key>"
+                text += xml.key(key.text, for: element, type: type)
             }
         }
-        text += "<graph id=\"G\" edgedefault=\"directed\">"
+        text += xml.graphStart
         try forEach(isOfVertices: true) { writer, id throws(GraphError) in
-            writer.text += "<node id=\"\(id)\">"
-            try writer.append(transaction.properties(ofNode: NodeID(id)))
-            writer.text += "</node>"
+            let data = try writer.data(transaction.properties(ofNode: NodeID(id)))
+            writer.text += xml.node(NodeID(id), data: data)
         }
         try forEach(isOfVertices: false) { writer, id throws(GraphError) in
             guard let record = transaction.relationship(RelationshipID(id)) else { return }
-            let label = Self.escaped(transaction.name(.relationshipType, record.type))
-            writer.text +=
-                "<edge id=\"\(id)\" source=\"\(record.start.rawValue)\" target=\"\(record.end.rawValue)\" label=\"\(label)\">"
-            try writer.append(transaction.properties(ofRelationship: RelationshipID(id)))
-            writer.text += "</edge>"
+            let data = try writer.data(transaction.properties(ofRelationship: record.id))
+            let label = transaction.name(.relationshipType, record.type)
+            writer.text += xml.edge(record.id, from: record.start, to: record.end, label: label, data: data)
         }
-        return text + "</graph></graphml>"
+        return text + xml.epilogue
     }
 
     private mutating func forEach(
@@ -59,34 +57,10 @@ struct GraphMLText {
         }
     }
 
-    private mutating func append(_ properties: [(key: TokenID, value: Value)]) throws(GraphError) {
-        for (key, value) in properties {
-            let name = Self.escaped(interpreter.transaction.name(.propertyKey, key))
-            let value = Self.escaped(try interpreter.text(try Item(value, interpreter.memory)))
-            text += "<data key=\"\(name)\">\(value)</data>"
+    private func data(_ properties: [(key: TokenID, value: Value)]) throws(GraphError) -> GraphMLWriter.Pairs {
+        try properties.map { property throws(GraphError) in
+            let string = try interpreter.text(try Item(property.value, interpreter.memory))
+            return (interpreter.transaction.name(.propertyKey, property.key), string)
         }
-    }
-
-    private static func type(_ value: Value) -> String {
-        switch value {
-        case .boolean: "boolean"
-        case .integer: "long"
-        case .float: "double"
-        default: "string"
-        }
-    }
-
-    private static func escaped(_ text: String) -> String {
-        var escaped = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": escaped += "&amp;"
-            case "<": escaped += "&lt;"
-            case ">": escaped += "&gt;"
-            case "\"": escaped += "&quot;"
-            default: escaped.unicodeScalars.append(scalar)
-            }
-        }
-        return escaped
     }
 }

@@ -1,3 +1,4 @@
+internal import MartletText
 internal import GraphModel
 internal import HTTPServer
 
@@ -33,7 +34,7 @@ enum WADL {
                         let document = """
                             <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
                             <application xmlns="\(namespace)" xmlns:xs="http://www.w3.org/2001/XMLSchema">
-                            <resources base="\(escaped(call.base.text))/">
+                            <resources base="\(xmlEscaped(call.base.text))/">
                             \(resources)
                             </resources>
                             </application>
@@ -47,10 +48,10 @@ enum WADL {
 
     private static func text(_ resources: [Resource]) -> String {
         resources.map { resource in
-            var lines = ["<resource path=\"\(escaped(String(resource.address.dropFirst())))\">"]
+            var lines = ["<resource path=\"\(xmlEscaped(String(resource.address.dropFirst())))\">"]
             for segment in resource.pattern.split(separator: "/") where segment.hasPrefix("{") {
                 lines.append(
-                    "<param name=\"\(escaped(String(segment.dropFirst().dropLast())))\" style=\"template\" type=\"xs:string\"/>"
+                    "<param name=\"\(xmlEscaped(String(segment.dropFirst().dropLast())))\" style=\"template\" type=\"xs:string\"/>"
                 )
             }
             for (method, _, _) in resource.handlers {
@@ -62,9 +63,5 @@ enum WADL {
             }
             return (lines + ["</resource>"]).joined(separator: "\n")
         }.joined(separator: "\n")
-    }
-
-    private static func escaped(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing("\"", with: "&quot;")
     }
 }

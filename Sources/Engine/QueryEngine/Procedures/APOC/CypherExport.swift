@@ -1,3 +1,4 @@
+internal import Cypher
 internal import GraphModel
 internal import Storage
 
@@ -10,6 +11,7 @@ struct CypherExport {
     private static let importKey = "`UNIQUE IMPORT ID`"
 
     private let graph: ExportedGraph
+    private let writer = CypherWriter.apoc
     /// `CREATE` or `MERGE`.
     private let verb: String
     private let begin: String
@@ -71,7 +73,7 @@ struct CypherExport {
             let others = all.filter { property in !properties.contains { $0.key == property.key } }
             progress.nodeCount += 1
             progress.propertyCount += Int64(all.count)
-            return "{\(keys(properties, node, isStranger: label == nil)), properties:\(Self.map(others))}"
+            return "{\(keys(properties, node, isStranger: label == nil)), properties:\(writer.map(others))}"
         }
         try writeBatches(grouped(graph.relationships) { relationshipGroup($0) }, to: &progress, flush) {
             relationship, progress in
@@ -79,7 +81,7 @@ struct CypherExport {
             progress.relationshipCount += 1
             progress.propertyCount += Int64(properties.count)
             return
-                "{start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}, properties:\(Self.map(properties))}"
+                "{start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}, properties:\(writer.map(properties))}"
         }
         writeCleanUp(strangers, to: &progress)
         try flush(&progress, true)
@@ -88,25 +90,16 @@ struct CypherExport {
     // MARK: The schema
 
     private func writeSchema(hasStrangers: Bool, to progress: inout ExportProgress) {
-        var statements: [String] = []
-        for rule in graph.transaction.schemaRules where rule.kind == .index && isInGraph(rule) {
-            let text = RuleText(rule, graph.transaction)
-            let (pattern, variable) = Self.pattern(rule, text, "n")
-            let keys = text.keys.map { "\(variable).\($0.plainCypherName)" }.joined(separator: ", ")
-            statements.append("CREATE RANGE INDEX \(rule.name.plainCypherName) FOR \(pattern) ON (\(keys));")
-        }
+        let indexes = graph.transaction.schemaRules.filter { $0.kind == .index && isInGraph($0) }
+        var statements = indexes.map { statement($0, requires: nil) }
         for constraint in constraints {
-            let text = RuleText(constraint.rule, graph.transaction)
-            let (pattern, variable) = Self.pattern(constraint.rule, text, "node")
-            let keys = text.keys.map { "\(variable).\($0.plainCypherName)" }.joined(separator: ", ")
-            let requirement =
+            let requirement: CypherWriter.Requirement =
                 switch constraint.kind {
-                case .uniqueness: "IS UNIQUE"
-                case .existence: "IS NOT NULL"
-                case .key: constraint.rule.entity == .node ? "IS NODE KEY" : "IS RELATIONSHIP KEY"
+                case .uniqueness: .unique
+                case .existence: .notNull
+                case .key: .key
                 }
-            let name = constraint.rule.name.plainCypherName
-            statements.append("CREATE CONSTRAINT \(name) FOR \(pattern) REQUIRE (\(keys)) \(requirement);")
+            statements.append(statement(constraint.rule, requires: requirement))
         }
         if hasStrangers {
             statements.append(
@@ -117,11 +110,11 @@ struct CypherExport {
         progress.write(begin + statements.map { $0 + "\n" }.joined() + commit + "CALL db.awaitIndexes(300);\n")
     }
 
-    private static func pattern(
-        _ rule: SchemaRule, _ text: RuleText, _ node: String
-    ) -> (pattern: String, variable: String) {
-        rule.entity == .node
-            ? ("(\(node):\(text.token.plainCypherName))", node) : ("()-[rel:\(text.token.plainCypherName)]-()", "rel")
+    private func statement(_ rule: SchemaRule, requires requirement: CypherWriter.Requirement?) -> String {
+        let text = RuleText(rule, graph.transaction)
+        return writer.schemaStatement(
+            rule.name, token: text.token, isForNodes: rule.entity == .node, keys: text.keys, requires: requirement)
+            + ";"
     }
 
     private func writeCleanUp(_ strangers: Int, to progress: inout ExportProgress) {
@@ -192,7 +185,7 @@ struct CypherExport {
     }
 
     private func keys(_ properties: [(key: String, value: Value)], _ node: NodeID, isStranger: Bool) -> String {
-        isStranger ? "_id:\(node.rawValue)" : Self.entries(properties)
+        isStranger ? "_id:\(node.rawValue)" : writer.entries(properties)
     }
 
     private func keys(of node: NodeID) -> String {
@@ -204,65 +197,23 @@ struct CypherExport {
     private func search(_ node: NodeID, row: String) -> String {
         let (label, properties) = identity(of: node)
         guard let label else { return "\(Self.importLabel){\(Self.importKey): \(row)._id}" }
-        let keys = properties.map { "\($0.key.plainCypherName): \(row).\($0.key.plainCypherName)" }
-        return "\(label.plainCypherName){\(keys.joined(separator: ", "))}"
+        let keys = properties.map { "\(writer.name($0.key)): \(row).\(writer.name($0.key))" }
+        return "\(writer.name(label)){\(keys.joined(separator: ", "))}"
     }
 
     private func nodeGroup(_ node: NodeID) -> String {
         let known = identity(of: node).label
-        let others = graph.labels(of: node).filter { $0 != known }.map(\.plainCypherName)
+        let others = graph.labels(of: node).filter { $0 != known }.map(writer.name)
         let labels = others.isEmpty ? "" : " SET n:\(others.joined(separator: ":"))"
         return "\(verb) (n:\(search(node, row: "row"))) SET n += row.properties\(labels);"
     }
 
     private func relationshipGroup(_ relationship: RelationshipRecord) -> String {
-        let type = graph.type(of: relationship).plainCypherName
+        let type = writer.name(graph.type(of: relationship))
         return """
             MATCH (start:\(search(relationship.start, row: "row.start")))
             MATCH (end:\(search(relationship.end, row: "row.end")))
             \(verb) (start)-[r:\(type)]->(end) SET r += row.properties;
             """
-    }
-
-    // MARK: Literals
-
-    private static func entries(_ properties: [(key: String, value: Value)]) -> String {
-        properties.map { "\($0.key.plainCypherName):\(literal($0.value))" }.joined(separator: ", ")
-    }
-
-    private static func map(_ properties: [(key: String, value: Value)]) -> String { "{\(entries(properties))}" }
-
-    private static func literal(_ value: Value) -> String {
-        switch value {
-        // Its magnitude is no integer.
-        case .integer(.min): return "(-9223372036854775807 - 1)"
-        case .float(let number) where !number.isFinite:
-            return number.isNaN ? "(0.0 / 0.0)" : number < 0 ? "(-1.0 / 0.0)" : "(1.0 / 0.0)"
-        case .string(let text): return quoted(text.text)
-        case .list(let list): return "[\(list.elements.map(literal).joined(separator: ", "))]"
-        case .bytes(let bytes): return "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ", "))]"
-        case .temporal(let temporal):
-            return "\("\(temporal.content.sort)".lowercased())('\(temporal.description)')"
-        case .point(let point):
-            let coordinates = zip(["x", "y", "z"], point.coordinates).map { "\($0): \(Converting.text($1))" }
-            return "point({\(coordinates.joined(separator: ", ")), srid: \(point.system.rawValue)})"
-        case .null: return "null"
-        default: return Converting.text(value)
-        }
-    }
-
-    private static func quoted(_ text: String) -> String {
-        var result = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": result += "\\\""
-            case "\\": result += "\\\\"
-            case "\n": result += "\\n"
-            case "\r": result += "\\r"
-            case "\t": result += "\\t"
-            default: result.unicodeScalars.append(scalar)
-            }
-        }
-        return result + "\""
     }
 }

@@ -113,12 +113,3 @@ extension MapValue {
         }
     }
 }
-
-extension String {
-    /// As APOC writes a name in Cypher: within backticks only where it must be.
-    var plainCypherName: String {
-        let isPlain =
-            first.map { $0.isLetter || $0 == "_" } ?? false && allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" }
-        return isPlain ? self : cypherName
-    }
-}

@@ -1,3 +1,4 @@
+internal import MartletText
 internal import GraphModel
 internal import Storage
 
@@ -6,6 +7,7 @@ struct GraphMLExport {
     private enum Format: String { case plain = "", gephi, tinkerpop }
 
     private let graph: ExportedGraph
+    private let xml = GraphMLWriter.apoc
     private let format: Format
     private let usesTypes: Bool
     /// The properties by which Gephi names a node.
@@ -21,14 +23,9 @@ struct GraphMLExport {
     func write(
         to progress: inout ExportProgress, flush: (inout ExportProgress, _ isLast: Bool) throws(GraphError) -> Void
     ) throws(GraphError) {
-        progress.write(
-            """
-            <?xml version="1.0" encoding="UTF-8"?>
-            <graphml xmlns="http://graphml.graphdrawing.org/xmlns" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://graphml.graphdrawing.org/xmlns http://graphml.graphdrawing.org/xmlns/1.0/graphml.xsd">
-
-            """)
+        progress.write(xml.prologue)
         writeKeys(to: &progress)
-        progress.write("<graph id=\"G\" edgedefault=\"directed\">\n")
+        progress.write(xml.graphStart)
         for node in graph.nodes where progress.isWanted {
             write(node, to: &progress)
             try flush(&progress, false)
@@ -37,7 +34,7 @@ struct GraphMLExport {
             write(relationship, to: &progress)
             try flush(&progress, false)
         }
-        progress.write("</graph>\n</graphml>\n")
+        progress.write(xml.epilogue)
         try flush(&progress, true)
     }
 
@@ -62,12 +59,7 @@ struct GraphMLExport {
 
     private func write(_ keys: AttributeKeys, for element: String, to progress: inout ExportProgress) {
         for (key, type) in keys.ordered {
-            let name = Self.escaped(key, isAttribute: true)
-            var line = "<key id=\"\(name)\" for=\"\(element)\" attr.name=\"\(name)\""
-            if usesTypes {
-                line += type.isList ? " attr.type=\"string\" attr.list=\"\(type.name)\"" : " attr.type=\"\(type.name)\""
-            }
-            progress.write(line + "/>\n")
+            progress.write(xml.key(key, for: element, type: usesTypes ? type.name : nil, isList: type.isList))
         }
     }
 
@@ -78,17 +70,16 @@ struct GraphMLExport {
         let properties = graph.properties(of: node)
         let joined = labels.map { ":\($0)" }.joined()
         let hasAttribute = !labels.isEmpty && format != .tinkerpop
-        let attribute = hasAttribute ? " labels=\"\(Self.escaped(joined, isAttribute: true))\"" : ""
-        var text = "<node id=\"n\(node.rawValue)\"\(attribute)>"
+        var data: GraphMLWriter.Pairs = []
         if !labels.isEmpty {
             switch format {
-            case .plain: text += data("labels", joined)
-            case .tinkerpop: text += data("labelV", labels.joined(separator: ":"))
-            case .gephi: text += data("TYPE", joined) + data("label", caption(of: node, properties))
+            case .plain: data = [("labels", joined)]
+            case .tinkerpop: data = [("labelV", labels.joined(separator: ":"))]
+            case .gephi: data = [("TYPE", joined), ("label", caption(of: node, properties))]
             }
         }
-        for (key, value) in properties { text += data(key, Self.text(value)) }
-        progress.write(text + "</node>\n")
+        data += properties.map { ($0.key, Self.text($0.value)) }
+        progress.write(xml.node(node, labels: hasAttribute ? joined : nil, data: data))
         progress.nodeCount += 1
         progress.propertyCount += Int64(properties.count)
     }
@@ -96,22 +87,14 @@ struct GraphMLExport {
     private func write(_ relationship: RelationshipRecord, to progress: inout ExportProgress) {
         let type = graph.type(of: relationship)
         let properties = graph.properties(of: relationship)
-        var text =
-            "<edge id=\"e\(relationship.id.rawValue)\" source=\"n\(relationship.start.rawValue)\" target=\"n\(relationship.end.rawValue)\""
-        if format == .tinkerpop {
-            text += ">" + data("labelE", type)
-        } else {
-            text += " label=\"\(Self.escaped(type, isAttribute: true))\">" + data("label", type)
-        }
-        if format == .gephi { text += data("TYPE", type) }
-        for (key, value) in properties { text += data(key, Self.text(value)) }
-        progress.write(text + "</edge>\n")
+        var data = [(format == .tinkerpop ? "labelE" : "label", type)]
+        if format == .gephi { data.append(("TYPE", type)) }
+        data += properties.map { ($0.key, Self.text($0.value)) }
+        let label = format == .tinkerpop ? nil : type
+        progress.write(
+            xml.edge(relationship.id, from: relationship.start, to: relationship.end, label: label, data: data))
         progress.relationshipCount += 1
         progress.propertyCount += Int64(properties.count)
-    }
-
-    private func data(_ key: String, _ text: String) -> String {
-        "<data key=\"\(Self.escaped(key, isAttribute: true))\">\(Self.escaped(text, isAttribute: false))</data>"
     }
 
     /// The first property that has one of the names, exactly, in other letter case, or as a part; then any; then the id.
@@ -156,23 +139,6 @@ struct GraphMLExport {
             return text + "\""
         }
     }
-
-    /// Characters that XML does not know are left out.
-    private static func escaped(_ text: String, isAttribute: Bool) -> String {
-        var result = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"" where isAttribute: result += "&quot;"
-            case "\t", "\n", "\r": result.unicodeScalars.append(scalar)
-            case "\u{0}"..<"\u{20}", "\u{FFFE}", "\u{FFFF}": break
-            default: result.unicodeScalars.append(scalar)
-            }
-        }
-        return result
-    }
 }
 
 /// The attributes that elements have, with their types, in the order of a Java hash map: APOC writes them so.
@@ -216,12 +182,7 @@ private struct AttributeKeys {
     }
 
     private static func kind(of value: Value) -> Kind {
-        switch value {
-        case .integer: Kind(name: "long", isList: false)
-        case .float: Kind(name: "double", isList: false)
-        case .boolean: Kind(name: "boolean", isList: false)
-        case .list(let list): Kind(name: list.elements.first.map { kind(of: $0).name } ?? "string", isList: true)
-        default: Kind(name: "string", isList: false)
-        }
+        guard case .list(let list) = value else { return Kind(name: GraphMLWriter.type(of: value), isList: false) }
+        return Kind(name: GraphMLWriter.type(of: list.elements.first ?? .null), isList: true)
     }
 }

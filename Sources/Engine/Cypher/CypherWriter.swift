@@ -1,0 +1,89 @@
+package import GraphModel
+
+/// Writes the names, literals and schema statements of exported Cypher scripts.
+package enum CypherWriter {
+    /// For `martlet export`: every name is quoted, and a statement fits on one line.
+    case script
+    /// As `apoc.export.cypher` writes; clients compare its output.
+    case apoc
+
+    package enum Requirement { case unique, notNull, key }
+
+    package func name(_ name: String) -> String {
+        guard self == .apoc, let first = name.first, first.isLetter || first == "_",
+            name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" })
+        else { return name.cypherName }
+        return name
+    }
+
+    /// `CREATE CONSTRAINT`, or `CREATE INDEX` without a requirement.
+    ///
+    /// - Parameter token: the label or relationship type.
+    package func schemaStatement(
+        _ ruleName: String, token: String, isForNodes: Bool, keys: [String], requires requirement: Requirement?
+    ) -> String {
+        let variable = self == .script ? "x" : !isForNodes ? "rel" : requirement == nil ? "n" : "node"
+        let pattern = isForNodes ? "(\(variable):\(name(token)))" : "()-[\(variable):\(name(token))]-()"
+        let target = "\(name(ruleName))\(self == .script ? " IF NOT EXISTS" : "") FOR \(pattern)"
+        let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
+        guard let requirement else { return "CREATE \(self == .apoc ? "RANGE " : "")INDEX \(target) ON (\(list))" }
+        let predicate =
+            switch requirement {
+            case .unique: "UNIQUE"
+            case .notNull: "NOT NULL"
+            case .key: isForNodes ? "NODE KEY" : "RELATIONSHIP KEY"
+            }
+        let subject = self == .apoc || keys.count > 1 ? "(\(list))" : list
+        return "CREATE CONSTRAINT \(target) REQUIRE \(subject) IS \(predicate)"
+    }
+
+    package func map(_ properties: [(String, Value)]) -> String { "{\(entries(properties))}" }
+
+    /// A map literal without its braces.
+    package func entries(_ properties: [(String, Value)]) -> String {
+        let colon = self == .apoc ? ":" : ": "
+        return properties.map { "\(name($0))\(colon)\(literal($1))" }.joined(separator: ", ")
+    }
+
+    /// An expression with the value of a property. A byte array becomes a list of integers: Cypher has no literal for it.
+    package func literal(_ value: Value) -> String {
+        switch value {
+        case .boolean(let flag): return String(flag)
+        // Its magnitude is no integer.
+        case .integer(.min): return "(-9223372036854775807 - 1)"
+        case .integer(let number): return String(number)
+        case .float(let number):
+            if number.isNaN { return "(0.0 / 0.0)" }
+            if number.isInfinite { return number < 0 ? "(-1.0 / 0.0)" : "(1.0 / 0.0)" }
+            return self == .apoc ? number.javaString : number.description
+        case .string(let string): return quoted(string.text)
+        case .temporal(let temporal): return "\("\(temporal.content.sort)".lowercased())('\(temporal.description)')"
+        case .point(let point):
+            var fields = zip(["x", "y", "z"], point.coordinates).map { "\($0): \(literal(.float($1)))" }
+            fields.insert("srid: \(point.system.rawValue)", at: self == .apoc ? fields.count : 0)
+            return "point({\(fields.joined(separator: ", "))})"
+        case .bytes(let bytes): return "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ", "))]"
+        case .list(let list): return "[\(list.elements.map(literal).joined(separator: ", "))]"
+        case .null, .map, .node, .relationship, .path: return "null"
+        }
+    }
+
+    private func quoted(_ string: String) -> String {
+        let quote: Unicode.Scalar = self == .apoc ? "\"" : "'"
+        var result = String(quote)
+        for scalar in string.unicodeScalars {
+            switch scalar {
+            case quote, "\\": result += "\\" + String(scalar)
+            case "\n": result += "\\n"
+            case "\r": result += "\\r"
+            case "\t": result += "\\t"
+            case _ where self == .apoc: result.unicodeScalars.append(scalar)
+            case "\u{0}"..<"\u{20}", "\u{7F}", "\u{85}", "\u{2028}", "\u{2029}":
+                let digits = String(scalar.value, radix: 16, uppercase: true)
+                result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+            default: result.unicodeScalars.append(scalar)
+            }
+        }
+        return result + String(quote)
+    }
+}
