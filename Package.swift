@@ -159,7 +159,7 @@ var targets: [Target] = [
         "Server/BoltServer",
         [
             "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "Transport", "HTTPServer",
-            "BoltProtocol", "Authentication", "COpenSSL", "NIOCore", "NIOPosix",
+            "BoltProtocol", "Authentication", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/ServerRuntime",
@@ -253,7 +253,7 @@ targets += [
         "Server/BoltServerTests",
         [
             "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "BoltProtocol", "BoltServer",
-            "TestSupport", "NIOCore",
+            "TestSupport", "NIOCore", "NIOEmbedded", "NIOWebSocket",
         ]),
     tests(
         "Server/RESTServerTests",

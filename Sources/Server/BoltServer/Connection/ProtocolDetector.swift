@@ -1,3 +1,5 @@
+internal import NIOWebSocket
+internal import NIOHTTP1
 internal import NIOCore
 internal import Transport
 
@@ -11,8 +13,9 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
     private let security: TLSServer?
     private let discover: @Sendable (_ host: String) -> [UInt8]
     private var isSecure = false
-    /// Whether the client speaks within a WebSocket.
-    private var isWebSocket = false
+    private var isHTTP = false
+    /// How much an HTTP client may still send before it logs in. NIO buffers whole WebSocket frames.
+    private var anonymousByteAllowance = 1 << 20
     private var received = ByteBuffer()
 
     init(
@@ -36,6 +39,10 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var bytes = unwrapInboundIn(data)
+        if isHTTP {
+            if !connection.isLoggedOn { anonymousByteAllowance -= bytes.readableBytes }
+            return anonymousByteAllowance < 0 ? context.close(promise: nil) : context.fireChannelRead(data)
+        }
         received.writeBuffer(&bytes)
         guard let first = received.readableBytesView.first else { return }
         do {
@@ -43,7 +50,7 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
             // A record of a TLS handshake.
             case 0x16 where !isSecure && level != .disabled: try secure(context)
             case Handshake.preamble[0] where isSecure || level != .required: try speakBolt(context)
-            case UInt8(ascii: "A")...UInt8(ascii: "Z") where !isWebSocket: try speakHTTP(context)
+            case UInt8(ascii: "A")...UInt8(ascii: "Z"): try speakHTTP(context)
             default: context.close(promise: nil)
             }
         } catch {
@@ -63,16 +70,24 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
 
     /// Browsers reach Bolt within a WebSocket; everybody else that speaks HTTP is told where to go.
     private func speakHTTP(_ context: ChannelHandlerContext) throws {
-        guard let request = try WebRequest(received) else { return }
+        isHTTP = true
+        let upgrader = NIOWebSocketServerUpgrader(
+            // A frame may hold the largest message with its chunk headers, and the requests after it.
+            maxFrameSize: 2 * min(max(connection.backend.messageByteCountMaximum, 1 << 20), 1 << 30),
+            shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
+            upgradePipelineHandler: { [connection] channel, _ in
+                channel.eventLoop.makeCompletedFuture {
+                    let pipeline = channel.pipeline.syncOperations
+                    pipeline.removeHandler(try pipeline.handler(type: DiscoveryHandler.self), promise: nil)
+                    try pipeline.addHandlers(WebSocketHandler(), BoltConnectionHandler(connection))
+                }
+            })
+        try context.pipeline.syncOperations.configureHTTPServerPipeline(
+            withPipeliningAssistance: false,
+            withServerUpgrade: (isSecure || level != .required ? [upgrader] : [], { _ in }), withErrorHandling: false)
+        try context.pipeline.syncOperations.addHandler(DiscoveryHandler(discover))
+        context.fireChannelRead(wrapInboundOut(received))
         received = ByteBuffer()
-        if let upgrade = request.upgrade, isSecure || level != .required {
-            isWebSocket = true
-            context.channel.writeAndFlush(upgrade, promise: nil)
-            try context.pipeline.syncOperations.addHandler(WebSocketHandler(), position: .before(self))
-        } else {
-            let answer = request.answer(discover(request.host ?? "localhost"))
-            context.channel.writeAndFlush(answer).whenComplete { [connection] _ in connection.close() }
-        }
     }
 
     private func speakBolt(_ context: ChannelHandlerContext) throws {

@@ -1,45 +1,43 @@
-internal import GraphModel
-internal import NIOCore
+package import NIOCore
+package import NIOWebSocket
 
-/// Lets a browser speak to the handlers behind it as anybody else does.
-final class WebSocketHandler: ChannelDuplexHandler {
-    typealias InboundIn = ByteBuffer
-    typealias InboundOut = ByteBuffer
-    typealias OutboundIn = ByteBuffer
-    typealias OutboundOut = ByteBuffer
+/// Turns binary WebSocket frames into a byte stream and back. It follows NIO's frame encoder and decoder.
+package final class WebSocketHandler: ChannelDuplexHandler {
+    package typealias InboundIn = WebSocketFrame
+    package typealias InboundOut = ByteBuffer
+    package typealias OutboundIn = ByteBuffer
+    package typealias OutboundOut = WebSocketFrame
 
-    private var reader = WebSocketReader()
+    package init() {}
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        var output = ByteBuffer()
-        do throws(GraphError) {
-            let signals = try reader.receive(unwrapInboundIn(data), into: &output)
-            if output.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(output)) }
-            for signal in signals {
-                switch signal {
-                case .ping(let content): send(context, ByteBuffer(bytes: content), opcode: 10)
-                case .close:
-                    send(context, ByteBuffer(), opcode: 8)
-                    context.close(promise: nil)
-                }
-            }
-        } catch {
+    package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        let frame = unwrapInboundIn(data)
+        guard frame.maskKey != nil, !frame.rsv1, !frame.rsv2, !frame.rsv3 else { return context.close(promise: nil) }
+        switch frame.opcode {
+        case .binary, .continuation: if frame.length > 0 { context.fireChannelRead(wrapInboundOut(frame.unmaskedData)) }
+        case .ping: context.writeAndFlush(wrap(.pong, frame.unmaskedData), promise: nil)
+        case .pong: break
+        case .connectionClose:
+            context.writeAndFlush(wrap(.connectionClose, ByteBuffer()), promise: nil)
             context.close(promise: nil)
+        default: context.close(promise: nil)
         }
     }
 
-    private func send(_ context: ChannelHandlerContext, _ content: ByteBuffer, opcode: UInt8) {
-        context.write(
-            wrapOutboundOut(WebSocketReader.header(byteCount: content.readableBytes, opcode: opcode)), promise: nil)
-        context.writeAndFlush(wrapOutboundOut(content), promise: nil)
-    }
+    package func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
-    func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+    package func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         let bytes = unwrapOutboundIn(data)
-        // Without bytes it is only a place in the queue.
-        if bytes.readableBytes > 0 {
-            context.write(wrapOutboundOut(WebSocketReader.header(byteCount: bytes.readableBytes)), promise: nil)
+        // An empty write only waits for the earlier ones, and gets no frame.
+        if bytes.readableBytes == 0,
+            let encoder = try? context.pipeline.syncOperations.context(handlerType: WebSocketFrameEncoder.self)
+        {
+            return encoder.write(data, promise: promise)
         }
-        context.write(data, promise: promise)
+        context.write(wrap(.binary, bytes), promise: promise)
+    }
+
+    private func wrap(_ opcode: WebSocketOpcode, _ payload: ByteBuffer) -> NIOAny {
+        wrapOutboundOut(WebSocketFrame(fin: true, opcode: opcode, data: payload))
     }
 }
