@@ -166,14 +166,14 @@ var targets: [Target] = [
         [
             "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination",
             "EtcdCoordination", "Replication", "Database", "TLS", "Transport", "HTTPClient", "Backup", "Authentication",
-            "RESTServer", "BoltServer", "NIOCore", "NIOHTTP1", "NIOPosix",
+            "RESTServer", "BoltServer", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
 
     module(
         "CLI/Tools",
         [
             "GraphModel", "FileSystem", "JSON", "Gzip", "Cryptography", "MartletTime", "Security", "Storage", "Cypher",
-            "QueryEngine", "Replication", "Database", "HTTPClient", "BoltClient", "Transfer", "Neo4jStore",
+            "QueryEngine", "Replication", "Database", "Transport", "HTTPClient", "BoltClient", "Transfer", "Neo4jStore",
         ], exclude: ["DESIGN.md"]),
     module(
         "CLI/Shell", ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CMartlet"],

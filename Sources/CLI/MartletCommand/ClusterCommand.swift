@@ -75,15 +75,13 @@ struct ClusterCommand: AsyncParsableCommand {
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Show every member of a cluster.")
 
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         @Flag(help: "Print JSON.")
         var json = false
 
         func run() async throws {
-            let views = try await ClusterTool.view(from: from)
+            let views = try await ClusterTool.view(from: cluster.client())
             if json { return StandardStream.output.writeLine(ClusterTool.json(views)) }
             StandardStream.output.writeLine(ClusterTool.report(views))
         }
@@ -93,15 +91,13 @@ struct ClusterCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "switch-master", abstract: "Make another member master; reads go on, writes wait.")
 
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         @Option(help: "ha.server_id of the new master; left out: whichever is best.")
         var to: Int?
 
         func run() async throws {
-            StandardStream.output.writeLine(try await ClusterTool.switchMaster(from: from, to: to))
+            StandardStream.output.writeLine(try await ClusterTool.switchMaster(from: cluster.client(), to: to))
         }
     }
 
@@ -113,29 +109,25 @@ struct ClusterCommand: AsyncParsableCommand {
                 more. Started again it joins anew.
                 """)
 
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         @Argument(help: ArgumentHelp("ha.server_id of the member.", valueName: "id"))
         var member: Int
 
         func run() async throws {
-            try await ClusterTool.removeMember(from: from, member)
+            try await ClusterTool.removeMember(from: cluster.client(), member)
             StandardStream.output.writeLine("member \(member) is out of the cluster")
         }
     }
 
     struct CoordinatorOptions: ParsableArguments {
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         @Argument(help: ArgumentHelp("Its ha.coordinator.", valueName: "host:port"))
         var address: String
 
         func change(isAdded: Bool) async throws {
-            let all = try await ClusterTool.changeCoordinator(address, isAdded: isAdded, from: from)
+            let all = try await ClusterTool.changeCoordinator(address, isAdded: isAdded, from: cluster.client())
             StandardStream.output.writeLine(
                 "Write this into every configuration; no restart is needed:\nha.coordinators=\(all)")
         }
@@ -166,12 +158,10 @@ struct ClusterCommand: AsyncParsableCommand {
             abstract: "Have all members work out what their graphs come to, and compare it.",
             discussion: "Reads and writes go on. Exit code 1 when a member's graph differs from the others'.")
 
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         func run() async throws {
-            let (table, agree) = try await ChecksumTool.compare(from: from)
+            let (table, agree) = try await ChecksumTool.compare(from: cluster.client())
             StandardStream.output.writeLine(table)
             if !agree { throw ExitStatus.failure }
         }
@@ -225,18 +215,21 @@ struct ClusterCommand: AsyncParsableCommand {
         @Option(help: ArgumentHelp("HTTP address of a member that is left.", valueName: "host:port"))
         var from: String
 
+        @OptionGroup var trust: TrustOptions
+
         @Flag(help: "Accept that what only the others had is lost.")
         var yes = false
 
         func run() async throws {
             guard yes else {
-                StandardStream.output.writeLine(ClusterTool.table(try await ClusterTool.view(from: from)))
+                StandardStream.output.writeLine(
+                    ClusterTool.table(try await ClusterTool.view(from: trust.client(for: from))))
                 throw GraphError(
                     .invalidRequest,
                     "nothing was changed. A member that is only down brings the master back when it starts. If those that do not answer are gone for good, --yes goes on without them"
                 )
             }
-            StandardStream.output.writeLine(try await ClusterTool.takeOver(from: from))
+            StandardStream.output.writeLine(try await ClusterTool.takeOver(from: trust.client(for: from)))
         }
     }
 
@@ -248,12 +241,10 @@ struct ClusterCommand: AsyncParsableCommand {
                 To be asked with the new program. Changes nothing. Exit code 1 when something stands in the way.
                 """)
 
-        @Option(
-            help: ArgumentHelp("HTTP address of any member, or several with commas between.", valueName: "host:port"))
-        var from = "127.0.0.1:7474"
+        @OptionGroup var cluster: ClusterOptions
 
         func run() async throws {
-            let report = Tools.UpgradeCheck.report(try await ClusterTool.view(from: from))
+            let report = Tools.UpgradeCheck.report(try await ClusterTool.view(from: cluster.client()))
             for line in report.lines { StandardStream.output.writeLine(line) }
             if !report.isReady { throw ExitStatus.failure }
         }

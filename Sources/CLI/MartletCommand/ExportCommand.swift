@@ -19,6 +19,8 @@ struct ExportCommand: AsyncParsableCommand {
             "A server, or members of a cluster, the first that answers being asked.", valueName: "host:port[,…]"))
     var server: String?
 
+    @OptionGroup var trust: TrustOptions
+
     @Option(help: ArgumentHelp("A store that no server has open, in place of a server.", valueName: "DIR"))
     var store: String?
 
@@ -55,6 +57,7 @@ struct ExportCommand: AsyncParsableCommand {
     func run() async throws {
         var options = ExportTool.Options()
         options.addresses = (server ?? "").split(separator: ",").map(String.init)
+        options.caPath = trust.caPath
         options.store = store
         options.format = format
         options.target = to

@@ -46,6 +46,8 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Compare the graph of this server with the files.", valueName: "host:port[,…]"))
     var compare: String?
 
+    @OptionGroup var trust: TrustOptions
+
     @Option(
         help: ArgumentHelp(
             "With --upsert: the property that keeps ids that have no name of their own, and labels with the property that is their key.",
@@ -162,6 +164,9 @@ struct ImportCommand: AsyncParsableCommand {
         if neo4j.isGiven, into == nil || !(nodes + relationships + jsonLines + documents).isEmpty {
             throw ValidationError("--neo4j and --from-bolt go with --into, and with no other files")
         }
+        if trust.caPath != nil, into != nil, neo4j.address == nil {
+            throw ValidationError("--tls-ca goes with --from-bolt, --upsert or --compare")
+        }
         if !(1...1_000_000).contains(batch) { throw ValidationError("--batch \(batch): expected 1 to 1000000") }
         if !["string", "integer"].contains(idType.lowercased()) {
             throw ValidationError("--id-type \(idType): expected string or integer")
@@ -182,7 +187,9 @@ struct ImportCommand: AsyncParsableCommand {
             if status != .success { throw status }
             return
         }
-        if let into, neo4j.isGiven { return try neo4j.run(into: into, memory: maxMemory, asJSON: json) }
+        if let into, neo4j.isGiven {
+            return try neo4j.run(into: into, memory: maxMemory, caPath: trust.caPath, asJSON: json)
+        }
         var options = ImportTool.Options()
         options.directory = into ?? ""
         options.files = files
@@ -216,6 +223,7 @@ struct ImportCommand: AsyncParsableCommand {
         var options = UpsertTool.Options()
         options.addresses = addresses.split(separator: ",").map(String.init)
         options.files = files
+        options.caPath = trust.caPath
         options.key = key
         options.idsAreIntegers = idsAreIntegers
         options.batchRowCount = batch

@@ -24,11 +24,6 @@ struct Neo4jOptions: ParsableArguments {
             valueName: "URI"))
     var address: String?
 
-    @Option(
-        name: .customLong("tls-ca"),
-        help: ArgumentHelp("With --from-bolt: the authority of the server's certificate.", valueName: "FILE"))
-    var authority: String?
-
     @Option(help: ArgumentHelp("Which database, where Neo4j has several. (default: neo4j)", valueName: "NAME"))
     var database: String?
 
@@ -37,17 +32,16 @@ struct Neo4jOptions: ParsableArguments {
     func validate() throws {
         if path != nil, address != nil { throw ValidationError("name either --neo4j or --from-bolt") }
         if settings != nil, path == nil { throw ValidationError("--neo4j-settings goes with --neo4j") }
-        if authority != nil, address == nil { throw ValidationError("--tls-ca goes with --from-bolt") }
         if database != nil, !isGiven { throw ValidationError("--database goes with --neo4j or --from-bolt") }
     }
 
-    func run(into directory: String, memory: String, asJSON: Bool) throws {
+    func run(into directory: String, memory: String, caPath: String?, asJSON: Bool) throws {
         let environment = processEnvironment()
         // Not `try a ?? .b(c())`: Swift 6.3 overlooks a throwing call in that place, and the error then crashes.
         let source: Neo4jImportTool.Source =
             if let path { .files(path) } else {
                 .server(
-                    try Destination(address ?? "", authorityPath: authority), user: environment["NEO4J_USERNAME"],
+                    try Destination(address ?? "", authorityPath: caPath), user: environment["NEO4J_USERNAME"],
                     password: environment["NEO4J_PASSWORD"])
             }
         var options = Neo4jImportTool.Options(source, into: directory)

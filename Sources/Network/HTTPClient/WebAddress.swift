@@ -1,7 +1,7 @@
 package import GraphModel
 package import Transport
 
-/// An `http://` or `https://` address that somebody has asked the server to fetch.
+/// An `http://` or `https://` address.
 package struct WebAddress: Sendable, CustomStringConvertible {
     package let isSecure: Bool
     package let server: HostPort

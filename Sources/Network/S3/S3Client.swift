@@ -31,7 +31,7 @@ package final class S3Client: Sendable {
     private let address: WebAddress
     private let region: String
     private let patienceSeconds: Double
-    private let http: BlockingHTTPClient
+    private let http: WebClient
     private let credentials: Mutex<AWSProfile.Credentials>
 
     package static let scheme = "s3://"
@@ -61,7 +61,7 @@ package final class S3Client: Sendable {
             throw GraphError(.configuration, "the endpoint \(endpoint) is not valid: \(error.message)")
         }
         let security = address.isSecure ? try TLSClient(authorityPath: profile.authorityPath, identity: nil) : nil
-        http = BlockingHTTPClient(address.server, security: security)
+        http = try WebClient(address, tls: security, proxy: Proxy(for: address))
         credentials = Mutex(try profile.credentials())
         patienceSeconds = options.patienceSeconds
     }
@@ -140,7 +140,7 @@ package final class S3Client: Sendable {
         return document
     }
 
-    func send(_ request: S3Request) throws(FileError) -> BlockingHTTPClient.Answer {
+    func send(_ request: S3Request) throws(FileError) -> ClientResponse {
         let path = request.key.isEmpty ? address.path : address.path + Self.encoded(prefix + request.key)
         let target = request.query.isEmpty ? path : "\(path)?\(request.queryText)"
         let start = monotonicNanoseconds()
@@ -151,7 +151,9 @@ package final class S3Client: Sendable {
                 host: address.authority, path: path, region: region, used, at: wallClockMilliseconds())
             let problem: FileError
             switch Result(catching: { () throws(GraphError) in
-                try http.request(request.method, target, headers: headers, body: request.body)
+                try http.sendBlocking(
+                    ClientRequest(request.method, target, headers: headers, body: request.body, timeout: .idle(30_000)),
+                    limit: 1 << 30)
             }) {
             case .failure(let error): problem = failure(.other, request, error.message)
             case .success(let answer):
@@ -177,7 +179,7 @@ package final class S3Client: Sendable {
     ]
 
     /// Its kind is `.io` where another try may help.
-    private func refusal(_ request: S3Request, _ answer: BlockingHTTPClient.Answer) -> FileError {
+    private func refusal(_ request: S3Request, _ answer: ClientResponse) -> FileError {
         let document = try? XMLTree(utf8: answer.body)
         let code = document?["Code"] ?? ""
         let kind: FileError.Kind =

@@ -5,21 +5,20 @@ internal import HTTPClient
 package enum ChecksumTool {
     /// Has the members' graphs compared and waits for the outcome.
     ///
-    /// - Parameter addresses: `host:port` of a member, or several with commas between.
     /// - Returns: a table for people, and whether all who answered agree.
-    package static func compare(from addresses: String) async throws(GraphError) -> (table: String, agree: Bool) {
-        let master = try await ClusterTool.requireMaster(from: addresses)
+    package static func compare(from client: AdminClient) async throws(GraphError) -> (table: String, agree: Bool) {
+        let master = try await ClusterTool.requireMaster(from: client)
         let path = "/db/manage/server/ha/checksums"
-        let started = try await HTTPProbe.request(
-            "POST", master, path, body: Array("{}".utf8), as: HTTPCredentials.ofEnvironment, timeout: 20_000)
+        let started = try await client.request(
+            "POST", master, path, body: Array("{}".utf8), timeout: 20_000)
         guard started.status == 202, case .map(let map)? = started.json,
             case .integer(let transaction)? = map["transaction"]
         else {
             throw ClusterTool.refusal(started, by: master)
         }
         while true {
-            let answer = try await HTTPProbe.request(
-                "GET", master, path + "?wait=true", as: HTTPCredentials.ofEnvironment, timeout: 20_000)
+            let answer = try await client.request(
+                "GET", master, path + "?wait=true", timeout: 20_000)
             // The master may have begun another one by itself meanwhile: as good as this one.
             guard case .map(let outcome)? = answer.json, case .integer(let latest)? = outcome["transaction"],
                 latest >= transaction

@@ -10,90 +10,38 @@ package enum ClusterTool {
     package struct MemberView: Sendable {
         package let httpAddress: String
         /// `ha.server_id`; nil when neither it nor the member asked first says so.
-        package let id: Int64?
-        package let status: Value?
-        package let problem: String?
+        var id: Int64?
+        var status: Value?
+        var problem: String?
+        /// Where ``AdminClient`` reaches it.
+        var address: String
+
+        var usesHTTPS: Bool { address.hasPrefix("https://") }
 
         package init(httpAddress: String, id: Int64?, status: Value?, problem: String?) {
             self.httpAddress = httpAddress
+            address = httpAddress
             self.id = id
             self.status = status
             self.problem = problem
         }
     }
 
-    /// Longest time for a member's answer.
-    private static let patience: Milliseconds = 1000
-
     /// Asks a member for its cluster, and then every member for itself.
-    ///
-    /// - Parameter addresses: `host:port` of a member, or several with commas between: the first that answers is asked.
-    package static func view(from addresses: String) async throws(GraphError) -> [MemberView] {
-        let (address, status) = try await firstAnswer(addresses)
-        var members: [(id: Int64?, address: String)] = []
-        if case .map(let map) = status, case .list(let list)? = map["members"] {
-            for case .map(let member) in list.elements {
-                guard case .string(let text)? = member["http_address"], !text.text.isEmpty else { continue }
-                members.append((number(member["id"]), text.text))
-            }
-        }
-        if members.isEmpty {
-            return [
-                MemberView(httpAddress: address, id: number(member(status, "server_id")), status: status, problem: nil)
-            ]
-        }
-        return await withTaskGroup(of: (Int, MemberView).self) { group in
-            for (index, member) in members.enumerated() {
-                group.addTask { (index, await view(of: member.address, id: member.id)) }
-            }
-            var views: [(index: Int, view: MemberView)] = []
-            for await view in group { views.append(view) }
-            return views.sorted { $0.index < $1.index }.map(\.view)
-        }
-    }
-
-    private static func firstAnswer(_ addresses: String) async throws(GraphError) -> (String, Value) {
-        var problem = GraphError(
-            .configuration, "--from is \"\(addresses)\"; it must be host:port, or several with commas between")
-        for part in addresses.split(separator: ",") {
-            let url = part.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-            let address = url.hasPrefix("http://") ? String(url.trimmingPrefix("http://").prefix { $0 != "/" }) : url
-            do throws(GraphError) {
-                let answer = try await HTTPProbe.request("GET", address, "/hastatus", as: HTTPCredentials.ofEnvironment)
-                if [401, 403, 429].contains(answer.status) { throw refusal(answer, by: address) }
-                if let json = answer.json, case .map = json { return (address, json) }
-                throw GraphError(
-                    .network, "\(address): /hastatus answered \(answer.status) and no JSON; is this a Martlet server?")
-            } catch {
-                problem = error
-            }
-        }
-        guard problem.code == .network else { throw problem }
-        throw GraphError(.network, "\(problem.message); name another member with --from")
-    }
-
-    private static func view(of address: String, id: Int64?) async -> MemberView {
-        do throws(GraphError) {
-            let answer = try await HTTPProbe.request(
-                "GET", address, "/hastatus", as: HTTPCredentials.ofEnvironment, timeout: patience)
-            if [401, 403, 429].contains(answer.status) { throw refusal(answer, by: address) }
-            return MemberView(
-                httpAddress: address, id: number(member(answer.json, "server_id")) ?? id, status: answer.json,
-                problem: nil)
-        } catch {
-            return MemberView(httpAddress: address, id: id, status: nil, problem: error.message)
-        }
+    package static func view(from client: AdminClient) async throws(GraphError) -> [MemberView] {
+        try await MemberDiscovery(client: client).members()
     }
 
     /// What `martlet cluster status` prints: members, coordinators, and the problems that members report.
     package static func report(_ views: [MemberView]) -> String {
         let problems = views.compactMap { view -> String? in
-            guard case .string(let problem)? = member(view.status, "problem") else { return nil }
-            return "\(view.id.map { "member \($0)" } ?? view.httpAddress): \(problem.text)"
+            var problem = view.usesHTTPS ? view.problem : nil
+            if case .string(let reported)? = member(view.status, "problem") { problem = reported.text }
+            return problem.map { "\(view.id.map { "member \($0)" } ?? view.httpAddress): \($0)" }
         }
         let tables =
             member(views.first?.status, "mode") == .string("SINGLE")
-            ? ["http://\(views[0].httpAddress)/: this server is not in a cluster"]
+            ? ["\(views[0].usesHTTPS ? "https" : "http")://\(views[0].httpAddress)/: this server is not in a cluster"]
             : [table(views), coordinatorTable(views) ?? ""]
         return (tables + [problems.joined(separator: "\n")]).filter { !$0.isEmpty }.joined(separator: "\n\n")
     }
@@ -219,27 +167,29 @@ package enum ClusterTool {
     }
 
     /// The HTTP address of the master, as any member knows it.
-    static func requireMaster(from addresses: String) async throws(GraphError) -> String {
-        guard let master = master(try await view(from: addresses)) else {
-            throw GraphError(.noMaster, "no member says that it is master: try again when there is one")
+    static func requireMaster(from client: AdminClient) async throws(GraphError) -> String {
+        let views = try await view(from: client)
+        guard let master = master(views) else {
+            let causes = views.filter(\.usesHTTPS).compactMap(\.problem).map { ". " + $0 }.joined()
+            throw GraphError(.noMaster, "no member says that it is master: try again when there is one" + causes)
         }
-        return master.httpAddress
+        return master.address
     }
 
     /// Makes another member master, through the present one. Returns the new master's id.
-    package static func switchMaster(from addresses: String, to target: Int?) async throws(GraphError) -> String {
-        let master = try await requireMaster(from: addresses)
-        return try await ask(master, "switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
+    package static func switchMaster(from client: AdminClient, to target: Int?) async throws(GraphError) -> String {
+        let master = try await requireMaster(from: client)
+        return try await ask(client, master, "switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
     }
 
     /// Takes a member out of the cluster, through the master.
-    package static func removeMember(from addresses: String, _ id: Int) async throws(GraphError) {
-        let master = try await requireMaster(from: addresses)
-        _ = try await ask(master, "remove-member", body: "{\"id\": \(id)}")
+    package static func removeMember(from client: AdminClient, _ id: Int) async throws(GraphError) {
+        let master = try await requireMaster(from: client)
+        _ = try await ask(client, master, "remove-member", body: "{\"id\": \(id)}")
     }
 
     /// Adds or removes a coordinator. Returns the new value for `ha.coordinators`.
-    package static func changeCoordinator(_ address: String, isAdded: Bool, from addresses: String)
+    package static func changeCoordinator(_ address: String, isAdded: Bool, from client: AdminClient)
         async throws(GraphError) -> String
     {
         var body = JSONWriter(.compact)
@@ -247,7 +197,8 @@ package enum ClusterTool {
         body.field("address", address)
         body.endObject()
         let answer = try await ask(
-            firstAnswer(addresses).0, (isAdded ? "add" : "remove") + "-coordinator", body: body.text)
+            client, MemberDiscovery(client: client).seed().address, (isAdded ? "add" : "remove") + "-coordinator",
+            body: body.text)
         guard case .list(let all)? = member(try? JSONParser.parse(Array(answer.utf8)), "coordinators") else {
             throw GraphError(.network, "the member's answer names no coordinators: \(answer)")
         }
@@ -255,8 +206,9 @@ package enum ClusterTool {
     }
 
     /// Has whoever answers a member elect a master, without the others. Returns the new master's id.
-    package static func takeOver(from address: String) async throws(GraphError) -> String {
-        try await ask(address, "take-over", body: "{\"accept_loss\": true}")
+    package static func takeOver(from client: AdminClient) async throws(GraphError) -> String {
+        try await ask(
+            client, MemberDiscovery(client: client).seed().address, "take-over", body: "{\"accept_loss\": true}")
     }
 
     /// The stores that the member with this store set aside, one a line.
@@ -274,16 +226,18 @@ package enum ClusterTool {
         return lines.joined(separator: "\n")
     }
 
-    private static func ask(_ master: String, _ action: String, body: String) async throws(GraphError) -> String {
-        let answer = try await HTTPProbe.request(
-            "POST", master, "/db/manage/server/ha/\(action)", body: Array(body.utf8), as: HTTPCredentials.ofEnvironment,
+    private static func ask(_ client: AdminClient, _ master: String, _ action: String, body: String)
+        async throws(GraphError) -> String
+    {
+        let answer = try await client.request(
+            "POST", master, "/db/manage/server/ha/\(action)", body: Array(body.utf8),
             timeout: 20_000)
         guard answer.status < 300 else { throw refusal(answer, by: master) }
         return String(decoding: answer.body, as: UTF8.self)
     }
 
     /// What a server said instead of doing what it was asked.
-    static func refusal(_ answer: HTTPProbe.Answer, by address: String) -> GraphError {
+    static func refusal(_ answer: ClientResponse, by address: String) -> GraphError {
         if case .string(let message)? = member(answer.json, "message") { return GraphError(.general, message.text) }
         return GraphError(
             .general, "\(address) answered \(answer.status): \(String(decoding: answer.body, as: UTF8.self))")

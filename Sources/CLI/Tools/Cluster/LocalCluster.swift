@@ -202,7 +202,8 @@ package struct LocalCluster: Sendable {
 
     private func masterID() async -> Int? {
         for member in members where member.process != nil {
-            if let answer = try? await HTTPProbe.request("GET", member.httpAddress, "/hastatus/master", timeout: 1000),
+            if let answer = try? await AdminClient().request(
+                "GET", member.httpAddress, "/hastatus/master", timeout: 1000),
                 answer.status == 200
             {
                 return member.id

@@ -76,7 +76,7 @@ package enum LocalClusterRunner {
         let address = "127.0.0.1:\(cluster.writePort)"
         let deadline = monotonicNanoseconds() + 5_000_000_000
         while monotonicNanoseconds() < deadline, cluster.proxy != nil {
-            if let answer = try? await HTTPProbe.request("GET", address, "/hastatus/master", timeout: 500),
+            if let answer = try? await AdminClient().request("GET", address, "/hastatus/master", timeout: 500),
                 answer.status == 200
             {
                 return
@@ -88,8 +88,8 @@ package enum LocalClusterRunner {
     /// One master, and every member counts.
     private static func isWhole(_ cluster: LocalCluster) async -> Bool {
         guard
-            let answer = try? await HTTPProbe.request(
-                "GET", cluster.members[0].httpAddress, "/hastatus", as: HTTPCredentials.ofEnvironment),
+            let answer = try? await AdminClient().request(
+                "GET", cluster.members[0].httpAddress, "/hastatus"),
             case .map(let status)? = answer.json, case .integer? = status["master_id"],
             case .list(let set)? = status["sync_set"]
         else { return false }
@@ -97,7 +97,7 @@ package enum LocalClusterRunner {
     }
 
     private static func description(of cluster: LocalCluster) async throws(GraphError) -> String {
-        let views = try await ClusterTool.view(from: cluster.members[0].httpAddress)
+        let views = try await ClusterTool.view(from: AdminClient([cluster.members[0].httpAddress]))
         let master = ClusterTool.master(views)?.httpAddress ?? cluster.members[0].httpAddress
         var lines = ["Martlet: \(cluster.members.count) members serve.", "", ClusterTool.table(views), ""]
         if cluster.options.usesProxy, cluster.proxy != nil {

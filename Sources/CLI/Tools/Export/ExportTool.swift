@@ -1,6 +1,5 @@
 internal import FileSystem
 package import GraphModel
-internal import HTTPClient
 internal import JSON
 internal import Storage
 internal import Transfer
@@ -19,6 +18,8 @@ package enum ExportTool {
     package struct Options: Sendable {
         /// HTTP addresses of the server, or of members of the cluster; the first that serves is asked.
         package var addresses: [String] = []
+        /// A file with the CA certificates to trust.
+        package var caPath: String?
         /// A store that no server has open, in place of a server.
         package var store: String?
         package var format = Format.jsonl
@@ -112,9 +113,8 @@ package enum ExportTool {
         _ options: Options, _ progress: ProgressDisplay, _ take: ([UInt8]) throws(GraphError) -> Void
     ) async throws(GraphError) {
         guard let directory = options.store else {
-            return try await HTTPDownload.run(
-                options.addresses, "/db/neo4j/export", as: HTTPCredentials.ofEnvironment, patience: options.patience,
-                warn: progress.note, take)
+            return try await AdminClient(options.addresses, caPath: options.caPath).download(
+                "/db/neo4j/export", retryFor: options.patience, warn: progress.note, take)
         }
         guard Store.exists(directory) else {
             throw GraphError(.foreignStore, "\(directory): there is no Martlet store here")

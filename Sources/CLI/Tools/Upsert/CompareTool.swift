@@ -23,7 +23,8 @@ package enum CompareTool {
     ) async throws(GraphError) -> ExitStatus {
         var source = try UpsertSource(options.files, key: options.key, idsAreIntegers: options.idsAreIntegers)
         try source.checkBeginnings(badRowShareMaximum: options.badRowShareMaximum)
-        let client = UpsertClient(options.addresses, patience: options.patience)
+        let client = UpsertClient(
+            try AdminClient(options.addresses, caPath: options.caPath), patience: options.patience)
         var counter = SourceCounter(progress, badRowCountMaximum: options.badRowCountMaximum)
         try await source.read(into: &counter)
         progress.finish()

@@ -7,7 +7,8 @@ internal import Synchronization
 /// Runs statements at a server, or at whichever member of a cluster answers. Each sees what was answered before, at whatever
 /// member. A statement may run twice: an answer can be lost on its way, and then nobody knows. Rows of a request are written once.
 final class UpsertClient: Sendable {
-    private let addresses: [String]
+    private let client: AdminClient
+    private var addresses: [String] { client.addresses }
     private let current = Mutex(0)
     /// The last transaction that an answer named.
     private let bookmark = Mutex<UInt64?>(nil)
@@ -16,11 +17,9 @@ final class UpsertClient: Sendable {
     private static let requestTimeout: Milliseconds = 120_000
     private static let pauses: [Milliseconds] = [100, 200, 400, 800, 1500]
 
-    /// - Parameters:
-    ///   - addresses: of HTTP servers, the first to be asked first.
-    ///   - patience: how long to go on trying when none of them can.
-    init(_ addresses: [String], patience: Milliseconds) {
-        self.addresses = addresses
+    /// - Parameter patience: how long to go on trying when no member can.
+    init(_ client: AdminClient, patience: Milliseconds) {
+        self.client = client
         self.patience = patience
     }
 
@@ -104,11 +103,13 @@ final class UpsertClient: Sendable {
             let number = current.withLock { $0 }
             let address = addresses[number]
             do throws(GraphError) {
-                let answer = try await HTTPProbe.request(
+                let answer = try await client.request(
                     "POST", address, path, body: body, contentType: contentType, bookmark: bookmark.withLock { $0 },
-                    requestID: requestID, as: HTTPCredentials.ofEnvironment, timeout: Self.requestTimeout)
-                let content = answer.isRepetition ? nil : try Self.content(answer)
-                if let transaction = answer.transaction { bookmark.withLock { $0 = max($0 ?? 0, transaction) } }
+                    requestID: requestID, timeout: Self.requestTimeout)
+                let content = answer.header("x-request-replayed") != nil ? nil : try Self.content(answer)
+                if let transaction = answer.header("x-ha-tx").flatMap({ UInt64($0) }) {
+                    bookmark.withLock { $0 = max($0 ?? 0, transaction) }
+                }
                 return content
             } catch {
                 guard error.code == .network || error.isRetryable || error.code == .outcomeUnknown else { throw error }
@@ -120,14 +121,14 @@ final class UpsertClient: Sendable {
             if attempt == 0 { notes.withLock { $0.append("\(problem); tries again") } }
             // Another request may have turned to the next already.
             current.withLock { if $0 == number { $0 = (number + 1) % addresses.count } }
-            await HTTPProbe.pause(Self.pauses[min(attempt, Self.pauses.count - 1)])
+            try? await Task.sleep(for: .milliseconds(Self.pauses[min(attempt, Self.pauses.count - 1)].rawValue))
             attempt += 1
         }
     }
 
     /// The last transaction that the server had applied; nil when it does not say.
     func lastApplied() async -> UInt64? {
-        guard let answer = try? await HTTPProbe.request("GET", address, "/hastatus", as: HTTPCredentials.ofEnvironment),
+        guard let answer = try? await client.request("GET", address, "/hastatus"),
             case .map(let status)? = answer.json,
             case .map(let applied)? = status["applied"], case .integer(let number)? = applied["tx"]
         else { return nil }
@@ -136,8 +137,8 @@ final class UpsertClient: Sendable {
 
     /// Returns once the server has applied a transaction, or no longer waits for it.
     func waitUntilApplied(_ transaction: UInt64) async {
-        _ = try? await HTTPProbe.request(
-            "GET", address, "/db/data/relationship/types", bookmark: transaction, as: HTTPCredentials.ofEnvironment,
+        _ = try? await client.request(
+            "GET", address, "/db/data/relationship/types", bookmark: transaction,
             timeout: Self.requestTimeout)
     }
 
@@ -147,7 +148,7 @@ final class UpsertClient: Sendable {
         return json.bytes
     }
 
-    private static func content(_ answer: HTTPProbe.Answer) throws(GraphError) -> MapValue {
+    private static func content(_ answer: ClientResponse) throws(GraphError) -> MapValue {
         guard case .map(let map)? = answer.json else {
             throw GraphError(.network, "answered \(answer.status) with something else than JSON")
         }

@@ -11,6 +11,8 @@ package enum UpsertTool {
     package struct Options: Sendable {
         /// HTTP addresses of the server, or of members of the cluster.
         package var addresses: [String] = []
+        /// A file with the CA certificates to trust.
+        package var caPath: String?
         package var files = SourceFiles()
         /// The property that keeps the ids of :ID columns without a name, and of JSON; or labels with their keys.
         package var key: String?
@@ -67,7 +69,8 @@ package enum UpsertTool {
         // Every header, and what comes below it, is looked at before anything is written.
         var source = try UpsertSource(options.files, key: options.key, idsAreIntegers: options.idsAreIntegers)
         try source.checkBeginnings(badRowShareMaximum: options.badRowShareMaximum)
-        let client = UpsertClient(options.addresses, patience: options.patience)
+        let client = UpsertClient(
+            try AdminClient(options.addresses, caPath: options.caPath), patience: options.patience)
         var queue = UpsertQueue(
             client, batchRowCount: options.batchRowCount, badRowCountMaximum: options.badRowCountMaximum,
             progress: progress,

@@ -22,15 +22,60 @@ struct CSVDownloads: Sendable {
             guard address.isAmong(allowed) else {
                 throw refused("\(Settings.csvSources.name) does not name \(address.server)")
             }
-            let security = address.isSecure ? try TLSClient(authorityPath: nil, identity: nil) : nil
-            let download = BlockingDownload(address, security: security, cookies: cookies, checkIn: control.check)
-            guard let location = try download.redirection() else { return download.read }
+            let download = try Download(address, cookie: cookies.field(for: address), control)
+            let head = try download.nextPart()
+            if head.status == 200 { return download.read }
+            guard (300..<400).contains(head.status), let location = head.header("location") else {
+                throw refused("the answer was \(head.status), expected 200")
+            }
             guard let next = try? address.following(location), next.isSecure || !address.isSecure else {
                 throw refused("it leads to an address that is not \(address.isSecure ? "https://" : "HTTP")")
             }
-            cookies.store(download.newCookies, from: address)
+            cookies.store(head.headers("set-cookie"), from: address)
             address = next
         }
         throw refused("more than \(Self.redirectionCountMaximum) redirections lead there")
+    }
+}
+
+/// Reads a response on the query's thread.
+private final class Download {
+    private let address: WebAddress
+    private let stream: ResponseStream
+    private let control: ExecutionControl
+    private var unread: ArraySlice<UInt8> = []
+    private var isComplete = false
+
+    init(_ address: WebAddress, cookie: String?, _ control: ExecutionControl) throws(GraphError) {
+        var headers = [("Accept", "*/*"), ("Connection", "close")]
+        if let cookie { headers.append(("Cookie", cookie)) }
+        let request = ClientRequest("GET", address.path, headers: headers, timeout: .idle(60_000))
+        stream = try WebClient(address, proxy: Proxy(for: address)).stream(request)
+        (self.address, self.control) = (address, control)
+    }
+
+    @discardableResult
+    func nextPart() throws(GraphError) -> ClientResponse {
+        do throws(GraphError) {
+            let part = try stream.wait(checkCancellation: control.check)
+            (unread, isComplete) = (part.body[...], part.isComplete)
+            return part
+        } catch {
+            guard error.code == .network else { throw error }
+            throw GraphError(.externalResource, "\(address) is not loaded: \(error.message)")
+        }
+    }
+
+    /// Fills the buffer. Returns how many bytes it holds, fewer than fit only at the end of the document.
+    func read(into buffer: UnsafeMutableRawBufferPointer) throws(GraphError) -> Int {
+        var filled = 0
+        while filled < buffer.count, !unread.isEmpty || !isComplete {
+            if unread.isEmpty { try nextPart() }
+            let chunk = unread.prefix(buffer.count - filled)
+            chunk.withUnsafeBytes { UnsafeMutableRawBufferPointer(rebasing: buffer[filled...]).copyMemory(from: $0) }
+            unread = unread.dropFirst(chunk.count)
+            filled += chunk.count
+        }
+        return filled
     }
 }

@@ -15,7 +15,8 @@ package enum HealthTool {
         // Who listens everywhere listens here, too.
         let own = ["0.0.0.0": "127.0.0.1", "::": "::1"][host] ?? host
         let address = HostPort(host: own, port: port).description
-        let answer = try await HTTPProbe.request("GET", address, "/health")
+        let request = ClientRequest("GET", "/health", headers: [("Accept", "application/json")], timeout: .total(2000))
+        let answer = try await WebClient(WebAddress("http://" + address), proxy: nil).send(request)
         var word = "HTTP status \(answer.status)"
         if case .map(let map)? = answer.json, case .string(let text)? = map["status"] { word = text.text }
         guard answer.status == 200 else { throw GraphError(.unavailable, "\(address) is not well: \(word)") }

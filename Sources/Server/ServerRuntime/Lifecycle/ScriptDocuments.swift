@@ -13,9 +13,11 @@ package struct ScriptDocuments: Sendable {
     /// Fetches a document. Throws `.scriptFailure`.
     package func load(_ address: String) async throws(GraphError) -> [UInt8] {
         let (server, path) = try target(of: address)
-        let answer: HTTPProbe.Answer
+        let answer: ClientResponse
         do throws(GraphError) {
-            answer = try await HTTPProbe.request("GET", server, path, accept: "*/*", timeout: 30_000)
+            let origin = try WebAddress("http://" + server)
+            let request = ClientRequest("GET", path, headers: [("Accept", "*/*")], timeout: .total(30_000))
+            answer = try await WebClient(origin, proxy: Proxy(for: origin)).send(request)
         } catch {
             throw GraphError(.scriptFailure, "\(address) cannot be loaded: \(error.message)")
         }

@@ -1,7 +1,6 @@
+internal import HTTPClient
 internal import EtcdCoordination
 internal import NIOCore
-internal import NIOHTTP1
-internal import NIOPosix
 internal import Transport
 
 /// One connection to an endpoint of etcd, with one request at a time. Used on its event loop only; tells of nothing any
@@ -21,12 +20,10 @@ final class EtcdConnection {
     let endpoint: String
     private let isStreaming: Bool
     private let report: (_ id: UInt64, Event) -> Void
-    private var channel: (any Channel)?
-    /// The request that is under way, or that waits for the connection.
-    private var request: EtcdRegister.Request?
-    private var isCut = false
-    private var status = 0
-    private var body: [UInt8] = []
+    /// nil once it is cut.
+    private var connection: ClientConnection?
+    private var isClosed = false
+    private var isBusy = false
 
     /// Connects and sends.
     ///
@@ -37,122 +34,50 @@ final class EtcdConnection {
         _ request: EtcdRegister.Request, isStreaming: Bool, security: TLSClient?, loop: any EventLoop,
         report: @escaping (_ id: UInt64, Event) -> Void
     ) {
-        // Before it connects: a connection may fail at once.
-        self.request = request
         endpoint = request.endpoint
         self.isStreaming = isStreaming
         self.report = report
-        guard let target = HostPort(endpoint) else { return }
+        guard let origin = try? WebAddress((security == nil ? "http://" : "https://") + endpoint) else { return }
+        connection = ClientConnection(to: origin, tls: security, proxy: nil, on: loop)
         let bound = NIOLoopBound(self, eventLoop: loop)
-        ClientBootstrap(group: loop)
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(.socketOption(.so_keepalive), value: 1)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHTTPClientHandlers()
-                    try channel.pipeline.syncOperations.addHandler(AnswerHandler(bound.value))
-                    try security?.secure(channel, host: target.host)
-                }
-            }
-            .connect(host: target.host, port: target.port)
-            .whenComplete { result in
-                switch result {
-                case .success(let channel): bound.value.connected(channel)
-                case .failure(let error): bound.value.failed(Self.describe(error))
-                }
-            }
+        connection?.whenClosed { bound.value.isClosed = true }
+        send(request)
     }
 
     /// Whether another request can be sent over it.
-    var isUsable: Bool { !isCut }
+    var isUsable: Bool { connection != nil && !isClosed && !isBusy }
 
     func send(_ request: EtcdRegister.Request) {
-        self.request = request
-        status = 0
-        body = []
-        if let channel { write(request, channel) }
+        var headers = [("Content-Type", "application/json")]
+        if let token = request.token { headers.append(("Authorization", token)) }
+        isBusy = true
+        // `EtcdRegister` has its own timeouts.
+        connection?.send(
+            ClientRequest("POST", request.path, headers: headers, body: Array(request.body.utf8), timeout: .never))
+        receive(request.id)
     }
 
     /// Closes it; nothing is reported any more.
-    func cut() {
-        isCut = true
-        request = nil
-        channel?.close(promise: nil)
-        channel = nil
-    }
+    func cut() { connection.take()?.close() }
 
-    private func connected(_ channel: any Channel) {
-        if isCut { return channel.close(promise: nil) }
-        self.channel = channel
-        if let request { write(request, channel) }
-    }
-
-    private func write(_ request: EtcdRegister.Request, _ channel: any Channel) {
-        let body = ByteBuffer(string: request.body)
-        var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: request.path)
-        head.headers.add(name: "Host", value: endpoint)
-        head.headers.add(name: "Content-Type", value: "application/json")
-        head.headers.add(name: "Content-Length", value: "\(body.readableBytes)")
-        if let token = request.token { head.headers.add(name: "Authorization", value: token) }
-        channel.write(HTTPClientRequestPart.head(head), promise: nil)
-        channel.write(HTTPClientRequestPart.body(.byteBuffer(body)), promise: nil)
-        channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
-    }
-
-    // MARK: What the channel says
-
-    fileprivate func received(_ part: HTTPClientResponsePart) {
-        guard let id = request?.id, !isCut else { return }
-        switch part {
-        case .head(let head): status = Int(head.status.code)
-        case .body(let buffer):
-            if isStreaming { return report(id, .part(status: status, Array(buffer.readableBytesView))) }
-            body.append(contentsOf: buffer.readableBytesView)
-            if body.count > Self.answerByteCountMaximum {
-                failed("an answer of more than \(Self.answerByteCountMaximum) bytes")
+    private func receive(_ id: UInt64) {
+        let response = connection?.receive(isStreaming ? .part : .whole(limit: Self.answerByteCountMaximum))
+        response?.assumeIsolated().whenComplete { [self] result in
+            guard connection != nil else { return }
+            switch result {
+            case .failure(let error): fail(id, describe(networkError: error))
+            case .success(let part) where isStreaming:
+                if !part.body.isEmpty { report(id, .part(status: part.status, part.body)) }
+                if part.isComplete { fail(id, "the watch ended") } else { receive(id) }
+            case .success(let response):
+                isBusy = false
+                report(id, .answered(status: response.status, body: response.body))
             }
-        case .end:
-            if isStreaming { return failed("the watch ended") }
-            request = nil
-            let answer = body
-            body = []
-            report(id, .answered(status: status, body: answer))
         }
     }
 
-    fileprivate func failed(_ reason: String) {
-        guard !isCut else { return }
-        let id = request?.id
+    private func fail(_ id: UInt64, _ reason: String) {
         cut()
-        if let id { report(id, .failed(reason: reason)) }
-    }
-
-    static func describe(_ error: any Error) -> String {
-        switch error {
-        case let error as NIOConnectionError:
-            if let first = error.connectionErrors.first { return describe(first.error) }
-            return "its name cannot be resolved"
-        case let error as IOError where error.errnoCode == 111: return "connection refused"
-        default: return "\(error)"
-        }
-    }
-}
-
-private final class AnswerHandler: ChannelInboundHandler {
-    typealias InboundIn = HTTPClientResponsePart
-    private let connection: EtcdConnection
-
-    init(_ connection: EtcdConnection) { self.connection = connection }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) { connection.received(unwrapInboundIn(data)) }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        connection.failed("the connection ended")
-        context.fireChannelInactive()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        connection.failed(EtcdConnection.describe(error))
-        context.close(promise: nil)
+        report(id, .failed(reason: reason))
     }
 }
