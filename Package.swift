@@ -12,8 +12,8 @@ let sanitizesThreads = environment["MARTLET_TSAN"] != nil
 // An archive without a repository has no commit.
 let commit = (environment["MARTLET_COMMIT"] ?? Context.gitInformation?.currentCommit ?? "").prefix(12)
 let buildInfo: [CSetting] = [
-    .define("MARTLET_COMMIT", to: String(commit))
-
+    .define("MARTLET_COMMIT", to: String(commit)),
+    .define("MARTLET_INVARIANTS", to: environment["MARTLET_INVARIANTS"] == "1" ? "1" : "0"),
 ]
 
 // Checks of exclusive access at run time take a fifth of a query's time. Debug and sanitizer builds keep them, and the
@@ -86,7 +86,7 @@ func tests(_ path: String, _ imports: [String], exclude: [String] = []) -> Targe
 // Layer by layer: a target depends only on targets before it.
 var targets: [Target] = [
     .target(name: "CMartlet", path: "Sources/Base/CMartlet"),
-    .target(name: "CCommit", path: "Sources/Base/CCommit", cSettings: buildInfo),
+    .target(name: "CBuildInfo", path: "Sources/Base/CBuildInfo", cSettings: buildInfo),
     .target(name: "CWords", path: "Sources/Base/CWords", cSettings: alignedJumpsInC),
     systemLibrary("COpenSSL", apt: "libssl-dev"),
     systemLibrary("CUTF8Proc", apt: "libutf8proc-dev"),
@@ -182,7 +182,7 @@ var targets: [Target] = [
         "martlet", at: "Sources/CLI/MartletCommand",
         [
             "GraphModel", "FileSystem", "JSON", "Transport", "BoltClient", "Backup", "ServerRuntime", "Tools", "Shell",
-            "CCommit", "ArgumentParser",
+            "CBuildInfo", "ArgumentParser",
         ], linking: oneFile),
 
     // Built with the tests, so that the pages that quote it stay true. It lists what Martlet exports, too: or a change in

@@ -1,6 +1,9 @@
 #include "martlet_build.h"
 
-// CCommit defines it. A program that embeds the database does not have it.
+// CBuildInfo defines these. A program that embeds the database does not have them.
 extern const char martlet_built_from[] __attribute__((weak));
+extern const int martlet_built_with_invariants __attribute__((weak));
 
 const char *martlet_commit(void) { return martlet_built_from ? martlet_built_from : ""; }
+
+int martlet_checks_invariants(void) { return &martlet_built_with_invariants && martlet_built_with_invariants; }

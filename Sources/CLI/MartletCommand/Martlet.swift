@@ -1,5 +1,5 @@
+internal import CBuildInfo
 internal import ArgumentParser
-internal import CCommit
 internal import FileSystem
 internal import Glibc
 internal import GraphModel

@@ -122,6 +122,15 @@ public struct RaftCore: Sendable {
     }
 
     public mutating func step(_ event: Event, now: Instant, into actions: inout [Action]) {
+        let before = checksInvariants ? hard : nil
+        let firstAction = actions.count
+        defer {
+            if let before {
+                invariant(hard.term >= before.term, "the term of \(address) went back")
+                let isPersisted = actions[firstAction...].contains(.persist(hard))
+                invariant(hard == before || isPersisted, "\(address) changed its hard state without persisting it")
+            }
+        }
         // Before any other message, so that a coordinator with another list does not heed that.
         tellGroup(now, &actions)
         switch event {

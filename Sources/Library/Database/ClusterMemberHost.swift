@@ -62,7 +62,10 @@ final class ClusterMemberHost: MemberHost {
     func offload(_ work: @escaping @Sendable () -> Void) { bulkWorkers.submit(work) }
     func entryTimestamp() -> Int64 { wallClockMilliseconds() }
     func note(_ level: NoteLevel, _ line: String) { noteLine(level, line) }
-    func impossible(_ what: String) { noteLine(.error, "FAULT in Martlet itself, please report it: \(what)") }
+    func impossible(_ what: String) {
+        invariant(false, what)
+        noteLine(.error, "FAULT in Martlet itself, please report it: \(what)")
+    }
     func failed(_ error: GraphError) { onFailure(error) }
 
     func createStore(_ id: StoreID) throws(GraphError) -> Store {

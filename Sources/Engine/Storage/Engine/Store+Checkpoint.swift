@@ -70,6 +70,14 @@ extension Store {
                 if error.code == .corrupt { damage.record(error) }
                 throw error
             }
+            if checksInvariants {
+                let after = StoreView(base: base, layers: [Overlay()], schema: frozen.view.schema)
+                let check = CheckpointInvariants(
+                    before: frozen.view, after: after, transaction: frozen.position.transactionID.rawValue)
+                if let entity = check.firstDifference() {
+                    invariant(damage.error != nil, "a checkpoint changed \(entity)")
+                }
+            }
             applying.withLock { _ in
                 let state = state
                 let merged = frozen.view.layers.map(ObjectIdentifier.init)

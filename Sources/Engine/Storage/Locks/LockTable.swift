@@ -184,7 +184,20 @@ package struct LockTable: Sendable {
             sessions[session]?.waitsFor = nil
             return .deadlock(cycle)
         }
+        checkInvariants(key)
         return .waits
+    }
+
+    /// Holders are compatible, the queue agrees with the sessions, and the first waiter cannot be granted yet.
+    private func checkInvariants(_ key: Key) {
+        guard checksInvariants, let entry = entries[key] else { return }
+        invariant(entry.mode != .exclusive || entry.rest.isEmpty, "\(key) has several exclusive holders")
+        for (place, waiter) in entry.waiters.enumerated() {
+            invariant(sessions[waiter.session]?.waitsFor == key, "\(waiter.session) is in the wrong queue")
+            invariant(entry.isHeld(by: waiter.session) == (place < entry.upgradingCount), "upgrades of \(key) go first")
+        }
+        guard let first = entry.waiters.first?.session else { return }
+        invariant(!blockers(of: first).isEmpty, "\(first) waits for \(key), which it could have")
     }
 
     private mutating func removeWaiter(_ session: LockSessionID, _ key: Key) {
@@ -255,6 +268,7 @@ package struct LockTable: Sendable {
     /// Grants the lock to sessions from the head of the queue, as long as their modes allow it.
     private mutating func grantWaiters(_ key: Key, _ granted: inout [LockSessionID]) {
         guard let index = entries.index(forKey: key) else { return }
+        defer { checkInvariants(key) }
         while let next = entries.values[index].waiters.first {
             let isUpgrade = entries.values[index].upgradingCount > 0
             if isUpgrade {
