@@ -178,12 +178,13 @@ var targets: [Target] = [
     module(
         "CLI/Shell", ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CMartlet"],
         exclude: ["DESIGN.md"]),
-    program(
-        "martlet", at: "Sources/CLI/MartletCommand",
+    module(
+        "CLI/MartletCommand",
         [
             "GraphModel", "FileSystem", "JSON", "Transport", "BoltClient", "Backup", "ServerRuntime", "Tools", "Shell",
-            "CBuildInfo", "ArgumentParser",
-        ], linking: oneFile),
+            "ArgumentParser",
+        ]),
+    program("martlet", at: "Sources/CLI/Main", ["MartletCommand", "CBuildInfo"], linking: oneFile),
 
     // Built with the tests, so that the pages that quote it stay true. It lists what Martlet exports, too: or a change in
     // there would not build it anew.

@@ -17,6 +17,8 @@ COPY Sources ./Sources
 # The package names the directories of its tests and examples, so they must be there.
 COPY Tests ./Tests
 COPY Examples ./Examples
+# The build context has no repository: --build-arg MARTLET_COMMIT=$(git rev-parse HEAD) puts the commit into --version.
+ARG MARTLET_COMMIT=
 RUN swift build -c release --product martlet
 RUN install -D -s .build/release/martlet /out/martlet
 

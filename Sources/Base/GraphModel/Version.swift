@@ -1,7 +1,7 @@
 internal import CMartlet
 
 /// The product's version.
-public let martletVersion = "0.1.0"
+public let martletVersion = "0.3.0"
 
 /// The first digits of the commit that the program was built from; nil where that is not known.
 public let martletCommit: String? = {
@@ -9,7 +9,7 @@ public let martletCommit: String? = {
     return commit.isEmpty ? nil : commit
 }()
 
-/// Version and commit, for people: `0.1.0 (1d91f95a0c3e)`.
+/// Version and commit, for people: `0.3.0 (1d91f95a0c3e)`.
 public var martletBuild: String { martletVersion + (martletCommit.map { " (\($0))" } ?? "") }
 
 /// The version of Neo4j that clients may take this server for: they choose by it what they ask for, and how.

@@ -1,5 +1,4 @@
-internal import CBuildInfo
-internal import ArgumentParser
+package import ArgumentParser
 internal import FileSystem
 internal import Glibc
 internal import GraphModel
@@ -13,7 +12,7 @@ struct Martlet: AsyncParsableCommand {
             Exit codes: 0 done, 1 something failed while it ran, 2 the command line or the configuration is wrong, \
             3 a check found the store inconsistent, or an import from Neo4j left something out.
             """,
-        version: martletVersion,
+        version: martletBuild,
         subcommands: [
             ServerCommand.self, CoordinatorCommand.self, ClusterCommand.self, CheckCommand.self, BackupCommand.self,
             RestoreCommand.self, ShellCommand.self,
@@ -21,29 +20,42 @@ struct Martlet: AsyncParsableCommand {
         ])
 }
 
-@main
-enum Main {
-    static func main() async {
+package enum CommandLineTool {
+    /// Parses and validates the arguments after the program's name.
+    package static func parse(_ arguments: [String]) throws -> any ParsableCommand {
+        try Martlet.parseAsRoot(arguments)
+    }
+
+    /// What to print for an error, and the exit code. A request for help is an error with code 0.
+    package static func outcome(of error: any Error) -> (message: String, exitCode: Int32) {
+        switch error {
+        case let error as GraphError:
+            // One line: what scripts and logs can quote.
+            let message = error.message.split(separator: "\n").joined(separator: " ")
+            return ("martlet: error: \(message)", ExitStatus(error).rawValue)
+        case let status as ExitStatus: return ("", status.rawValue)
+        default:
+            let code = Martlet.exitCode(for: error)
+            return (
+                Martlet.fullMessage(for: error), code == .validationFailure ? ExitStatus.usage.rawValue : code.rawValue
+            )
+        }
+    }
+
+    @MainActor
+    package static func main() async {
         endAtOnceOnTraps()
         do {
-            var command = try Martlet.parseAsRoot()
+            var command = try parse(Array(CommandLine.arguments.dropFirst()))
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {
                 try command.run()
             }
-        } catch let error as GraphError {
-            // One line: what scripts and logs can quote.
-            let message = error.message.split(separator: "\n").joined(separator: " ")
-            StandardStream.error.writeLine("martlet: error: \(message)")
-            exit(ExitStatus(error).rawValue)
-        } catch let status as ExitStatus {
-            exit(status.rawValue)
         } catch {
-            let code = Martlet.exitCode(for: error)
-            let message = Martlet.fullMessage(for: error)
-            if !message.isEmpty { (code.isSuccess ? StandardStream.output : .error).writeLine(message) }
-            exit(code == .validationFailure ? ExitStatus.usage.rawValue : code.rawValue)
+            let (message, exitCode) = outcome(of: error)
+            if !message.isEmpty { (exitCode == 0 ? StandardStream.output : .error).writeLine(message) }
+            exit(exitCode)
         }
     }
 }

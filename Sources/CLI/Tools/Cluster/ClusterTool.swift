@@ -52,7 +52,7 @@ package enum ClusterTool {
             [
                 "member", "role", "since", "HTTP", "epoch", "last tx", "applied tx", "lag ms", "in sync set",
                 "last update",
-                "log bytes", "copied bytes", "version", "protocol",
+                "log bytes", "copied bytes", "version", "protocol", "commit",
             ]
         ]
         for view in views {
@@ -60,7 +60,7 @@ package enum ClusterTool {
             guard case .map(let status)? = view.status else {
                 rows.append(
                     [id, "unreachable", time(unreachableSince(view, views)), "http://\(view.httpAddress)/"]
-                        + Array(repeating: "", count: 10))
+                        + Array(repeating: "", count: 11))
                 continue
             }
             var inSet = "no"
@@ -73,7 +73,7 @@ package enum ClusterTool {
                 inSet,
                 time(status["last_update"]), text(member(status["fetched"], "log_bytes")),
                 text(member(status["fetched"], "copy_bytes")), text(status["version"]),
-                text(status["protocol_version"]),
+                text(status["protocol_version"]), text(status["commit"]),
             ])
         }
         return aligned(rows)

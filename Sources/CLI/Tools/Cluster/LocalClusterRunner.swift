@@ -98,7 +98,17 @@ package enum LocalClusterRunner {
 
     private static func description(of cluster: LocalCluster) async throws(GraphError) -> String {
         let views = try await ClusterTool.view(from: AdminClient([cluster.members[0].httpAddress]))
-        let master = ClusterTool.master(views)?.httpAddress ?? cluster.members[0].httpAddress
+        let http = cluster.members[0].httpAddress
+        let discovery = try await AdminClient().request("GET", http, "/").json
+        let program = invocation(of: cluster.options.program)
+        var rows: [[String]] = []
+        if case .string(let bolt)? = ClusterTool.member(discovery, "bolt_routing") {
+            rows += [["Drivers:", bolt.text], ["Shell:", "\(program) shell -a \(bolt.text)"]]
+        }
+        rows += [["Web page:", "http://\(http)/webadmin/"], ["Status:", "\(program) cluster status --from \(http)"]]
+        if cluster.options.isDetached {
+            rows.append(["Stop:", "\(program) cluster stop --dir \(shellQuoted(cluster.options.directory))"])
+        }
         var lines = ["Martlet: \(cluster.members.count) members serve.", "", ClusterTool.table(views), ""]
         if cluster.options.usesProxy, cluster.proxy != nil {
             lines.append("Writes go to the master at  http://127.0.0.1:\(cluster.writePort)/")
@@ -106,15 +116,17 @@ package enum LocalClusterRunner {
         } else {
             lines.append("\(reasonWithoutProxy(cluster)): talk to the members themselves. Each takes writes too.")
         }
-        lines.append("")
-        lines.append("Try:  curl -s http://\(master)/db/data/cypher -H 'Content-Type: application/json' \\")
-        lines.append(
-            "        -d '{\"query\": \"CREATE (n {name: {name}}) RETURN n.name\", \"params\": {\"name\": \"Ada\"}}'")
-        lines.append("      martlet cluster status --from \(cluster.members[0].httpAddress)")
-        if cluster.options.isDetached {
-            lines.append("Stop: martlet cluster stop --dir \(cluster.options.directory)")
-        }
-        return lines.joined(separator: "\n")
+        return (lines + ["", ClusterTool.aligned(rows)]).joined(separator: "\n")
+    }
+
+    /// How the user called the program, which need not be on the PATH.
+    private static func invocation(of program: String) -> String {
+        shellQuoted(program == executablePath() ? CommandLine.arguments[0] : program)
+    }
+
+    private static func shellQuoted(_ word: String) -> String {
+        let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+        return isPlain ? word : "'\(word.replacing("'", with: #"'\''"#))'"
     }
 
     private static func reasonWithoutProxy(_ cluster: LocalCluster) -> String {
