@@ -199,10 +199,13 @@ targets += [
         "Support/Simulation", in: "Tests",
         ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
     program("crash-writer", at: "Tests/Support/CrashWriter", ["GraphModel", "FileSystem", "Storage"]),
+    tests("Base/CryptographyTests", ["Cryptography"]),
     tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
     tests("Base/GraphModelTests", ["GraphModel", "TestSupport"]),
+    tests("Base/GzipTests", ["Gzip", "TestSupport"]),
     tests("Base/JSONTests", ["GraphModel", "JSON", "TestSupport"]),
     tests("Base/MartletTextTests", ["GraphModel", "MartletText", "TestSupport"]),
+    tests("Base/TarTests", ["GraphModel", "Tar"]),
     tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
     tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
@@ -239,6 +242,8 @@ targets += [
             "GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database",
             "Martlet", "EmbeddedExample",
         ]),
+    tests("Network/BoltClientTests", ["GraphModel", "Transport", "BoltClient"]),
+    tests("Network/HTTPClientTests", ["GraphModel", "Transport", "HTTPClient"]),
     tests("Network/HTTPServerTests", ["GraphModel", "HTTPServer", "TestSupport", "NIOCore"]),
     tests("Network/S3Tests", ["S3"]),
     tests(
@@ -248,6 +253,7 @@ targets += [
     tests(
         "Data/BackupTests",
         ["GraphModel", "FileSystem", "Storage", "Transport", "Backup", "TestSupport", "NIOCore", "NIOPosix"]),
+    tests("Data/Neo4jStoreTests", ["GraphModel", "FileSystem", "Neo4jStore", "TestSupport"]),
     tests("Data/TransferTests", ["GraphModel", "Transfer", "TestSupport"]),
     tests("Server/AuthenticationTests", ["GraphModel", "Security", "Authentication"]),
     tests(
@@ -268,6 +274,8 @@ targets += [
             "GraphModel", "FileSystem", "Storage", "Coordination", "Database", "RESTServer", "ServerRuntime",
             "TestSupport",
         ]),
+    tests("CLI/MartletCommandTests", ["GraphModel", "MartletCommand"]),
+    tests("CLI/ShellTests", ["GraphModel", "BoltClient", "Shell"]),
     tests(
         "CLI/ToolsTests",
         ["GraphModel", "FileSystem", "JSON", "Storage", "Transfer", "ServerRuntime", "Tools", "TestSupport"]),

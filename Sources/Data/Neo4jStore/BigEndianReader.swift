@@ -1,14 +1,14 @@
-internal import FileSystem
+package import FileSystem
 internal import GraphModel
 
 /// Reads what Java wrote. It throws where the bytes do not fit, and reserves nothing for a length that lies.
-struct BigEndianReader {
+package struct BigEndianReader {
     private var bytes: ByteReader
     /// Whether something needed more bytes than were left.
     private(set) var hasRunOut = false
 
     init(_ bytes: ArraySlice<UInt8>) { self.bytes = ByteReader(bytes) }
-    init(_ bytes: [UInt8]) { self.init(bytes[...]) }
+    package init(_ bytes: [UInt8]) { self.init(bytes[...]) }
 
     var isAtEnd: Bool { bytes.isAtEnd }
     var offset: Int { bytes.offset }
@@ -26,7 +26,7 @@ struct BigEndianReader {
     mutating func rest() throws(MalformedBytes) -> ArraySlice<UInt8> { try raw(bytes.remainingByteCount) }
 
     /// A number of elements that follow, each of at least one byte.
-    mutating func count() throws(MalformedBytes) -> Int { try fitting(Int(read(Int32.self))) }
+    package mutating func count() throws(MalformedBytes) -> Int { try fitting(Int(read(Int32.self))) }
 
     /// The same in Lucene's form.
     mutating func variableCount() throws(MalformedBytes) -> Int { try fitting(Int(variable())) }
@@ -40,7 +40,7 @@ struct BigEndianReader {
     }
 
     /// Lucene's number in bytes of seven bits.
-    mutating func variable() throws(MalformedBytes) -> Int32 {
+    package mutating func variable() throws(MalformedBytes) -> Int32 {
         var number: UInt32 = 0
         for shift in stride(from: 0, to: 35, by: 7) {
             let byte = try byte()

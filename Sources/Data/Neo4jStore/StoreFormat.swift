@@ -1,8 +1,8 @@
+package import GraphModel
 internal import FileSystem
-internal import GraphModel
 
 /// Which Neo4j has written a store, and how its records lie.
-struct StoreFormat {
+package struct StoreFormat {
     /// Only those that changed something that is read here.
     enum Release: Comparable { case v1, v2, v21, v22, v23, v31, v4, v5 }
 
@@ -14,7 +14,7 @@ struct StoreFormat {
     }
 
     /// For people: `v0.A.0, Neo4j 1.5 to 1.9`.
-    let name: String
+    package let name: String
     let release: Release
     let layout: Layout
 
@@ -38,7 +38,7 @@ struct StoreFormat {
         "import from the running Neo4j with --from-bolt, or convert it with neo4j-admin database copy --to-format=aligned"
 
     /// Reads the file `neostore`. Throws `.formatVersion` with the way out.
-    init(metadata bytes: [UInt8], path: String) throws(GraphError) {
+    package init(metadata bytes: [UInt8], path: String) throws(GraphError) {
         if bytes.firstRange(of: Array("NeoStore v0.9".utf8)) != nil {
             throw GraphError(
                 .formatVersion,

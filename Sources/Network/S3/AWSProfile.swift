@@ -2,11 +2,15 @@ internal import FileSystem
 internal import GraphModel
 
 /// What the environment and the files of AWS's tools say. The files are read each time, so renewed credentials count at once.
-struct AWSProfile {
-    struct Credentials: Equatable {
+package struct AWSProfile {
+    package struct Credentials: Equatable, Sendable {
         let id: String
         let secret: String
         let sessionToken: String?
+
+        package init(id: String, secret: String, sessionToken: String?) {
+            (self.id, self.secret, self.sessionToken) = (id, secret, sessionToken)
+        }
     }
 
     private let environment = processEnvironment().filter { !$0.value.isEmpty }

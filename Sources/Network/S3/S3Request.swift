@@ -3,14 +3,20 @@ internal import FileSystem
 internal import GraphModel
 
 /// One request to a bucket.
-struct S3Request {
+package struct S3Request {
     let method: String
     /// Empty for the bucket itself.
     let key: String
-    var query: [String: String] = [:]
+    var query: [String: String]
     /// With names in lower case.
-    var headers: [String: String] = [:]
-    var body: [UInt8] = []
+    var headers: [String: String]
+    let body: [UInt8]
+
+    package init(
+        method: String, key: String, query: [String: String] = [:], headers: [String: String] = [:], body: [UInt8] = []
+    ) {
+        (self.method, self.key, self.query, self.headers, self.body) = (method, key, query, headers, body)
+    }
 
     var queryText: String {
         query.sorted { $0.key < $1.key }.map { "\(percentEncoded($0.key))=\(percentEncoded($0.value))" }.joined(
@@ -20,7 +26,7 @@ struct S3Request {
     /// All headers, with those of AWS's Signature Version 4. The signature covers the body.
     ///
     /// - Parameter milliseconds: the present time, since 1970.
-    func signedHeaders(
+    package func signedHeaders(
         host: String, path: String, region: String, _ credentials: AWSProfile.Credentials, at milliseconds: Int64
     ) -> [(String, String)] {
         func hash(_ bytes: some Sequence<UInt8>) -> String { Crypto.hexadecimal(Crypto.sha256(Array(bytes))) }

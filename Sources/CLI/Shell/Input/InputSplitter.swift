@@ -1,8 +1,8 @@
 /// Divides lines into commands, which end with their line or at `&&`, and statements, which end at `;`.
 ///
 /// An unknown first word may be a mistyped clause. All up to `;` is then refused, because the rest alone could do harm.
-struct InputSplitter {
-    enum Input {
+package struct InputSplitter {
+    package enum Input: Equatable {
         case command(name: String, arguments: String)
         case statement(String)
     }
@@ -26,10 +26,12 @@ struct InputSplitter {
     /// What ends the quotation or comment that is open.
     private var closer: [UInt8] = []
 
+    package init() {}
+
     var isWithinStatement: Bool { !statement.isEmpty || !closer.isEmpty }
 
     /// Takes a line without its end, and returns what it completes.
-    mutating func take(_ line: String) -> [Input] {
+    package mutating func take(_ line: String) -> [Input] {
         var (rest, inputs) = (ArraySlice(line.utf8), [Input]())
         while !rest.isEmpty {
             if let input = isWithinStatement ? advance(&rest) : begin(&rest) { inputs.append(input) }
@@ -40,7 +42,7 @@ struct InputSplitter {
     }
 
     /// Returns the statement that has begun, if there is one.
-    mutating func finish() -> Input? {
+    package mutating func finish() -> Input? {
         defer { self = InputSplitter() }
         if statement.isEmpty { return nil }
         let text = String(decoding: statement, as: UTF8.self)

@@ -1,5 +1,5 @@
+package import GraphModel
 internal import BoltClient
-internal import GraphModel
 
 // The manual's shell takes JSON without its quotes and outer brackets.
 extension StringProtocol {
@@ -56,7 +56,7 @@ extension String {
     }
 
     /// The properties that a map names.
-    func properties() throws -> Value {
+    package func properties() throws -> Value {
         var fields: [String: Value] = [:]
         for (key, text) in pairs {
             guard let text else {
@@ -75,7 +75,7 @@ extension String {
     }
 
     /// The value of a type with Java's name, such as `int` or `double[]`.
-    func value(ofType type: String) throws -> Value {
+    package func value(ofType type: String) throws -> Value {
         if type.hasSuffix("[]") {
             let elements = try listed.map { try $0.unquoted.value(ofType: String(type.dropLast(2))) }
             guard type.lowercased() == "byte[]" else { return .list(elements) }

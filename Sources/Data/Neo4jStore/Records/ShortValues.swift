@@ -1,8 +1,8 @@
-internal import FileSystem
+package import FileSystem
 internal import GraphModel
 
 /// The type of a property, or of the elements of an array. Raw values are those in the files.
-enum PropertyType: UInt64 {
+package enum PropertyType: UInt64 {
     case boolean = 1
     case byte, short, character, int, long, float, double
     case string, array, shortString, shortArray, point, temporal
@@ -113,7 +113,7 @@ struct PropertyWords {
 
 extension BigEndianReader {
     /// An array of numbers in a dynamic store, up to the end: the type, and the bits of each element.
-    mutating func numbers() throws(MalformedBytes) -> (type: PropertyType, bits: [UInt64]) {
+    package mutating func numbers() throws(MalformedBytes) -> (type: PropertyType, bits: [UInt64]) {
         let (number, lastBitCount, width) = try (byte(), Int(byte()), Int(byte()))
         guard let type = PropertyType(rawValue: UInt64(number)), width <= 64, lastBitCount <= 8 else {
             throw MalformedBytes("an array cannot have elements of type \(number) with \(width) bits")
