@@ -22,7 +22,7 @@ def visit(server, open_page):
 
 def test_an_open_server_says_so(cluster, open_page):
     expect(open_page(cluster.master).get_by_text("Nobody is asked for a password")).to_be_visible()
-    expect(open_page(cluster.master, "#/users").get_by_text("Nobody has to log on")).to_be_visible()
+    expect(open_page(cluster.master, "#/users").get_by_text("Nobody has to log in")).to_be_visible()
 
 
 def test_a_user_comes_and_goes(server, visit):

@@ -23,5 +23,5 @@ def test_no_page_shows_a_dead_member_as_alive(browser, tmp_path):
                 row = page.get_by_role("row").filter(has_text=f":{dead.http}")
                 expect(row).to_contain_text("unreachable", timeout=60_000)
         (survivor,) = pages.values()
-        expect(survivor.get_by_role("cell", name="no answer")).to_have_count(2, timeout=60_000)
+        expect(survivor.get_by_role("cell", name="no response")).to_have_count(2, timeout=60_000)
         expect(survivor.get_by_role("cell", name="in step")).to_have_count(0, timeout=60_000)

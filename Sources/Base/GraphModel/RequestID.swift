@@ -41,7 +41,7 @@ extension GraphError {
     public static func committedBefore(_ id: RequestID, in transaction: TransactionID) -> GraphError {
         GraphError(
             .requestCommitted,
-            "the request \(id) was committed before, in transaction \(transaction.rawValue); what it was answered then is not kept",
+            "the request \(id) was committed before, in transaction \(transaction.rawValue); its response is not kept",
             conflictingTransaction: transaction)
     }
 

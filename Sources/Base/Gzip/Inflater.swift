@@ -49,7 +49,7 @@ public final class Inflater {
     /// Decompresses into the buffer until it is full or the input is used up. Returns 0 bytes when there is no input,
     /// or only padding after the last member.
     public func inflate(into buffer: UnsafeMutableRawBufferPointer) -> Outcome {
-        guard isReady else { return .failure("no memory for unpacking") }
+        guard isReady else { return .failure("no memory to decompress") }
         if isBetweenMembers {
             // The last block of a tape may be filled up with zeros. Any other byte begins another member.
             while stream.pointee.avail_in > 0, stream.pointee.next_in.pointee == 0 {

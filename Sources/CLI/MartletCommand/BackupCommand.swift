@@ -31,13 +31,13 @@ struct BackupCommand: ParsableCommand {
 
     @Flag(
         help:
-            "Keep copying the log into a directory of generations, for a restore to any moment. Runs until it is ended."
+            "Keep copying the log into a directory of generations, for point-in-time restore. Runs until it is ended."
     )
     var follow = false
 
     @Option(
         help: ArgumentHelp(
-            "With --follow: the oldest files of the log go beyond this size; 1M or more.", valueName: "BYTES"))
+            "With --follow: delete the oldest log files beyond this size; 1M or more.", valueName: "BYTES"))
     var logSize = "16G"
 
     @Option(help: ArgumentHelp("With --follow: exit with 1 when the log is further behind.", valueName: "SECONDS"))
@@ -71,10 +71,10 @@ struct BackupCommand: ParsableCommand {
 
     @Option(
         name: .customLong("max-rate"),
-        help: ArgumentHelp("Take no more bytes per second, as 10M; 1M or more.", valueName: "BYTES"))
+        help: ArgumentHelp("Throughput limit in bytes per second, as 10M; 1M or more.", valueName: "BYTES"))
     var maxRate: String?
 
-    @Flag(help: "Have members pack what they send: for slow networks; costs processor time at both ends.")
+    @Flag(help: "Compress the transfer: for slow networks; costs processor time at both ends.")
     var compress = false
 
     @Flag(
@@ -83,10 +83,10 @@ struct BackupCommand: ParsableCommand {
     var noYield = false
 
     @Option(
-        help: ArgumentHelp("With ha.tls=true: certificates that the members have theirs from, PEM.", valueName: "FILE"))
+        help: ArgumentHelp("With ha.tls=true: the CA certificates of the members, PEM.", valueName: "FILE"))
     var tlsCa: String?
 
-    @Option(help: ArgumentHelp("With ha.tls=true: a certificate from there, PEM.", valueName: "FILE"))
+    @Option(help: ArgumentHelp("With ha.tls=true: a client certificate from that CA, PEM.", valueName: "FILE"))
     var tlsCertificate: String?
 
     @Option(help: ArgumentHelp("The private key of that certificate, PEM.", valueName: "FILE"))
@@ -94,7 +94,7 @@ struct BackupCommand: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Where clients have to log on: a file with the server's secret, as beside its store, in .secret.",
+            "Where clients have to log in: a file with the server's secret, as beside its store, in .secret.",
             valueName: "FILE"))
     var secretFile: String?
 

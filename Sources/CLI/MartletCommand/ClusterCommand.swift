@@ -38,7 +38,7 @@ struct ClusterCommand: AsyncParsableCommand {
 
         @Option(
             help: ArgumentHelp(
-                "Client addresses of an etcd that coordinates, with commas between; without it the members do.",
+                "Client addresses of an etcd that coordinates, separated by commas; without it the members do.",
                 valueName: "host:port,…"))
         var etcd: String?
 
@@ -103,7 +103,7 @@ struct ClusterCommand: AsyncParsableCommand {
 
     struct RemoveMember: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "remove-member", abstract: "Take a member out for good.",
+            commandName: "remove-member", abstract: "Remove a member permanently.",
             discussion: """
                 Stop it before: a process that still runs as that member ends. Its acknowledgements and its vote count no \
                 more. Started again it joins anew.
@@ -146,7 +146,7 @@ struct ClusterCommand: AsyncParsableCommand {
     struct RemoveCoordinator: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove-coordinator", abstract: "Remove a coordinator while the cluster runs.",
-            discussion: "Most of the others must answer. Stop it afterwards, and delete its .coordinator file.")
+            discussion: "A majority of the others must respond. Stop it afterwards, and delete its .coordinator file.")
 
         @OptionGroup var options: CoordinatorOptions
 
@@ -155,7 +155,7 @@ struct ClusterCommand: AsyncParsableCommand {
 
     struct Checksums: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Have all members work out what their graphs come to, and compare it.",
+            abstract: "Compute graph checksums on all members, and compare them.",
             discussion: "Reads and writes go on. Exit code 1 when a member's graph differs from the others'.")
 
         @OptionGroup var cluster: ClusterOptions
@@ -236,9 +236,9 @@ struct ClusterCommand: AsyncParsableCommand {
     struct UpgradeCheck: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "upgrade-check",
-            abstract: "Say whether a running cluster can be brought to this program, and in which order.",
+            abstract: "Check a cluster before a rolling upgrade, and print the order of its steps.",
             discussion: """
-                To be asked with the new program. Changes nothing. Exit code 1 when something stands in the way.
+                Run it with the new program. Changes nothing. Exit code 1 when something stands in the way.
                 """)
 
         @OptionGroup var cluster: ClusterOptions

@@ -49,7 +49,7 @@ extension ServerCommand {
             abstract: "Run in the background.",
             discussion: """
                 Returns once the server listens, or says why it does not. Its process id stands beside the store, in a file that \
-                ends in .pid, and its output in the directory log there. Services of systemd do without this.
+                ends in .pid, and its output in the directory log there. A systemd service does not need this.
                 """)
 
         @OptionGroup var options: ConfigurationOptions
@@ -68,7 +68,7 @@ extension ServerCommand {
 
     struct Stop: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Stop the server that start has started, in order.",
+            abstract: "Gracefully shut down the server that start has started.",
             discussion: "A master hands over, and requests under way may finish.")
 
         @OptionGroup var options: ConfigurationOptions

@@ -16,7 +16,8 @@ struct ExportCommand: AsyncParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "A server, or members of a cluster, the first that answers being asked.", valueName: "host:port[,…]"))
+            "A server, or members of a cluster to try in turn; also as http:// or https:// URL.",
+            valueName: "host:port[,…]"))
     var server: String?
 
     @OptionGroup var trust: TrustOptions
@@ -38,7 +39,7 @@ struct ExportCommand: AsyncParsableCommand {
         help: ArgumentHelp("A file, or - for standard output; for csv a new or empty directory.", valueName: "PATH"))
     var to: String
 
-    @Flag(help: "Pack the files with gzip.")
+    @Flag(help: "Compress the files with gzip.")
     var gzip = false
 
     @Option(name: .customLong("retry-for"), help: "Seconds to go on trying when no member answers.")

@@ -11,7 +11,7 @@ struct ImportCommand: AsyncParsableCommand {
         abstract: "Load CSV, JSON Lines or a Neo4j database into a new store, or update a running graph from files.",
         discussion: """
             The first row of a file names its columns: name:type for a property, :ID, :LABEL for nodes, :START_ID, \
-            :END_ID, :TYPE for relationships. Several files with the same columns go with commas between; only the \
+            :END_ID, :TYPE for relationships. Several files with the same columns go separated by commas; only the \
             first has a header, and may be nothing else. Files may be gzip. Rows that cannot be taken are reported with \
             file and line. Memory stays below a limit; what does not fit goes to temporary files in the directory.
 
@@ -39,7 +39,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Bring the graph of this server, or of a cluster by some of its members, up to date.",
+            "Update the graph of this server, or of a cluster by some of its members; also as http:// or https:// URL.",
             valueName: "host:port[,…]"))
     var upsert: String?
 
@@ -103,7 +103,8 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(help: "Character around fields that hold separators or line ends; NONE for none.")
     var quote = "\""
 
-    @Option(help: "Encoding of files that are not UTF-8 and have no mark, as windows-1252, latin-1 or utf-16.")
+    @Option(
+        help: "Encoding of files that are not UTF-8 and have no byte order mark, as windows-1252, latin-1 or utf-16.")
     var encoding: String?
 
     @Option(
@@ -116,7 +117,7 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("null-values"),
         help: ArgumentHelp(
-            "Texts that stand for no value in columns of any type. (default: NULL, n/a and the like, where no text is expected)",
+            "Strings that mean null in columns of any type. (default: NULL, n/a and the like, where no text is expected)",
             valueName: "TEXT[,TEXT…]"))
     var nullValues: String?
 

@@ -8,7 +8,7 @@ internal import ServerRuntime
 /// `martlet restore`: a backup to where a server has its store.
 struct RestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "restore", abstract: "Put a backup in the place of a database that does not run.",
+        commandName: "restore", abstract: "Restore a backup to a stopped database, also to a point in time.",
         discussion: """
             Copies the backup, verifies every checksum, walks the whole graph, and only then gives the copy its place; \
             the backup stays as it is. Of a directory with generations (martlet backup --keep) the latest is taken, with the log that \

@@ -59,7 +59,7 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct Health: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Ask the server of a configuration whether it is well.",
+            abstract: "Check whether the configured server is healthy.",
             discussion: """
                 For supervisors and containers: exit code 0 when it is, also while it waits for a master or copies a store; \
                 1 when it is not or does not answer.

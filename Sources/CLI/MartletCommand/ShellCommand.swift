@@ -29,7 +29,7 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(name: .shortAndLong, help: "Lists of processes show it: prefer NEO4J_PASSWORD, or the prompt.")
     var password: String?
 
-    @Option(name: .customLong("tls-ca"), help: "File with the authority of the server's certificate.")
+    @Option(name: .customLong("tls-ca"), help: "Use TLS, and trust the CA certificates in this PEM file.")
     var authority: String?
 
     enum Encryption: String, CaseIterable, ExpressibleByArgument { case `true`, `false`, `default` }

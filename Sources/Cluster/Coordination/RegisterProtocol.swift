@@ -108,7 +108,7 @@ public struct RegisterReply: Sendable, Equatable {
         case 5: outcome = .changed(try ClusterRegister(&reader))
         case 6: outcome = .group(try reader.readAddresses())
         case 7: outcome = .notYet(try reader.readString())
-        default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no register answer")
+        default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no register response")
         }
     }
 }

@@ -169,7 +169,7 @@ enum EtcdAnswer {
 
     private static func revision(of answer: MapValue) throws(UnexpectedAnswer) -> Int64 {
         guard case .map(let header)? = answer["header"], let revision = number(header["revision"]) else {
-            throw UnexpectedAnswer(description: "an answer without a revision")
+            throw UnexpectedAnswer(description: "a response without a revision")
         }
         return revision
     }

@@ -46,7 +46,7 @@ extension EtcdRegister {
                 answerWrite(replaced, register, floor, now, &actions)
             }
         } catch {
-            failed("an answer that etcd 3.4 or later would not give: \(error)", now, &actions)
+            failed("a response that etcd 3.4 or later would not give: \(error)", now, &actions)
         }
     }
 

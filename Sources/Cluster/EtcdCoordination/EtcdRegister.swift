@@ -159,7 +159,7 @@ public struct EtcdRegister: Sendable {
         switch event {
         case .tick:
             if let question, now >= question.deadline {
-                failed("no answer in time", now, &actions)
+                failed("no response in time", now, &actions)
             }
             if let deadline = watch?.deadline, now >= deadline { endWatch(now, &actions) }
         case .asked(let request, let client):

@@ -217,7 +217,7 @@ extension ReplicationMessage {
         case .appendReply:
             let number: UInt8 = try reader.read()
             guard let status = AppendReply.Status(rawValue: number) else {
-                throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no status of an answer")
+                throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no status of a response")
             }
             return .appendReply(
                 AppendReply(

@@ -165,7 +165,7 @@ final class BackupConnection: Sendable {
             return "the name cannot be resolved"
         case let error as IOError where error.errnoCode == 111:
             return "connection refused; is the server up and its backup service on (online_backup_enabled=true)?"
-        case ChannelError.connectTimeout: return "no answer within \(timeout.rawValue) ms"
+        case ChannelError.connectTimeout: return "no response within \(timeout.rawValue) ms"
         default: return Transport.describe(networkError: error)
         }
     }
@@ -206,7 +206,7 @@ private final class QueueHandler: ChannelInboundHandler {
     private var advice: String {
         hasAnswered
             ? ""
-            : ". If its clients log on, name its secret with --secret-file; with ha.tls=true, name --tls-ca, --tls-certificate and --tls-key"
+            : ". If its clients log in, name its secret with --secret-file; with ha.tls=true, name --tls-ca, --tls-certificate and --tls-key"
     }
 
     init(peer: HostPort, report: @escaping @Sendable (Event) -> Bool) {

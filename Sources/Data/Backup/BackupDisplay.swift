@@ -111,7 +111,7 @@ extension BackupTool.Summary {
     /// Where members packed what they sent.
     private var transferred: String {
         transferredByteCount < byteCount
-            ? ", packed in \(BackupDisplay.bytes(Double(transferredByteCount))) on the way" : ""
+            ? ", compressed to \(BackupDisplay.bytes(Double(transferredByteCount))) on the way" : ""
     }
 
     /// The summary for people, several lines.

@@ -76,7 +76,7 @@ extension BackupAnswer {
             var reader = ByteReader(bytes)
             let number: UInt8 = try reader.read()
             guard let tag = Tag(rawValue: number) else {
-                throw MalformedBytes(offset: 0, detail: "\(number) is no kind of answer")
+                throw MalformedBytes(offset: 0, detail: "\(number) is no kind of response")
             }
             switch tag {
             case .refusal:
@@ -114,17 +114,17 @@ extension BackupAnswer {
                 for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { values.append(try reader.read()) }
                 self = .fingerprints(values)
             case .packed:
-                if isUnpacked { throw MalformedBytes(offset: 0, detail: "an answer that is packed twice") }
+                if isUnpacked { throw MalformedBytes(offset: 0, detail: "a response that is compressed twice") }
                 self = try BackupAnswer(decoding: try Self.unpack(&reader), isUnpacked: true)
             }
             guard reader.isAtEnd else {
                 throw MalformedBytes(
-                    offset: reader.offset, detail: "\(reader.remainingByteCount) bytes after the answer")
+                    offset: reader.offset, detail: "\(reader.remainingByteCount) bytes after the response")
             }
         } catch let error as GraphError {
             throw error
         } catch {
-            throw GraphError(.network, "an answer cannot be read: \(error)")
+            throw GraphError(.network, "a response cannot be read: \(error)")
         }
     }
 

@@ -18,7 +18,7 @@ extension BackupAnswer {
         let start = reader.offset
         let byteCount = Int(try reader.read() as UInt32)
         guard byteCount <= BackupProtocol.packedByteCountMaximum else {
-            throw MalformedBytes(offset: start, detail: "a packed answer of \(byteCount) bytes")
+            throw MalformedBytes(offset: start, detail: "a compressed response of \(byteCount) bytes")
         }
         let packed = Array(try reader.readRaw(reader.remainingByteCount))
         let inflater = Inflater()
@@ -32,7 +32,7 @@ extension BackupAnswer {
             switch outcome {
             case .bytes(0):
                 throw MalformedBytes(
-                    offset: start, detail: "a packed answer ends after \(filled) of \(byteCount) bytes")
+                    offset: start, detail: "a compressed response ends after \(filled) of \(byteCount) bytes")
             case .bytes(let count): filled += count
             case .failure(let what): throw MalformedBytes(offset: start, detail: what)
             }
@@ -41,7 +41,7 @@ extension BackupAnswer {
         var rest: [UInt8] = [0]
         guard case .bytes(0) = rest.withUnsafeMutableBytes({ inflater.inflate(into: $0) }), inflater.isBetweenMembers
         else {
-            throw MalformedBytes(offset: start, detail: "a packed answer does not end after \(byteCount) bytes")
+            throw MalformedBytes(offset: start, detail: "a compressed response does not end after \(byteCount) bytes")
         }
         return payload
     }

@@ -128,7 +128,7 @@ package struct LogFollower {
             let latest = try generations().last, latest.transactionID > last
         else { throw refusal }
         note(
-            "the members no longer have what follows \(last): no moment between that and \(latest.transactionID) can be restored"
+            "the members no longer have what follows \(last): no point in time between that and \(latest.transactionID) can be restored"
         )
         try archive.begin(after: latest, of: storeID)
     }

@@ -59,7 +59,8 @@ struct RestorePlan: Sendable {
         let generations = try BackupGeneration.listings(path, fileSystem)
         guard let oldest = generations.first?.listing.position.transactionID else {
             throw GraphError(
-                .configuration, "\(path) holds no generations: a moment needs backups with --keep, and --follow")
+                .configuration,
+                "\(path) holds no generations: a point-in-time restore needs backups with --keep, and --follow")
         }
         let last =
             switch moment {

@@ -73,7 +73,8 @@ public struct RestoreTool: Sendable {
         target = trimmed(options.target)
         let isPipe = options.source == OffsiteOptions.pipe
         guard !isPipe || options.moment == nil else {
-            throw GraphError(.configuration, "a pipe brings one backup: a moment needs generations and their log")
+            throw GraphError(
+                .configuration, "a pipe brings one backup: a point-in-time restore needs generations and their log")
         }
         plan = isPipe ? nil : try RestorePlan(trimmed(options.source), to: options.moment, options.offsite, fileSystem)
         guard target != source, !target.hasPrefix(source + "/") else {

@@ -60,7 +60,9 @@ package struct BigEndianReader {
 }
 
 func text(utf8 bytes: some Sequence<UInt8>) throws(MalformedBytes) -> String {
-    guard let text = String(validating: bytes, as: UTF8.self) else { throw MalformedBytes("a text is not valid UTF-8") }
+    guard let text = String(validating: bytes, as: UTF8.self) else {
+        throw MalformedBytes("a string is not valid UTF-8")
+    }
     return text
 }
 

@@ -102,7 +102,7 @@ enum Dump {
         deinit { ZSTD_freeDStream(context) }
 
         func next() throws(GraphError) -> [UInt8]? {
-            guard let context else { throw GraphError(.general, "there is no memory to unpack \(path)") }
+            guard let context else { throw GraphError(.general, "there is no memory to decompress \(path)") }
             if input.isEmpty { input = try packed()[...] }
             if input.isEmpty, isBetweenFrames { return nil }
             var output = [UInt8](repeating: 0, count: pieceByteCount)

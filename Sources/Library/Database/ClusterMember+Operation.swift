@@ -51,7 +51,7 @@ extension ClusterMember {
         if before.hasLostLease {
             throw GraphError(
                 .invalidRequest,
-                "this member is master, and takes no writes while it hears too few others. It goes on without those that are gone once most coordinators answer"
+                "this member is master, and takes no writes while it hears too few others. It goes on without those that are gone once a majority of the coordinators responds"
             )
         }
         if let master = before.master {

@@ -135,7 +135,7 @@ package final class S3Client: Sendable {
     func document(_ request: S3Request, _ root: String) throws(FileError) -> XMLTree {
         let body = try send(request).body
         guard let document = try? XMLTree(utf8: body), document.name.hasPrefix(root) else {
-            throw failure(.other, request, "the answer is not that of an S3 server")
+            throw failure(.other, request, "the response is not that of an S3 server")
         }
         return document
     }

@@ -155,7 +155,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         if context.channel.isWritable { unreadAnswerByteCount = 0 }
         unreadAnswerByteCount += session.producedByteCount
         guard unreadAnswerByteCount <= Self.unreadAnswerByteCountMaximum else {
-            return fail(context, TLSError(.broken, "the peer asks for answers and does not read them"))
+            return fail(context, TLSError(.broken, "the peer asks for responses and does not read them"))
         }
         sendProduced(context)
     }

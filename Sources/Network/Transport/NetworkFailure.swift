@@ -10,7 +10,7 @@ package func describe(networkError error: any Error) -> String {
         return error.connectionErrors.first.map { describe(networkError: $0.error) } ?? "the name cannot be resolved"
     case let error as IOError: return String(cString: strerror(error.errnoCode)).lowercased()
     case let error as FileError: return error.detail
-    case ChannelError.connectTimeout(let time): return "no answer within \(time.nanoseconds / 1_000_000) ms"
+    case ChannelError.connectTimeout(let time): return "no response within \(time.nanoseconds / 1_000_000) ms"
     case is SocketAddressError, is SocketAddressError.UnknownHost: return "the name cannot be resolved"
     default: return "\(error)"
     }

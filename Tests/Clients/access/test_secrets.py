@@ -74,7 +74,7 @@ def test_a_token_ends_on_open_connections(server):
         transaction = driver.session().begin_transaction()
         assert kept.rows("RETURN 1") == [[1]]
         until("the token has ended", lambda: kept.cypher("RETURN 1")[0] == 401, seconds=10)
-        with pytest.raises(neo4j.exceptions.Neo4jError, match="log on again"):
+        with pytest.raises(neo4j.exceptions.Neo4jError, match="log in again"):
             transaction.run("RETURN 1")
 
 

@@ -158,7 +158,7 @@ def test_named_servers_are_asked(loader, sites, site):
     for path in ["people", "moved?people", "moved?/people", f"moved?{sites['secure'].url}/people"]:
         assert loader.run(READ, address=f"{url}/{path}").values() == ROWS
     assert loader.run(f"LOAD CSV FROM '{url}/long' AS row RETURN count(*)").value() == [300_000]
-    assert refusal(loader, f"{url}/missing?signature=x").startswith(f"{url}/missing is not loaded: the answer was 404")
+    assert refusal(loader, f"{url}/missing?signature=x").startswith(f"{url}/missing is not loaded: the response status was 404")
     assert "redirections" in refusal(loader, f"{url}/moved")
     assert "is not loaded" in refusal(loader, f"{url}/cut")
 

@@ -50,7 +50,7 @@ import Testing
     @Test func theLineNamesWhoDiffersAndWhoIsSilent() {
         #expect(
             Self.comparison([5, 5, 0]).summary
-                == "the graphs of members 1, 2 are equal at tx 9: checksum 0000000000000005; no answer from 3")
+                == "the graphs of members 1, 2 are equal at tx 9: checksum 0000000000000005; no response from 3")
         #expect(
             Self.comparison([5, 6, 5]).summary
                 == "GRAPHS DIFFER at tx 9: member 2 has checksum 0000000000000006, the others 0000000000000005")

@@ -123,7 +123,7 @@ import Testing
         let outcome = try Self.load(disk, nodes: [.init(path: "in/n.csv")], relationships: [.init(path: "in/r.csv")])
         #expect(
             outcome.bad == [
-                "in/n.csv:10: there is text behind a closing quote",
+                "in/n.csv:10: there is text after a closing quote",
                 "in/n.csv:12: the closing quote is missing",
                 "in/n.csv:3: column \"age\": \"x\" is no integer", "in/n.csv:5: the :ID field is empty",
                 "in/n.csv:6: id \"1\" occurs twice", "in/n.csv:7: column \"day\": \"2023-02-29\" is no date",

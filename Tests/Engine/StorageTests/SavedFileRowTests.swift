@@ -18,7 +18,7 @@ import Testing
         #expect(outcome.statistics.nodeCount == 4999 && outcome.statistics.relationshipCount == 3)
         #expect(
             outcome.bad == [
-                "in/n.csv:2: the closing quote is missing", "in/r.csv:2: there is text behind a closing quote",
+                "in/n.csv:2: the closing quote is missing", "in/r.csv:2: there is text after a closing quote",
             ])
     }
 

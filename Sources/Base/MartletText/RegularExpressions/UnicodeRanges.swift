@@ -68,7 +68,7 @@ enum UnicodeRanges {
         linearb/linb: 10000-1000B 1000D-10026 10028-1003A 1003C-1003D 1003F-1004D 10050-1005D 10080-100FA; lisu/lisu:
         A4D0-A4FF 11FB0; lycian/lyci: 10280-1029C; lydian/lydi: 10920-10939 1093F; mahajani/mahj: 11150-11176;
         makasar/maka: 11EE0-11EF8; mandaic/mand: 840-85B 85E; manichaean/mani: 10AC0-10AE6 10AEB-10AF6; marchen/marc:
-        11C70-11C8F 11C92-11CA7 11CA9-11CB6; medefaidrin/medf: 16E40-16E9A; mendekikakui/mend: 1E800-1E8C4 1E8C7-1E8D6;
+        11C70-11C8F 11C92-11CA7 11CA9-11CB6; medefaidrin/medf: 16E40-16E9A; mendekikakui/fix: 1E800-1E8C4 1E8C7-1E8D6;
         meroiticcursive/merc: 109A0-109B7 109BC-109CF 109D2-109FF; meroitichieroglyphs/mero: 10980-1099F;
         malayalam/mlym: D00-D0C D0E-D10 D12-D44 D46-D48 D4A-D4F D54-D63 D66-D7F; modi/modi: 11600-11644 11650-11659;
         mongolian/mong: 1800-1801 1804 1806-1819 1820-1878 1880-18AA 11660-1166C; mro/mroo: 16A40-16A5E 16A60-16A69

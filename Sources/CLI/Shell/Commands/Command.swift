@@ -75,7 +75,7 @@ struct Words {
         }
         let expected = command.arguments.split(separator: " ")
         guard expected.count(where: { !$0.hasPrefix("[") })...expected.count ~= arguments.count else {
-            throw ClientError("usage: \(command.usage); put quotes around a text with spaces")
+            throw ClientError("usage: \(command.usage); put quotes around a string with spaces")
         }
     }
 

@@ -22,7 +22,7 @@ extension Command {
                 "-b, --brief": "count the relationships of each type", "-s, --sort": "sort relationships by type",
                 "-m, --max COUNT": "at most so many of each type", "-a, --absolute": "any node, as without it",
                 "-f, --filter FILTER": "regular expressions, as in na.*:Ada,KNOWS:out",
-                "-i, --ignore-case": "in the filter", "-l, --loose": "the filter may fit a part of a text",
+                "-i, --ignore-case": "in the filter", "-l, --loose": "the filter may fit a part of a string",
             ]
         ) { try $0.list($0.find(node: $1[0]), $1) },
         Command(
@@ -31,7 +31,7 @@ extension Command {
                 "-o, --order ORDER": "depth (the default) or breadth", "-d, --depth COUNT": "at most so many hops",
                 "-r, --relationships FILTER": "types and directions, as in KNOWS:both,HAS_.*:in",
                 "-f, --filter FILTER": "properties of the nodes to show", "-i, --ignore-case": "in the filters",
-                "-l, --loose": "the filters may fit a part of a text",
+                "-l, --loose": "the filters may fit a part of a string",
                 "-c, --command LINE": "run it for each; $n is the id",
             ]
         ) { try $0.traverse($1) },

@@ -46,7 +46,7 @@ package enum ChecksumTool {
                 if member["failed"] == .boolean(true) {
                     "FAILED: its store is damaged, or was replaced or reopened; see its log, and compare again"
                 } else if member["checksum"] == .null {
-                    "no answer"
+                    "no response"
                 } else {
                     member["differs"] == .boolean(true) ? "DIFFERS" : "equal"
                 }

@@ -200,7 +200,7 @@ package enum ClusterTool {
             client, MemberDiscovery(client: client).seed().address, (isAdded ? "add" : "remove") + "-coordinator",
             body: body.text)
         guard case .list(let all)? = member(try? JSONParser.parse(Array(answer.utf8)), "coordinators") else {
-            throw GraphError(.network, "the member's answer names no coordinators: \(answer)")
+            throw GraphError(.network, "the member's response names no coordinators: \(answer)")
         }
         return all.elements.map(text).joined(separator: ",")
     }

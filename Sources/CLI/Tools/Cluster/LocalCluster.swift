@@ -271,7 +271,7 @@ package struct LocalCluster: Sendable {
                 default_backend members
             frontend reads
                 bind 127.0.0.1:\(readPort)
-                # A request without an answer is sent again (retry-on): with an id a write is carried out once all the same.
+                # A request without a response is sent again (retry-on): with an id a write is carried out once all the same.
                 http-request set-header X-Request-Id %[uuid()] unless { req.hdr(X-Request-Id) -m found }
                 use_backend slaves if { nbsrv(slaves) ge 1 }
                 default_backend members

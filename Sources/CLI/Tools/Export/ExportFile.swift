@@ -38,7 +38,7 @@ final class ExportFile {
         if let deflater {
             var packed: [UInt8] = []
             guard bytes.withUnsafeBytes({ deflater.deflate($0, end, into: &packed) }) else {
-                throw GraphError(.general, "there is no memory to pack \(path)")
+                throw GraphError(.general, "there is no memory to compress \(path)")
             }
             bytes = packed
         }

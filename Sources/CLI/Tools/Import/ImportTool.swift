@@ -124,7 +124,7 @@ package enum ImportTool {
             guard !paths.contains("") else {
                 throw GraphError(
                     .configuration,
-                    "\(option) \(text): expected FILE, or NAME=FILE, or several files with commas between")
+                    "\(option) \(text): expected FILE, or NAME=FILE, or several files separated by commas")
             }
             return BulkImporter.Input(paths: paths.flatMap(expandFilePattern))
         }
@@ -133,7 +133,7 @@ package enum ImportTool {
             String.init)
         guard !paths.contains(""), !names.contains("") else {
             throw GraphError(
-                .configuration, "\(option) \(text): expected FILE, or NAME=FILE, or several files with commas between")
+                .configuration, "\(option) \(text): expected FILE, or NAME=FILE, or several files separated by commas")
         }
         return BulkImporter.Input(paths: paths.flatMap(expandFilePattern), names: names)
     }

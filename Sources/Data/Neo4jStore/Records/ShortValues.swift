@@ -74,7 +74,7 @@ struct PropertyWords {
     mutating func shortString() throws(MalformedBytes) -> Value {
         let (encoding, count) = (Int(first[28, 32]), Int(first[33, 38]))
         guard encoding < Self.alphabets.count else {
-            throw MalformedBytes("a text has the unknown encoding \(encoding)")
+            throw MalformedBytes("a string has the unknown encoding \(encoding)")
         }
         let alphabet = Self.alphabets[encoding]
         let width = alphabet.count.trailingZeroBitCount

@@ -72,7 +72,7 @@ struct Recovery {
                 isClean = true
             }
         }
-        return isClean ? nil : "its log goes on behind the last checkpoint"
+        return isClean ? nil : "its log continues after the last checkpoint"
     }
 
     /// The offset behind the last byte that is not zero.

@@ -99,7 +99,8 @@ enum Literals {
             let low = try hex(4)
             guard (0xDC00..<0xE000).contains(low) else {
                 throw .syntax(
-                    "\\u\(String(code, radix: 16)) needs the second half of a pair behind it", at: index - 6, in: source
+                    "\\u\(String(code, radix: 16)) needs the second half of a surrogate pair after it", at: index - 6,
+                    in: source
                 )
             }
             code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00)

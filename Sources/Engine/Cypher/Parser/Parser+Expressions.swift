@@ -193,7 +193,7 @@ extension Parser {
                     // On a deeper expression each level would be read twice, once to find out whether the property is
                     // missing.
                     guard missing == .byDialect || result.isVariable else {
-                        throw fail("? and ! stand behind a property of an identifier, like n.name?", at: offset)
+                        throw fail("? and ! follow a property of an identifier, like n.name?", at: offset)
                     }
                 }
                 result = try bounded(.property(result, key: key, missing: missing), at: offset)

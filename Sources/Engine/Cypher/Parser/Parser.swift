@@ -200,7 +200,7 @@ public struct Parser {
         case .start, .match, .filter, .with, .unwind:
             throw fail("a query that only reads must end with RETURN", at: current.start)
         case .call(let call) where call.loadsCSV:
-            throw fail("LOAD CSV needs a clause behind it that takes its rows", at: current.start)
+            throw fail("LOAD CSV needs a clause after it that takes its rows", at: current.start)
         default: break
         }
     }

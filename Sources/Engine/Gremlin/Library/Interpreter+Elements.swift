@@ -165,7 +165,7 @@ extension Interpreter {
     func relationshipType(_ item: Item) throws(GraphError) -> String {
         switch item {
         case .string(let name), .object(.relationshipType(let name)): return name
-        default: throw fail("the label of an edge must be a text, not \(item.kindName)")
+        default: throw fail("the label of an edge must be a string, not \(item.kindName)")
         }
     }
 
@@ -211,7 +211,7 @@ extension Interpreter {
 
     private func unknownType(_ item: Item) -> GraphError {
         fail(
-            "Unknown property type on: \(item.kindName); a property holds a boolean, a number, a text, or a list of one kind of these"
+            "Unknown property type on: \(item.kindName); a property holds a boolean, a number, a string, or a list of one kind of these"
         )
     }
 

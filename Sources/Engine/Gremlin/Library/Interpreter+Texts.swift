@@ -57,7 +57,7 @@ extension Interpreter {
         var last = unitCount
         if arguments.count > 1, case .integer(let number) = arguments[1] { last = number }
         guard first >= 0, first <= last, last <= unitCount else {
-            throw fail("a text of \(unitCount) characters has no part from \(first) to \(last)")
+            throw fail("a string of \(unitCount) characters has no part from \(first) to \(last)")
         }
         return .string(string.part(from: Int(first), length: Int(last - first), by: .utf16))
     }

@@ -59,7 +59,7 @@ extension Interpreter {
         case "copySplit": return try pipe.adding(.branches(try pipes(arguments, name), isFair: false))
         case "fairMerge", "exhaustMerge":
             guard let last = pipe.steps.last, case .branches(let pipes, _) = last.step else {
-                throw fail("\(name) must stand behind copySplit")
+                throw fail("\(name) must follow copySplit")
             }
             return try pipe.with(
                 pipe.steps.dropLast() + [
@@ -75,7 +75,7 @@ extension Interpreter {
         case "reverse": return try pipe.adding(.reverse)
         case "cap":
             guard let item = pipe.steps.last(where: { $0.step.sideEffect != nil })?.step.sideEffect else {
-                throw fail("cap must stand behind a step that gathers something: table, groupCount, aggregate, …")
+                throw fail("cap must follow a step that gathers something: table, groupCount, aggregate, …")
             }
             return try pipe.adding(.cap(item))
         default: return nil

@@ -32,7 +32,7 @@ extension Interpreter {
         case .multiply:
             if case .string(let text) = left, case .integer(let count) = right {
                 guard count >= 0, count <= Self.textByteCountMaximum / max(1, text.utf8.count) else {
-                    throw fail("a text cannot be repeated \(count) times")
+                    throw fail("a string cannot be repeated \(count) times")
                 }
                 return try limited(String(repeating: text, count: Int(count)))
             }
@@ -159,7 +159,7 @@ extension Interpreter {
     private func append(_ item: Item, to text: inout String, depth: Int) throws(GraphError) {
         try step()
         if depth > 32 || text.utf8.count > Self.textByteCountMaximum {
-            throw fail("a list or a map is too deep or too long to be made a text")
+            throw fail("a list or a map is too deep or too long to be made a string")
         }
         switch item {
         case .null: text += "null"

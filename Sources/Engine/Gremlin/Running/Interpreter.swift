@@ -71,7 +71,7 @@ final class Interpreter {
     /// A string as an item. Throws when it is too long.
     func limited(_ text: String) throws(GraphError) -> Item {
         if text.utf8.count > Self.textByteCountMaximum {
-            throw GraphError(.queryMemory, "the script makes a text of more than \(Self.textByteCountMaximum) bytes")
+            throw GraphError(.queryMemory, "the script makes a string of more than \(Self.textByteCountMaximum) bytes")
         }
         try step(text.utf8.count / 64)
         return .string(text)

@@ -136,7 +136,7 @@ private final class AccountChangeOperator: Operator {
     private func changeOwnPassword(from old: String, to new: String) throws(GraphError) {
         let name = frame.control.access.user
         guard let account = frame.transaction.accounts[name] else {
-            throw GraphError(.argumentError, "nobody is logged on whose password could be changed: use ALTER USER")
+            throw GraphError(.argumentError, "nobody is logged in whose password could be changed: use ALTER USER")
         }
         guard try passwords.matches(old, account.password) else {
             throw GraphError(

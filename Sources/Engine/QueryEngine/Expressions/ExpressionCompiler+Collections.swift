@@ -43,7 +43,7 @@ extension ExpressionCompiler {
         case .list(let list): return list.elements
         case .path(let path): return path.elements
         case let other:
-            throw GraphError(.typeError, "a list is expected behind IN, not a value of type \(other.kindName)")
+            throw GraphError(.typeError, "a list is expected after IN, not a value of type \(other.kindName)")
         }
     }
 

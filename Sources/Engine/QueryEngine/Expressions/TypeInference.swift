@@ -93,7 +93,7 @@ extension ExpressionCompiler {
             for bound in [from, to] { if let bound { try require(bound, .integer, "[..] takes whole numbers") } }
         case .in(_, let list): try require(list, [.list], "IN needs a list on its right")
         case .listComprehension(_, let list, _, _), .quantifier(_, _, let list, _), .reduce(_, _, _, let list, _):
-            try require(list, [.list, .path], "a list is expected behind IN")
+            try require(list, [.list, .path], "a list is expected after IN")
         default: break
         }
     }

@@ -151,7 +151,7 @@ extension Procedure {
             "dbms.security.showUsers", gives: AccountTables.userFields, mode: .dbms, needs: .manageUsers, "All users."
         ) { frame, _ in AccountTables.users(frame) },
         Procedure(
-            "dbms.security.showCurrentUser", gives: AccountTables.userFields, mode: .dbms, "Who has logged on."
+            "dbms.security.showCurrentUser", gives: AccountTables.userFields, mode: .dbms, "Who has logged in."
         ) { frame, _ in AccountTables.currentUser(frame) },
         Procedure(
             "dbms.security.showRoles", [Parameter("onlyPopulated", .boolean)], gives: AccountTables.roleFields,

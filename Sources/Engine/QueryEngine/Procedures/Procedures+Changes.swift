@@ -13,7 +13,7 @@ extension QueryOrigin: TransactionAuthor {}
 extension Procedure {
     /// Change data capture, with Neo4j's names and columns.
     static let changeProcedures = [
-        Procedure("db.cdc.current", gives: ["id": .string], "The id behind the last change that this transaction sees.")
+        Procedure("db.cdc.current", gives: ["id": .string], "The id after the last change that this transaction sees.")
         {
             frame, _ throws(GraphError) in [[.string(try frame.transaction.currentChange().description)]]
         },
@@ -24,7 +24,7 @@ extension Procedure {
             "db.cdc.query",
             [Parameter("from", .string, byDefault: .string("")), Parameter("selectors", .maps, byDefault: .list([]))],
             Field.list(["id": .string, "txId": .integer, "seq": .integer, "metadata": .map, "event": .map]), .read,
-            needs: .operate, "The changes behind an id that fit one of the selectors.", .stream(readChanges)),
+            needs: .operate, "The changes after an id that fit one of the selectors.", .stream(readChanges)),
         Procedure(
             "martlet.setCaptureMode", [Parameter("database", .string), Parameter("mode", .string)], gives: [:],
             mode: .schema, needs: .operate, "Does what ALTER DATABASE … SET OPTION txLogEnrichment does."

@@ -11,7 +11,7 @@ extension Procedure {
         },
         Procedure(
             "dbms.showCurrentUser", gives: ["username": .string, "roles": .strings, "flags": .strings], mode: .dbms,
-            "Who has logged on."
+            "Who has logged in."
         ) { frame, _ in
             let name = frame.control.origin?.user ?? ""
             let roles = frame.transaction.accounts[name]?.roles.sorted().map(\.name) ?? []
@@ -37,7 +37,7 @@ extension Procedure {
                 "name": .string, "description": .string, "value": .string, "dynamic": .boolean,
                 "defaultValue": .string, "startupValue": .string, "explicitlySet": .boolean, "validValues": .string,
             ], mode: .dbms, needs: .operate,
-            "The configuration keys whose names have a text in them. SHOW SETTINGS gives the same."
+            "The configuration keys whose names have a string in them. SHOW SETTINGS gives the same."
         ) { frame, arguments throws(GraphError) in
             let text = try arguments.string(0).lowercased()
             let settings = frame.control.surroundings?.settings ?? []
@@ -82,6 +82,6 @@ extension Procedure {
         ("browser.post_connect_cmd", "", "What Neo4j Browser runs at login"),
         ("browser.retain_connection_credentials", "true", "Whether Neo4j Browser keeps a password"),
         ("client.allow_telemetry", "false", "Whether clients may send figures about their use"),
-        ("dbms.security.auth_enabled", "false", "Whether clients must log on with a password"),
+        ("dbms.security.auth_enabled", "false", "Whether clients must log in with a password"),
     ]
 }

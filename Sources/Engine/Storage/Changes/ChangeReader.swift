@@ -78,13 +78,13 @@ package struct ChangeReader: Sendable {
             ? "capturing was off until \(start)"
             : "the log here begins with \(store.firstAvailable) (martlet.cdc.keep_time, martlet.cdc.keep_size)"
         return GraphError(
-            .invalidChangeID, "the changes behind \(position.transactionID) are gone: \(cause). \(Self.remedy)")
+            .invalidChangeID, "the changes after \(position.transactionID) are gone: \(cause). \(Self.remedy)")
     }
 
     private var otherHistory: GraphError {
         GraphError(
             .invalidChangeID,
-            "\(position.transactionID) of this id is not in the database's history, which may have been restored to an earlier moment. \(Self.remedy)"
+            "\(position.transactionID) of this id is not in the database's history, which may have been restored to an earlier point in time. \(Self.remedy)"
         )
     }
 

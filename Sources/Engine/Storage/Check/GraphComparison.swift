@@ -58,8 +58,8 @@ public struct GraphComparison: Sendable, Equatable {
     public var summary: String {
         func list(_ members: [MemberID]) -> String { members.map { "\($0.rawValue)" }.joined(separator: ", ") }
         let position = "at tx \(position.transactionID.rawValue)"
-        let unheard = missing.isEmpty ? "" : "; no answer from \(list(missing))"
-        guard let agreed else { return "no member said what its graph comes to \(position)\(unheard)" }
+        let unheard = missing.isEmpty ? "" : "; no response from \(list(missing))"
+        guard let agreed else { return "no member reported a graph checksum \(position)\(unheard)" }
         let time = duration.map { ", in \($0)" } ?? ""
         if differing.isEmpty {
             return

@@ -270,7 +270,7 @@ struct CSVTokenizer {
                     problem =
                         problem
                         ?? Problem(
-                            what: "there is text behind a closing quote", isOpen: false, opening: fieldStart,
+                            what: "there is text after a closing quote", isOpen: false, opening: fieldStart,
                             lineCount: linesBefore)
                 }
             } else {

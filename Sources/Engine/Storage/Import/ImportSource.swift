@@ -25,9 +25,9 @@ struct ImportSource {
     private static let otherFormats: [[UInt8]: String] = [
         [0x50, 0x4B, 0x03, 0x04]: "a ZIP archive: unpack it; or, if it is a spreadsheet, save it as CSV",
         [0xD0, 0xCF, 0x11, 0xE0]: "an Office document: save it as CSV",
-        [0x28, 0xB5, 0x2F, 0xFD]: "compressed with zstd: unpack it, or use gzip",
-        [0xFD, 0x37, 0x7A, 0x58]: "compressed with xz: unpack it, or use gzip",
-        [0x42, 0x5A, 0x68, 0x39]: "compressed with bzip2: unpack it, or use gzip",
+        [0x28, 0xB5, 0x2F, 0xFD]: "compressed with zstd: decompress it, or use gzip",
+        [0xFD, 0x37, 0x7A, 0x58]: "compressed with xz: decompress it, or use gzip",
+        [0x42, 0x5A, 0x68, 0x39]: "compressed with bzip2: decompress it, or use gzip",
         [0x37, 0x7A, 0xBC, 0xAF]: "a 7z archive: unpack it",
     ]
 

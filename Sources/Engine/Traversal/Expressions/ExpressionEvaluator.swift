@@ -21,7 +21,7 @@ struct ExpressionEvaluator {
     mutating func made(_ text: String?, _ part: Int) throws(GraphError) -> ExpressionValue {
         byteCountLeft -= text?.utf8.count ?? .max / 2
         guard let text, byteCountLeft >= 0 else {
-            throw failure(part, .argumentError, "the texts that the expression makes are too long")
+            throw failure(part, .argumentError, "the strings that the expression makes are too long")
         }
         return .string(text)
     }

@@ -75,7 +75,7 @@ extension BoltConnection {
 
     private static let loginHasEnded = GraphError(
         .authorizationExpired,
-        "this user was suspended or dropped, has another password now, or the token has ended: log on again")
+        "this user was suspended or dropped, has another password now, or the token has ended: log in again")
 
     /// The same origin, with what the client may do now.
     func current(_ origin: QueryOrigin) -> QueryOrigin {

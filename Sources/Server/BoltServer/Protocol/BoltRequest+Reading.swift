@@ -149,7 +149,7 @@ private func databaseName(_ name: String?) -> String? { name == "" ? nil : name 
 /// Everybody works with the rights of the account that has logged on.
 private func refuseImpersonation(_ fields: MapValue) throws(GraphError) {
     if let user = try fields.string("imp_user") {
-        throw GraphError(.forbidden, "there is no impersonation here: log on as user \"\(user)\"")
+        throw GraphError(.forbidden, "there is no impersonation here: log in as user \"\(user)\"")
     }
 }
 

@@ -249,7 +249,7 @@ extension BoltSession.State {
     fileprivate var description: String {
         switch self {
         case .greeting: "HELLO has not been said"
-        case .loggingOn: "nobody is logged on"
+        case .loggingOn: "nobody is logged in"
         case .ready: "nothing is open"
         case .streaming: "a query has rows left"
         case .transaction: "a transaction is open"

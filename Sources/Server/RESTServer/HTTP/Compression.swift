@@ -116,7 +116,7 @@ enum Compression {
     private static func unpack(_ body: [UInt8], _ maximum: Int) throws(GraphError) -> [UInt8] {
         // zlib counts in 32 bits.
         if body.count > Int(UInt32.max) {
-            throw GraphError(.bodyTooLarge, "a packed body of \(body.count) bytes is too long")
+            throw GraphError(.bodyTooLarge, "a compressed body of \(body.count) bytes is too long")
         }
         let inflater = Inflater()
         inflater.give(body, body.count)
@@ -128,7 +128,7 @@ enum Compression {
             case .failure(let what): throw GraphError(.invalidRequest, "the body is not gzip: \(what)")
             }
             if plain.count > maximum {
-                throw GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes once unpacked")
+                throw GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes once decompressed")
             }
         }
         if !inflater.isBetweenMembers { throw GraphError(.invalidRequest, "the body is not gzip: it ends too early") }

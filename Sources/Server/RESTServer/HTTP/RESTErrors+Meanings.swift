@@ -17,7 +17,7 @@ extension ErrorCode {
         (.transferCoding, "`Transfer-Encoding` is not `chunked`"),
         (.foreignOrigin, "A page of another server sent the request. See `martlet.http.allowed_origins`"),
         (.consoleIsOff, "`org.neo4j.server.manage.console_engines` does not name the console"),
-        (.notAcceptable, "The server has no answer of a type that `Accept` names"),
+        (.notAcceptable, "The server has no response of a type that `Accept` names"),
         (.notClustered, "The request concerns a cluster, and this server stands alone"),
         (.notImplemented, "The manual's feature does not exist here"),
         (.bodyTooLarge, "The request exceeds `org.neo4j.server.webserver.limit.body`, or a batch has too many jobs"),

@@ -85,7 +85,7 @@ struct MetricsPage: Sendable {
         let transactions = openTransactions.counts
         page.gauge("martlet_open_transactions", "Transactions that clients hold open", UInt64(transactions.open))
         page.counter(
-            "martlet_open_transactions_expired_total", "Open transactions rolled back since nobody came back for them",
+            "martlet_open_transactions_expired_total", "Open transactions rolled back after their idle timeout",
             UInt64(transactions.expired))
         guard let store = try? database.pipeline.readableStore() else { return }
         page.gauge("martlet_nodes", "Nodes", UInt64(store.nodeCount))
@@ -95,7 +95,7 @@ struct MetricsPage: Sendable {
         page.gauge(
             "martlet_checkpointed_transaction", "Last transaction in the store files",
             store.checkpointed.transactionID.rawValue)
-        page.counter("martlet_log_syncs_total", "Group syncs of the transaction log", store.logSyncCount)
+        page.counter("martlet_log_syncs_total", "Group commits: syncs of the transaction log", store.logSyncCount)
         let changes = store.keptChanges
         page.gauge("martlet_captured_change_bytes", "Log files that hold captured changes", changes?.byteCount ?? 0)
         page.gauge(
@@ -132,7 +132,8 @@ struct MetricsPage: Sendable {
                     "martlet_http_requests_total", "route=\"\(route.pattern)\",status=\"\(status)\"", counter.value)
             }
         }
-        page.head("martlet_http_request_seconds", "histogram", "Time from the request's head to the end of its answer")
+        page.head(
+            "martlet_http_request_seconds", "histogram", "Time from the request's head to the end of its response")
         for route in used {
             var sum: UInt64 = 0
             for (index, bucket) in route.buckets.enumerated() {

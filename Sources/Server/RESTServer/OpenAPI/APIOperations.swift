@@ -43,7 +43,7 @@ enum APIOperations {
         "GET /db/data/node/{id}/relationships/{direction}": APIOperation(
             "The relationships of a node", .json("Relationships")),
         "GET /db/data/node/{id}/relationships/{direction}/{types}": APIOperation(
-            "The relationships of a node with one of these types, which are parted by &", .json("Relationships")),
+            "The relationships of a node with one of these types, separated by &", .json("Relationships")),
         "GET /db/data/relationship/types": APIOperation("All types of relationships", .json("Strings")),
         "GET /db/data/relationship/{id}": APIOperation("A relationship", .json("Relationship")),
         "DELETE /db/data/relationship/{id}": APIOperation("Deletes a relationship", .empty()),
@@ -81,7 +81,7 @@ enum APIOperations {
             all["POST \(path)"] = APIOperation("Creates an index", body: "NewIndex", .json("Index", 201))
             all["GET \(path)/{name}"] = APIOperation("Searches an index", query: search, .json(many))
             all["POST \(path)/{name}"] = APIOperation(
-                "Adds an entry; with unique an entity comes to be if there is none with the entry, or 409 has the one there is",
+                "Adds an entry; with `unique` it creates the entity unless one has the entry; a 409 response holds the existing one",
                 query: [
                     APIOperation.Query("unique", "Without a value, as the older clients have it: get_or_create"),
                     APIOperation.Query(
@@ -139,8 +139,8 @@ enum APIOperations {
             "POST \(path)/paged/traverse/{returnType}": APIOperation(
                 "Begins a traversal whose results are taken page by page, and gives the first page",
                 query: [
-                    pages("pageSize", "How many results a page has, 50 unless it is said", 10_000),
-                    pages("leaseTime", "How long it waits for the next page, in seconds, 60 unless it is said", 3600),
+                    pages("pageSize", "How many results a page has, 50 by default", 10_000),
+                    pages("leaseTime", "How long it waits for the next page, in seconds, 60 by default", 3600),
                 ], body: "Traversal", needsBody: false, .json("List", 201)),
             "GET \(path)/paged/traverse/{returnType}/{token}": APIOperation(
                 "The next page of a traversal", .json("List")),
@@ -177,7 +177,7 @@ enum APIOperations {
             .json("Nodes")),
         "GET /db/data/node/{id}/degree/{direction}": APIOperation("How many relationships a node has", .json("Count")),
         "GET /db/data/node/{id}/degree/{direction}/{types}": APIOperation(
-            "How many relationships a node has of these types, which are parted by &", .json("Count")),
+            "How many relationships a node has of these types, separated by &", .json("Count")),
     ]
 
     private static let schema: [String: APIOperation] = {
@@ -219,10 +219,10 @@ enum APIOperations {
         all["GET /db/{name}/changes"] = APIOperation(
             "Captured changes as JSON Lines",
             query: [
-                APIOperation.Query("from", "The id behind which they begin, or earliest, or current (the default)"),
+                APIOperation.Query("from", "The id after which they begin, or earliest, or current (the default)"),
                 APIOperation.Query("selectors", "As for db.cdc.query, a JSON list"),
                 APIOperation.Query(
-                    "wait", "With false the answer ends behind the last change; otherwise it waits for more"),
+                    "wait", "With false the response ends after the last change; otherwise it waits for more"),
             ], .text(200, "application/x-ndjson"))
         all["POST /db/{name}/upsert"] = APIOperation(
             "Adds and updates entities by their keys, for martlet import --upsert, in whose own format the body is",
@@ -254,9 +254,9 @@ enum APIOperations {
             "What this server did over time",
             query: [
                 APIOperation.Query(
-                    "span", "The last hour, unless another one is said", schema: #"{"enum": ["hour", "day", "month"]}"#)
+                    "span", "The last hour, by default", schema: #"{"enum": ["hour", "day", "month"]}"#)
             ], .json("Object")),
-        "GET /health": APIOperation("Whether the process is well", .json("Object"), .json("Object", 503)),
+        "GET /health": APIOperation("Whether the process is healthy", .json("Object"), .json("Object", 503)),
         "GET /db/manage/server/ha/master": APIOperation(
             "Whether this is a master that takes writes", .text(200), .text(404)),
         "GET /db/manage/server/ha/slave": APIOperation(
@@ -279,7 +279,7 @@ enum APIOperations {
             .json("Object")),
         "POST /db/manage/server/ha/update": APIOperation("Fetches what the master has, now", .empty()),
         "GET /db/manage/server/ha/checksums": APIOperation(
-            "What the last comparison of the members' graphs came to",
+            "The result of the last comparison of graph checksums",
             query: [APIOperation.Query("wait", "With true, once it has ended or 10 s later")], .json("Object"),
             .json("Null")),
         "POST /db/manage/server/ha/checksums": APIOperation("Compares the members' graphs", .json("Object", 202)),

@@ -68,7 +68,7 @@ enum StatusFields {
         .object("graph_comparison", "The latest comparison of the members' graphs", comparison) {
             $0.status.graphComparison
         },
-        .flag("authentication", "Whether clients have to log on; otherwise whoever reaches a port may do everything") {
+        .flag("authentication", "Whether clients have to log in; otherwise whoever reaches a port may do everything") {
             $0.asksForLogin
         },
         .text("problem", "What an operator should look at, such as coordinators that do not answer") {
@@ -102,7 +102,7 @@ enum StatusFields {
         .text("address", "Its address in `ha.coordinators`") { $0.address },
         .flag("answers", "Whether it is connected and has answered in the last 2 s") { $0.answers },
         .flag("leader", "Whether it leads the others") { $0.isLeader },
-        .number("silence_ms", "Time since its last answer") { $0.silence?.rawValue },
+        .number("silence_ms", "Time since its last response") { $0.silence?.rawValue },
     ]
 
     static let position: [JSONField<Position>] = [

@@ -62,7 +62,7 @@ public enum Settings {
         parse: Parse.integer(0...65535))
     public static let certificate = OptionalSetting<String>(
         "org.neo4j.server.webserver.https.cert.location", allowed: "a path",
-        "Certificate for HTTPS in PEM, followed by those between it and its authority; absent: ssl/snakeoil.cert beside the store directory. Made at the start where neither it nor its key is there, and beside the store directory also where only the key is",
+        "Certificate for HTTPS in PEM, followed by its intermediate certificates; absent: ssl/snakeoil.cert beside the store directory. Made at the start where neither it nor its key is there, and beside the store directory also where only the key is",
         parse: Parse.text)
     public static let certificateKey = OptionalSetting<String>(
         "org.neo4j.server.webserver.https.key.location", allowed: "a path",
@@ -103,7 +103,7 @@ public enum Settings {
     public static let allowedOrigins = OptionalSetting<[String]>(
         "martlet.http.allowed_origins",
         allowed:
-            "origins with commas between, such as https://app.example.com:8443; null for pages without one; * for all",
+            "origins separated by commas, such as https://app.example.com:8443; null for pages without one; * for all",
         "Web pages of other servers that may send requests that change something; absent: none may", parse: Parse.names)
     public static let consoleEngines = Setting<[String]>(
         "org.neo4j.server.manage.console_engines", default: "gremlin,shell",
@@ -123,13 +123,13 @@ public enum Settings {
         parse: Parse.duration)
     public static let stopLimit = Setting<Milliseconds>(
         "martlet.shutdown.limit", default: "30s", allowed: "a duration",
-        "Longest time at shutdown that requests under way may take", parse: Parse.duration)
+        "How long a graceful shutdown waits for running requests", parse: Parse.duration)
     public static let logLevel = Setting<LogLevel>(
         "martlet.log.level", default: "info", allowed: "debug, info, warning or error",
         "Least severe events that are logged", parse: { LogLevel(rawValue: $0.lowercased()) })
     public static let logFile = OptionalSetting<String>(
         "martlet.log.file", allowed: "a path",
-        "File that the log goes to; absent: standard output. Earlier ones are called the same with .1, .2 behind it",
+        "File that the log goes to; absent: standard output. Rotated files end in .1, .2 and so on",
         parse: Parse.text)
     public static let logFormat = Setting<LogOutput.Format>(
         "martlet.log.format", default: "text", allowed: "text or json",
@@ -137,10 +137,10 @@ public enum Settings {
         parse: { LogOutput.Format(rawValue: $0.lowercased()) })
     public static let logByteCount = Setting<UInt64>(
         "martlet.log.rotate_size", default: "10M", allowed: "bytes, or with k, M, G; 0 for any",
-        "Length at which a new log file is begun, also that of requests", parse: Parse.byteCount)
+        "Size at which the log and the request log are rotated", parse: Parse.byteCount)
     public static let logPeriod = Setting<Milliseconds>(
         "martlet.log.rotate_interval", default: "0", allowed: "a duration; 0 is never",
-        "A new log file is begun so often", parse: Parse.duration)
+        "Interval at which the log is rotated", parse: Parse.duration)
     public static let logFileCount = Setting<Int>(
         "martlet.log.keep", default: "10", allowed: "0 to 10000", "Earlier log files that are kept",
         parse: Parse.integer(0...10_000))
@@ -152,11 +152,11 @@ public enum Settings {
         "File for these lines; absent: http.log in the directory log beside the store", parse: Parse.text)
     public static let requestLogFormat = Setting<RequestLogFormat>(
         "martlet.http.log.format", default: "common", allowed: "common or combined",
-        "combined also has the page that led to the request, and the client's program",
+        "combined also has the referrer and the user agent",
         parse: { RequestLogFormat(rawValue: $0.lowercased()) })
     public static let requestLogPeriod = Setting<Milliseconds>(
         "martlet.http.log.rotate_interval", default: "1h", allowed: "a duration; 0 is never",
-        "A new file for requests is begun so often", parse: Parse.duration)
+        "Interval at which the request log is rotated", parse: Parse.duration)
     public static let dumpsConfiguration = Setting<Bool>(
         "dump_configuration", default: "false", allowed: "true or false",
         "Whether the log has every setting at the start", parse: Parse.boolean)
@@ -165,7 +165,8 @@ public enum Settings {
         "Threads that run queries", parse: Parse.integer(0...1024))
     public static let queryParallelism = Setting<Int>(
         "martlet.query.parallelism", default: "0", allowed: "0 (all query threads) to 1024",
-        "Most threads that share one large query while they have nothing else to do", parse: Parse.integer(0...1024))
+        "Maximum number of threads that share one large query while they have nothing else to do",
+        parse: Parse.integer(0...1024))
     public static let queryNiceness = Setting<Int>(
         "martlet.query.niceness", default: "8", allowed: "0 to 19",
         "How much threads that run queries let heartbeats, status and the log go first when processors are short (nice)",
@@ -188,7 +189,7 @@ public enum Settings {
         parse: { DialectChoice($0) })
 
     public static let documentSources = OptionalSetting<[String]>(
-        "martlet.gremlin.document_sources", allowed: "host or host:port with commas between",
+        "martlet.gremlin.document_sources", allowed: "host or host:port separated by commas",
         "HTTP servers that a script's loadGraphML may load from; absent: it may load nothing", parse: Parse.names)
 
     public static let nodeAutoIndexing = OptionalSetting<Bool>(
@@ -196,14 +197,14 @@ public enum Settings {
         "Switches the automatic index of nodes on or off at every start; absent: it stays as it is in the database, off in a new one",
         parse: Parse.boolean)
     public static let nodeKeys = OptionalSetting<[String]>(
-        "node_keys_indexable", allowed: "property names with commas between",
+        "node_keys_indexable", allowed: "property names separated by commas",
         "Properties that the automatic index of nodes follows, beside those that were added at run time",
         parse: Parse.names)
     public static let relationshipAutoIndexing = OptionalSetting<Bool>(
         "relationship_auto_indexing", allowed: "true or false",
         "The same as node_auto_indexing for relationships", parse: Parse.boolean)
     public static let relationshipKeys = OptionalSetting<[String]>(
-        "relationship_keys_indexable", allowed: "property names with commas between",
+        "relationship_keys_indexable", allowed: "property names separated by commas",
         "The same as node_keys_indexable for relationships", parse: Parse.names)
 
     public static let readOnly = Setting<Bool>(
@@ -224,7 +225,7 @@ public enum Settings {
         "Recent changes held in memory before a checkpoint merges them into the store files", parse: Parse.byteCount)
     public static let logRotation = Setting<UInt64>(
         "logical_log_rotation_threshold", default: "64M", allowed: "bytes, or with k, M, G",
-        "Length at which a new transaction log file is begun", parse: Parse.byteCount)
+        "Size at which the transaction log (write-ahead log) is rotated", parse: Parse.byteCount)
     public static let logRetention = Setting<LogRetention>(
         "keep_logical_logs", default: "512M size", allowed: LogRetention.allowed,
         "Transaction log kept for slaves and incremental backups beyond what recovery needs",
@@ -235,7 +236,8 @@ public enum Settings {
         parse: Parse.duration)
     static let changeSize = Setting<UInt64>(
         "martlet.cdc.keep_size", default: "2G", allowed: "bytes, or with k, M, G",
-        "Most log that is kept for captured changes; beyond it the oldest go before their time", parse: Parse.byteCount)
+        "Maximum size of the log that is kept for captured changes; beyond it the oldest go before their time",
+        parse: Parse.byteCount)
 
     public static let serverID = OptionalSetting<Int>(
         "ha.server_id", allowed: "an integer from 0 to 4294967295, unique in the cluster",
@@ -260,11 +262,11 @@ public enum Settings {
         "Who keeps the register that names the master: Martlet's own coordinators, or an ensemble of etcd 3.4 or later",
         parse: { Coordination(rawValue: $0.lowercased()) })
     public static let etcdTLS = Setting<Bool>(
-        "ha.etcd.tls", default: "false", allowed: "true or false", "Whether etcd is spoken to over TLS",
+        "ha.etcd.tls", default: "false", allowed: "true or false", "Whether connections to etcd use TLS",
         parse: Parse.boolean)
     public static let etcdAuthority = OptionalSetting<String>(
         "ha.etcd.tls.ca", allowed: "a path",
-        "Certificates, in PEM, that etcd must have its own from; absent: those that the system trusts",
+        "CA certificates for etcd, in PEM; absent: those that the system trusts",
         parse: Parse.text)
     public static let etcdCertificate = OptionalSetting<String>(
         "ha.etcd.tls.certificate", allowed: "a path",
@@ -287,11 +289,11 @@ public enum Settings {
         parse: Parse.integer(0...65535))
     public static let peerTLS = Setting<Bool>(
         "ha.tls", default: "false", allowed: "true or false; the same on all processes of a cluster",
-        "Whether members, coordinators and backups speak TLS among each other, with certificates on both sides",
+        "Whether members, coordinators and backups use mutual TLS",
         parse: Parse.boolean)
     public static let peerAuthority = OptionalSetting<String>(
         "ha.tls.ca", allowed: "a path",
-        "Certificates, in PEM, that all processes of the cluster have theirs from; whoever has one from there is trusted",
+        "CA certificates of the cluster, in PEM; every certificate that they have signed is trusted",
         parse: Parse.text)
     public static let peerCertificate = OptionalSetting<String>(
         "ha.tls.certificate", allowed: "a path",
@@ -325,7 +327,7 @@ public enum Settings {
         parse: { BranchedDataPolicy(rawValue: $0.lowercased()) })
     public static let comparisonInterval = Setting<Milliseconds>(
         "ha.checksum_interval", default: "1d", allowed: "a duration, 1s or more; a bare number is seconds; 0 is never",
-        "The master has all members work out what their graphs come to so often, and compares it",
+        "Interval at which the master compares the graph checksums of all members",
         parse: { text in Parse.duration(text).flatMap { $0.rawValue == 0 || $0.rawValue >= 1000 ? $0 : nil } })
     public static let heartbeatInterval = Setting<Milliseconds>(
         "ha.heartbeat_interval", default: "100ms", allowed: "a duration, 10ms to 10s",
@@ -340,7 +342,7 @@ public enum Settings {
         "A member silent for so long leaves the sync set", parse: Parse.duration)
     public static let writeTimeout = Setting<Milliseconds>(
         "ha.write_timeout", default: "5s", allowed: "a duration, 500ms to 10m",
-        "Longest wait of a write for its quorum, for the master's answer, and for a mastership to begin, each",
+        "Longest wait of a write for its quorum, for the master's response, and for a mastership to begin, each",
         parse: { text in Parse.duration(text).flatMap { (500...600_000).contains($0.rawValue) ? $0 : nil } })
     public static let syncSetMinimum = Setting<Int>(
         "ha.sync_set_min", default: "1", allowed: "1 to 99",
@@ -348,7 +350,7 @@ public enum Settings {
         parse: Parse.integer(1...99))
     public static let updateMode = Setting<UpdateMode>(
         "ha.slave_coordinator_update_mode", default: "async", allowed: "sync, async or none",
-        "The manual's name for the next one: none is the same as ha.slave_only=true",
+        "The manual's setting: none is the same as ha.slave_only=true",
         parse: { UpdateMode(rawValue: $0.lowercased()) })
     public static let protocolVersion = Setting<Int>(
         "ha.protocol_version", default: "\(ReplicationMessage.protocolVersion)",
@@ -357,7 +359,7 @@ public enum Settings {
         parse: Parse.integer(Int(ReplicationMessage.oldestProtocolVersion)...Int(ReplicationMessage.protocolVersion)))
     public static let slaveOnly = Setting<Bool>(
         "ha.slave_only", default: "false", allowed: "true or false",
-        "Whether this member is never elected and never counted in a quorum", parse: Parse.boolean)
+        "Whether this member is a read replica: never elected and never counted in a quorum", parse: Parse.boolean)
     public static let bookmarkTimeout = Setting<Milliseconds>(
         "ha.read_timeout", default: "20", allowed: "a duration; a bare number is seconds",
         "Longest time a read waits for its bookmark to become readable here", parse: Parse.duration)
@@ -380,6 +382,6 @@ public enum Settings {
 
     public static let copyRate = Setting<UInt64>(
         "ha.store_copy_rate", default: "64M", allowed: "bytes a second, 1M or more, or with k, M, G; 0 is no limit",
-        "What all store copies and backups together may read and send here in a second",
+        "Throughput limit of all store copies and backups from this member, in bytes per second",
         parse: { text in Parse.byteCount(text).flatMap { $0 == 0 || $0 >= 1 << 20 ? $0 : nil } })
 }

@@ -26,7 +26,7 @@ struct CSVDownloads: Sendable {
             let head = try download.nextPart()
             if head.status == 200 { return download.read }
             guard (300..<400).contains(head.status), let location = head.header("location") else {
-                throw refused("the answer was \(head.status), expected 200")
+                throw refused("the response status was \(head.status), expected 200")
             }
             guard let next = try? address.following(location), next.isSecure || !address.isSecure else {
                 throw refused("it leads to an address that is not \(address.isSecure ? "https://" : "HTTP")")

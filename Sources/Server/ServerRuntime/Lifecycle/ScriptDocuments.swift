@@ -23,7 +23,7 @@ package struct ScriptDocuments: Sendable {
         }
         guard answer.status == 200 else {
             throw GraphError(
-                .scriptFailure, "\(address) cannot be loaded: the answer was \(answer.status), expected 200")
+                .scriptFailure, "\(address) cannot be loaded: the response status was \(answer.status), expected 200")
         }
         return answer.body
     }

@@ -53,7 +53,7 @@ extension Server {
                 return identity
             }
             logger.info(
-                "made a certificate for HTTPS that nobody vouches for",
+                "made a self-signed certificate for HTTPS",
                 metadata: ["certificate": "\(identity.certificatePath)"])
         } else if SelfSignedCertificate.isNearItsEnd(identity.certificatePath, fileSystem) {
             renew(identity, fileSystem)

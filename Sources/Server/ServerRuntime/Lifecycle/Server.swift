@@ -194,7 +194,7 @@ public final class Server: Sendable {
                     in: parts.database, configuration, parts.security.passwords, logger)
             } catch {
                 guard error.isRetryable, parts.assembly.isClustered, !Task.isCancelled else { throw error }
-                logger.warning("there is no user yet, and nobody can log on: \(error.message)")
+                logger.warning("there is no user yet, and nobody can log in: \(error.message)")
             }
             try? await Task.sleep(nanoseconds: 1_000_000_000)
         }

@@ -72,7 +72,7 @@ struct ServerSecurity: Sendable {
     }
 
     func recordStart() {
-        let state = configuration.value(Settings.authEnabled) ? "clients log on" : "nobody is asked for a password"
+        let state = configuration.value(Settings.authEnabled) ? "clients log in" : "nobody is asked for a password"
         audit?.record(.start, "", "", nil, "\(state); rules: \(rules.count)")
     }
 

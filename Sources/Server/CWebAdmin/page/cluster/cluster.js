@@ -93,7 +93,7 @@ export function create() {
         "tr",
         {},
         make("td", { class: "mono" }, address),
-        make("td", {}, answers ? (leader ? "leads" : "answers") : make("span", { class: "tag bad" }, "no answer")),
+        make("td", {}, answers ? (leader ? "leads" : "answers") : make("span", { class: "tag bad" }, "no response")),
       );
     put(coordinators, make("h2", {}, "Coordinators"), make("table", {}, status.coordinators?.map(row)));
   }
@@ -220,7 +220,7 @@ export function create() {
     const outcome = !last
       ? "The members' graphs have not been compared since this server started."
       : last.running
-        ? "The members compute what their graphs come to…"
+        ? "The members compute their graph checksums…"
         : (faultOf(last) ??
           `All ${last.members.length} graphs were equal ${since(last.started)} ago, at transaction ${number(last.transaction)}.`);
     put(

@@ -178,7 +178,7 @@ export async function editEntity(entity) {
         ? null
         : make("input", { value: joinLabels(entity.labels), list: "labels", oninput: changed });
       properties = propertyRows(entity.properties, types, changed);
-      return [labels && field("Labels, with commas between", labels), properties.element];
+      return [labels && field("Labels, separated by commas", labels), properties.element];
     },
     statement() {
       const names = labels ? splitLabels(labels.value) : [];

@@ -8,7 +8,7 @@ const gravity = { good: 0, warning: 1, bad: 2 };
 /** The server's state in a few words, for the top of every view. */
 export function brief(status, problem) {
   if (problem?.code?.endsWith("CredentialsExpired")) return { level: "warning", text: "New password needed" };
-  if (problem) return { level: "bad", text: problem.status ? problem.message : "No answer" };
+  if (problem) return { level: "bad", text: problem.status ? problem.message : "No response" };
   const { level } = assess(status);
   if (status.mode !== "HA") return { level, text: "Single server" };
   return { level, text: `Member ${status.server_id} · ${status.role === "pending" ? "no master" : status.role}` };

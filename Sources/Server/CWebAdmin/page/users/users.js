@@ -101,7 +101,7 @@ export function create() {
     async enter() {
       try {
         if ((await ask("hastatus")).authentication === false) {
-          return say("warning", "Nobody has to log on here. The setting dbms.security.auth_enabled=true changes that.");
+          return say("warning", "Nobody has to log in here. The setting dbms.security.auth_enabled=true changes that.");
         }
         await showUsers();
       } catch (problem) {
