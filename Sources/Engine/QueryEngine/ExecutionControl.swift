@@ -1,4 +1,3 @@
-package import MartletText
 internal import FileSystem
 package import GraphModel
 package import Security

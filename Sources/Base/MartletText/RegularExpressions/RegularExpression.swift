@@ -1,11 +1,5 @@
 package import GraphModel
 
-/// Lets the caller cancel a long match.
-package protocol Interruptible: AnyObject {
-    /// Throws when the work must end.
-    func check() throws(GraphError)
-}
-
 /// A regular expression in Java's notation. It must match a whole string.
 ///
 /// Nobody asks where its groups match. So it runs as a set of states over the text, and the time is proportional to the

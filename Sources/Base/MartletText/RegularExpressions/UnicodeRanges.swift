@@ -1,6 +1,6 @@
 /// Scripts and blocks of Unicode 18.0.0, which the standard library does not know.
 ///
-/// Made by `tools/unicode_ranges.py`.
+/// Made by `tools/generate/unicode_ranges.py`.
 /// - Source: Scripts.txt and Blocks.txt of the Unicode Character Database, © Unicode, Inc.,
 ///   https://www.unicode.org/terms_of_use.html
 enum UnicodeRanges {

@@ -81,7 +81,7 @@ package enum UpgradeCheck {
         let version = ClusterTool.number(ClusterTool.member(master.status, "cluster_version")) ?? 0
         if version < spoken.upperBound {
             report.lines.append(
-                "to be able to go back, set ha.protocol_version=\(version) on every member that you replace: once all speak \(spoken.upperBound), older programs are refused for good"
+                "to be able to go back, set ha.protocol_version=\(version) on every member that you replace: otherwise users or change data capture raise the cluster version, and older programs are refused for good"
             )
         }
     }
