@@ -128,7 +128,10 @@ public struct RaftCore: Sendable {
             if let before {
                 invariant(hard.term >= before.term, "the term of \(address) went back")
                 let isPersisted = actions[firstAction...].contains(.persist(hard))
-                invariant(hard == before || isPersisted, "\(address) changed its hard state without persisting it")
+                // A newcomer promises nothing.
+                invariant(
+                    hard == before || isPersisted || isNewcomer,
+                    "\(address) changed its hard state without persisting it")
             }
         }
         // Before any other message, so that a coordinator with another list does not heed that.

@@ -1,5 +1,5 @@
 internal import FileSystem
-package import GraphModel
+public import GraphModel
 package import Security
 internal import Storage
 internal import Synchronization

@@ -3,7 +3,7 @@ import GraphModel
 import Storage
 import Testing
 
-/// What readers of changes rely on, below the procedures: `Tests/Clients/operation/test_changes.py` tests those.
+/// What readers of changes rely on, below the procedures: `IntegrationTests/operation/test_changes.py` tests those.
 @Suite struct ChangeCaptureTests {
     private let disk = CrashableFileSystem()
 

@@ -3,7 +3,7 @@ import GraphModel
 import Storage
 import Testing
 
-/// The levels as the library offers them. `Tests/Clients/transactions` has them over Bolt and HTTP.
+/// The levels as the library offers them. `IntegrationTests/transactions` has them over Bolt and HTTP.
 @Suite struct IsolationTests {
     @Test(arguments: IsolationLevel.allCases)
     func aPhantomFailsOnlyASerializableTransaction(level: IsolationLevel) async throws {

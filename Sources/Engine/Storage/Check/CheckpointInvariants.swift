@@ -4,16 +4,28 @@ internal import GraphModel
 /// Checks that a checkpoint changed nothing that a reader can see.
 struct CheckpointInvariants {
     /// The old base with the overlays that were merged.
-    let before: StoreView
+    private let before: StoreView
     /// The new base alone.
-    let after: StoreView
-    let transaction: UInt64
+    private let after: StoreView
+    private let transaction: UInt64
+
+    init(_ frozen: AppliedState, mergedInto base: Base) {
+        before = frozen.view
+        after = StoreView(base: base, layers: [Overlay()], schema: frozen.view.schema)
+        transaction = frozen.position.transactionID.rawValue
+    }
 
     /// Changed entities are sampled beyond this number, which keeps tests with large stores fast.
     private static let sampleCount = 500
 
-    /// The first entity that reads differently; nil when there is none.
-    func firstDifference() -> String? {
+    /// Throws `.corrupt` instead of trapping, because a damaged file can be the cause.
+    func check() throws(GraphError) {
+        if let entity = firstDifference() {
+            throw GraphError(.corrupt, "invariant violated: a checkpoint changed \(entity)")
+        }
+    }
+
+    private func firstDifference() -> String? {
         func sample(_ ids: [UInt64]) -> [UInt64] {
             stride(from: 0, to: ids.count, by: ids.count / Self.sampleCount + 1).map { ids[$0] }
         }

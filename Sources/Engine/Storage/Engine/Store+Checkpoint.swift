@@ -65,18 +65,11 @@ extension Store {
                     manifest, directory: directory, fileSystem, damage: damage, reusing: frozen.view.base)
                 // Verified here, so that no reader has to wait for it.
                 try base.verifyNew()
+                if checksInvariants { try CheckpointInvariants(frozen, mergedInto: base).check() }
             } catch {
                 uncertainManifests.add(1, ordering: .relaxed)
                 if error.code == .corrupt { damage.record(error) }
                 throw error
-            }
-            if checksInvariants {
-                let after = StoreView(base: base, layers: [Overlay()], schema: frozen.view.schema)
-                let check = CheckpointInvariants(
-                    before: frozen.view, after: after, transaction: frozen.position.transactionID.rawValue)
-                if let entity = check.firstDifference() {
-                    invariant(damage.error != nil, "a checkpoint changed \(entity)")
-                }
             }
             applying.withLock { _ in
                 let state = state
