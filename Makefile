@@ -28,7 +28,7 @@ build:
 
 ## make install     the program, its manual page, licences and completions below PREFIX (/usr/local); after make build
 install:
-	@[ -x $(BUILD)/martlet ] || $(MAKE) --no-print-directory build
+	@[ -x $(BUILD)/martlet ] && [ ! -e .build/martlet.for-tests ] || $(MAKE) --no-print-directory build
 	@tools/prepare package
 	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" tools/package install
 
@@ -37,19 +37,20 @@ deb: build
 	@tools/prepare package
 	@tools/package deb
 
-## make test        everything: unit, model, crash, simulation and end-to-end tests, conformance suites
+## make test        unit, simulation, end-to-end and integration tests; for one layer, tools/test LAYER
 test:
+	@tools/prepare package
 	tools/test all
 
-## make test-quick  what needs no server, in under three minutes
+## make test-quick  what needs no server, in a debug build
 test-quick:
 	tools/test quick
 
-## make soak        the random tests at full length, for an hour or more
+## make soak        the random tests at full length and the slowest checks, for hours
 soak:
 	tools/test soak
 
-## make lint        whether the code has its form; make format gives it that
+## make lint        run the linters; make format fixes the formatting
 lint:
 	tools/lint
 format:
@@ -58,11 +59,11 @@ format:
 ## make bench       the figures of docs/performance.md
 bench:
 	tools/prepare bench
-	tools/bench
+	Benchmarks/bench
 
 ## make docs        the pages that are made from the code
 docs: build
-	tools/docs
+	tools/generate/docs
 
 clean:
 	rm -rf .build run

@@ -75,10 +75,11 @@ func program(_ name: String, at path: String, _ imports: [String], linking: [Lin
         linkerSettings: linking)
 }
 
-func tests(_ path: String, _ imports: [String], exclude: [String] = []) -> Target {
+/// - Parameter optimized: for tests that compute much themselves. Others compile several times faster without it.
+func tests(_ path: String, _ imports: [String], exclude: [String] = [], optimized: Bool = false) -> Target {
     .testTarget(
-        name: name(of: path), dependencies: imports.map(dependency), path: "Tests/\(path)", exclude: exclude,
-        swiftSettings: swiftSettings)
+        name: name(of: path), dependencies: imports.map(dependency) + ["CBuildInfo"], path: "Tests/\(path)",
+        exclude: exclude, swiftSettings: swiftSettings + (optimized ? [] : [.unsafeFlags(["-Onone"])]))
 }
 
 // MARK: Targets
@@ -201,7 +202,7 @@ targets += [
     program("crash-writer", at: "Tests/Support/CrashWriter", ["GraphModel", "FileSystem", "Storage"]),
     tests("Base/CryptographyTests", ["Cryptography"]),
     tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
-    tests("Base/GraphModelTests", ["GraphModel", "TestSupport"]),
+    tests("Base/GraphModelTests", ["GraphModel", "FileSystem", "TestSupport"]),
     tests("Base/GzipTests", ["Gzip", "TestSupport"]),
     tests("Base/JSONTests", ["GraphModel", "JSON", "TestSupport"]),
     tests("Base/MartletTextTests", ["GraphModel", "MartletText", "TestSupport"]),
@@ -211,15 +212,15 @@ targets += [
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
     tests(
         "Engine/QueryEngineTests",
-        ["GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
+        ["GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport"], optimized: true),
     tests("Engine/SecurityTests", ["GraphModel", "Security"]),
     tests(
         "Engine/StorageTests",
         [
             "GraphModel", "FileSystem", "Security", "LuceneQuery", "Storage", "TestSupport", "CWords", "CZlib",
             "crash-writer",
-        ]),
-    tests("Engine/TraversalTests", ["GraphModel", "Storage", "Traversal", "TestSupport"]),
+        ], optimized: true),
+    tests("Engine/TraversalTests", ["GraphModel", "Storage", "Traversal", "TestSupport"], optimized: true),
     tests("Cluster/CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"]),
     tests(
         "Cluster/EtcdCoordinationTests",
@@ -248,8 +249,11 @@ targets += [
     tests("Network/S3Tests", ["S3"]),
     tests(
         "Network/TLSTests",
-        ["FileSystem", "TLS", "TestSupport", "CMartlet", "COpenSSL", "NIOCore", "NIOEmbedded", "NIOPosix", "NIOTLS"]),
-    tests("Network/TransportTests", ["GraphModel", "FileSystem", "Transport", "TestSupport", "NIOCore", "NIOPosix"]),
+        ["FileSystem", "TLS", "TestSupport", "CMartlet", "COpenSSL", "NIOCore", "NIOEmbedded", "NIOPosix", "NIOTLS"],
+        optimized: true),
+    tests(
+        "Network/TransportTests", ["GraphModel", "FileSystem", "Transport", "TestSupport", "NIOCore", "NIOPosix"],
+        optimized: true),
     tests(
         "Data/BackupTests",
         ["GraphModel", "FileSystem", "Storage", "Transport", "Backup", "TestSupport", "NIOCore", "NIOPosix"]),
@@ -280,7 +284,8 @@ targets += [
         "CLI/ToolsTests",
         ["GraphModel", "FileSystem", "JSON", "Storage", "Transfer", "ServerRuntime", "Tools", "TestSupport"]),
     tests(
-        "EndToEnd/EndToEndTests", ["GraphModel", "FileSystem", "JSON", "Storage", "Database", "Tools", "TestSupport"]),
+        "EndToEnd/EndToEndTests", ["GraphModel", "FileSystem", "JSON", "Storage", "Database", "Tools", "TestSupport"],
+        optimized: true),
 ]
 
 if environment["MARTLET_BENCH"] != nil {

@@ -1,0 +1,101 @@
+"""Which groups each mode of tools/test runs, and which of them may share the machine."""
+
+from .groups import ROOT, Group
+from .runner import Stage
+
+LAYERS = {path.parent.name.lower(): path.parent.name for path in sorted(ROOT.glob("Tests/*/*Tests"))}
+
+# These hold every thread of the pool, and would starve tests that wait for sockets and clocks.
+ENGINE = "StorageTests|QueryEngineTests"
+SIMULATION = "SimulationTests|LostStateModelTests"
+# Swift Testing waits for the process of an exit test for ever if another test has left a child that has ended.
+EXIT_TEST = "aPeerThatDoesNotReadCostsNoMoreThanItsQueue"
+# With hundreds under way at once, a test waits seconds for a thread, and misses the times that it measures.
+FEW_AT_ONCE = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "12"}
+# `soak` has the random runs at full length.
+SHORT = {"MARTLET_RUN_SECONDS": "10", "MARTLET_FUZZED_REQUESTS": "30000", "MARTLET_SCHEDULES": "10000"}
+
+
+def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Group:
+    # Not through `swift test`, of which only one can run at a time. Without stdbuf, a crash loses the output.
+    program = f"{ROOT}/.build/release/MartletPackageTests.xctest"
+    return Group(name, ["stdbuf", "-oL", program, "--testing-library", "swift-testing", *arguments], variables)
+
+
+def suite(name: str, *arguments: str, **variables: str) -> Group:
+    return Group(name, ["IntegrationTests/run", name, *arguments], variables)
+
+
+def step(name: str, command: str, **variables: str) -> Group:
+    return Group(name, ["sh", "-c", command], variables, has_tests=False)
+
+
+def build() -> list[Stage]:
+    prepare = step("prepare", "tools/prepare test && IntegrationTests/run --prepare")
+    return [
+        Stage([step("libraries", "tools/prepare build")]),
+        Stage([step("build", "tools/build --tests"), prepare], width=2, background=[Group("lint", ["tools/lint"])]),
+    ]
+
+
+def everything() -> list[Stage]:
+    others = f"{ENGINE}|{SIMULATION}|EndToEndTests|{EXIT_TEST}"
+    unit_tests = [
+        swift("engine", "--filter", ENGINE),
+        swift("modules", "--skip", others, variables=SHORT | FEW_AT_ONCE | {"MARTLET_INVARIANTS": "1"}),
+        swift("exit", "--filter", EXIT_TEST),
+    ]
+    # These depend on the timeouts of their clusters, so nothing else runs at their priority.
+    timed = [swift("end-to-end", "--filter", "EndToEndTests", "--no-parallel"), suite("faults", "ci")]
+    untimed = [
+        suite("conformance", "manual-cypher", "manual-rest", "tck-bolt"),
+        suite("applications"),
+        swift("simulation", "--filter", SIMULATION),
+        suite("from_neo4j"),
+    ]
+    # The longest first.
+    integration = [
+        *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
+        suite("access", "-k", "not test_described"),
+        suite("rest_clients", "neo4jrestclient", "bulbs"),
+        *map(suite, ["shell", "drivers", "kubernetes", "monitoring"]),
+        Group("reference", ["tools/generate/docs", "--check"]),
+    ]
+    return [*build(), Stage(unit_tests), Stage(integration, width=3), Stage(timed, background=untimed)]
+
+
+def soak() -> list[Stage]:
+    suites = ["SimulationTests", "LongModelTests", "DifferentialTests|SnapshotRefreshTests", "BoltServerTests"]
+    suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests"]
+    sanitize = "swift test -c release --sanitize=thread --scratch-path .build-tsan --filter ConcurrencyTests|VectorTests/random"
+    sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
+    groups = [
+        suite("package"),
+        suite("conformance", "tck"),
+        suite("drivers", MARTLET_DRIVER="5"),
+        suite("rest_clients", "openapi"),
+        suite("access", "-k", "test_described"),
+        Group("thread-sanitizer", sanitize.split(), sanitizer),
+        *(swift(name, "--filter", name, variables={"MARTLET_FUZZ_SECONDS": "300"}) for name in suites),
+    ]
+    return [*build(), Stage(groups)]
+
+
+def quick() -> list[Stage]:
+    slow = "BrokenRuleTests|changesOfTheGroup|LongModelTests|KilledProcessTests|DamageTests|FuzzedOpenTests"
+    command = ["swift", "test", "--scratch-path", ".build-core", "--skip", slow]
+    tests = Group("quick", command, {"MARTLET_CORE_ONLY": "1", "MARTLET_SCHEDULES": "8"})
+    return [Stage([step("libraries", "tools/prepare build")]), Stage([tests])]
+
+
+def layer(name: str, pattern: str) -> list[Stage]:
+    # The tests of Network include EXIT_TEST.
+    arguments = ["--filter", pattern or ".", *(["--no-parallel"] if name in ("EndToEnd", "Network") else [])]
+    needs = "test" if name == "EndToEnd" else "build"
+    return [
+        Stage([step("build", f"tools/prepare {needs} && tools/build --tests", MARTLET_LAYER=name)]),
+        Stage([swift(name.lower(), *arguments, variables=SHORT | FEW_AT_ONCE)]),
+    ]
+
+
+PLANS = {"all": everything, "quick": quick, "soak": soak}

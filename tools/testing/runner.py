@@ -1,0 +1,49 @@
+"""Runs stages one after the other, and the groups of a stage side by side."""
+
+import math
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from dataclasses import dataclass, field
+
+from .groups import LOGS, ROOT, Group, Outcome
+
+
+@dataclass
+class Stage:
+    groups: list[Group]
+    # How many of them run at a time.
+    width: int = 1
+    # These run one at a time, with the CPU time that the others leave.
+    background: list[Group] = field(default_factory=list)
+
+    def run(self, limit_seconds: float) -> list[Outcome]:
+        outcomes = []
+        print("== " + ", ".join(group.name for group in self.groups + self.background), flush=True)
+        with ThreadPoolExecutor(self.width) as front, ThreadPoolExecutor(1) as back:
+            futures = [
+                front.submit(group.run, limit_seconds if group.has_tests else math.inf, False) for group in self.groups
+            ]
+            futures += [back.submit(group.run, 2 * limit_seconds, True) for group in self.background]
+            try:
+                for future in as_completed(futures):
+                    outcomes.append(outcome := future.result())
+                    print(*(outcome.details() if outcome.failed else []), outcome, sep="\n", flush=True)
+            finally:
+                for future, group in zip(futures, self.groups + self.background):
+                    group.is_cancelled = not future.cancel()
+        return outcomes
+
+
+def run(stages: list[Stage], limit_seconds: float) -> int:
+    """Returns the exit code. A failed step, such as the build, ends the run; failed tests do not."""
+    print(f"The logs are in {LOGS.relative_to(ROOT)}.")
+    outcomes: list[Outcome] = []
+    for stage in stages:
+        outcomes += stage.run(limit_seconds)
+        steps = {group.name for group in stage.groups if not group.has_tests}
+        if any(outcome.failed and outcome.name in steps for outcome in outcomes):
+            break
+    # Some CI systems show only the end of the output.
+    print("", *outcomes, *(line for outcome in outcomes if outcome.failed for line in outcome.causes()), sep="\n")
+    passed, failed, skipped = map(sum, zip(*((one.passed, one.failed, one.skipped) for one in outcomes)))
+    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    return int(failed > 0)
