@@ -9,7 +9,7 @@ import struct
 import time
 from typing import Callable, Iterator, NamedTuple
 
-from bolt_client import FAILURE, PULL, RECORD, RUN, BoltClient, message, messages
+from harness.bolt import FAILURE, PULL, RECORD, RUN, BoltClient, message, messages
 
 BEGIN, COMMIT = 0x11, 0x12
 _PLACEHOLDER = 0x0123456789ABCDEF

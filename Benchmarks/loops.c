@@ -1,5 +1,5 @@
 // Plain loops over arrays for some questions of questions.toml: what the machine can do when a program knows the question
-// and the data beforehand. tools/bench_questions compiles it with -O2 and compares the answers with those of the engines.
+// and the data beforehand. Benchmarks/bench_questions compiles it with -O2 and compares the answers with those of the engines.
 //
 //     loops DIRECTORY
 //

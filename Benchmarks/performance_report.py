@@ -1,4 +1,4 @@
-"""The tables of docs/performance.md, from the series that tools/bench measured."""
+"""The tables of docs/performance.md, from the series that Benchmarks/bench measured."""
 
 import json
 import os
@@ -60,7 +60,7 @@ def ratio(results, name, limit):
 
 
 def expansions(results):
-    """Only printed: tools/bench_storage and tools/bench_cypher measure more of this for the page."""
+    """Only printed: Benchmarks/bench_storage and Benchmarks/bench_cypher measure more of this for the page."""
     lines = ["### Expansion", "", "| | rate, edges/s | time per start, ns | of the CSR rate |", "|---|---|---|---|"]
     for hop in ("1-hop", "2-hop"):
         for way, text in (

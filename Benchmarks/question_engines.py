@@ -1,4 +1,4 @@
-"""The engines that tools/bench_questions asks, each in one thread, with its data on disk: class names below are their names.
+"""The engines that Benchmarks/bench_questions asks, each in one thread, with its data on disk: class names below are their names.
 
 An engine is made with an empty directory of its own and the directory of the CSV files. `ask` gives nanoseconds and rows, as
 the engine's users get them. A class attribute `languages` names the keys of Benchmarks/questions.toml that it understands, the
@@ -13,7 +13,7 @@ import struct
 import subprocess
 import time
 
-from bolt_client import BoltClient
+from harness.bolt import BoltClient
 
 USED = re.compile(r"\$(\w+)")
 

@@ -1,4 +1,4 @@
-"""The graph that tools/bench_questions asks about: people who befriend each other, as CSV files.
+"""The graph that Benchmarks/bench_questions asks about: people who befriend each other, as CSV files.
 
 Person: id from 1, name (some share one), age, gender, region, joined (a day's number), score (a tenth of them has none).
 F, from person to person: since (a year), w (a weight from 0 to 1). Nobody befriends the same person twice, or themselves.

@@ -1,4 +1,4 @@
-"""The tables of tools/bench_questions: all times, and for docs/performance.md the goals and where they are missed."""
+"""The tables of Benchmarks/bench_questions: all times with the goals, and a summary for docs/performance.md."""
 
 import statistics
 
@@ -57,7 +57,7 @@ def all_times(results, names):
         + [cell(result.outcomes.get(name)) for name in names]
         for result in results
     ]
-    return table(head, rows)
+    return [*table(head, rows), "", *goals(results)]
 
 
 def problems(results):
@@ -107,9 +107,14 @@ def means(results, names):
             if ratios:
                 faster = f"{sum(ratio < 1 for ratio in ratios)} of {len(ratios)}"
                 rows.append([f"{kind}, {name}", faster, number(statistics.geometric_mean(ratios))])
-    head = ["of the questions that the peer answers", "Martlet is faster in", "its time by the peer's, geometric mean"]
+    head = [
+        "of the queries that the peer answers",
+        "Martlet is faster in",
+        "time relative to the peer's, geometric mean",
+    ]
     return table(head, rows)
 
 
 def summary(results, names):
-    return [*losses(results), "", *means(results, names), "", *goals(results)]
+    lost = losses(results)
+    return [*(lost + [""] if len(lost) > 2 else []), *means(results, names)]

@@ -3,7 +3,7 @@
 #     echo "CLUSTER_SECRET=$(openssl rand -hex 32)" > docker/.env      # once
 #     docker compose -f docker/compose.yaml up --build
 #
-# Clients log on as neo4j. NEO4J_AUTH=neo4j/PASSWORD in docker/.env gives the first password. Without it one member makes a
+# Clients log in as neo4j. NEO4J_AUTH=neo4j/PASSWORD in docker/.env gives the first password. Without it one member makes a
 # password, says so in its log, and has it in /data/graph.db.password.
 #
 # Writes at port 7480, reads at port 7481 of this machine. docker/as-processes runs the same without containers; it reads

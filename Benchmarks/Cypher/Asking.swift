@@ -3,7 +3,7 @@ internal import GraphModel
 internal import JSON
 internal import Martlet
 
-/// Answers the questions of `tools/bench_questions` as a program does that embeds the database.
+/// Answers the questions of `Benchmarks/bench_questions` as a program does that embeds the database.
 ///
 /// Each line of the input is the JSON list `[text, parameters]`. Each line of the output is `[nanoseconds, rows]`, or the
 /// message of an error as a JSON string.

@@ -4,7 +4,7 @@ internal import Martlet
 internal import Storage
 
 /// Measures queries as an embedding program asks them, text and parameters each time:
-/// `cypher-bench import|run|explain|mixed|ask STORE [ARGUMENT …]`. `tools/bench_cypher` and `tools/bench_questions` drive it.
+/// `cypher-bench import|run|explain|mixed|ask STORE [ARGUMENT …]`. `Benchmarks/bench_cypher` and `Benchmarks/bench_questions` drive it.
 @main
 struct CypherBench {
     static func main() throws {

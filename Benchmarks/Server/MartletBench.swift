@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// Measures Martlet from within one process, each figure beside the limit it is compared with. `tools/bench` runs it
+/// Measures Martlet from within one process, each figure beside the limit it is compared with. `Benchmarks/bench` runs it
 /// and everything that needs more than one process.
 @main
 struct MartletBench: AsyncParsableCommand {

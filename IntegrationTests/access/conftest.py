@@ -1,9 +1,9 @@
-"""Servers and clusters whose clients log on. tools/suite access runs these tests."""
+"""Servers and clusters whose clients log on. IntegrationTests/run access runs these tests."""
 
 import subprocess
 
 import pytest
-from client_support import PROGRAM, Instance, Members, basic
+from harness import PROGRAM, Instance, Members, basic
 
 PASSWORD = "planted first"
 CHEAP = {"martlet.security.password_cost": 10}

@@ -6,8 +6,8 @@ import statistics
 import time
 
 import neo4j
-from client_support import PROGRAM, Instance, until
 from conftest import PASSWORD, make_user, martlet
+from harness import PROGRAM, Instance, until
 
 
 def is_reader(instance, authorization):

@@ -3,8 +3,8 @@
 import hypothesis
 import pytest
 import schemathesis
-from client_support import basic
 from conftest import make_user
+from harness import basic
 
 ROLES = ["reader", "editor", "publisher", "architect", "admin"]
 CONTENT = ["MATCH (n) RETURN n, labels(n)", "MATCH ()-[r]->() RETURN r"]

@@ -3,7 +3,7 @@
 import subprocess
 
 import pytest
-from client_support import PROGRAM, Instance, basic
+from harness import PROGRAM, Instance, basic
 
 
 def status(server, password):

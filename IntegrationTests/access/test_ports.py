@@ -6,8 +6,8 @@ import ssl
 import subprocess
 
 import neo4j
-from client_support import PROGRAM, Members
 from conftest import martlet
+from harness import PROGRAM, Members
 
 
 def listening_ports(process):

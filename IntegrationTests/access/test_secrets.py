@@ -5,8 +5,8 @@ import signal
 
 import neo4j
 import pytest
-from client_support import basic, until
 from conftest import PASSWORD, make_user, martlet
+from harness import basic, until
 
 
 def make_token(server, seconds):

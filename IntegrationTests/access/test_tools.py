@@ -1,4 +1,4 @@
-"""curl and neo4j-cli hear Neo4j's codes. Tests/Clients/drivers has the same for the drivers."""
+"""curl and neo4j-cli hear Neo4j's codes. IntegrationTests/drivers has the same for the drivers."""
 
 import json
 import os

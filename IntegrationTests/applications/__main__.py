@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
 """Runs published tools of Neo4j's world, and what the Datashare application asks for, against servers of this build.
 
-    tools/neo4j_tools [--program PATH] [SUITE ...]
+    IntegrationTests/run applications [--program PATH] [SUITE ...]
 
 | suite | is |
 | --- | --- |
-| tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: Tests/Clients/neo4j_tools |
+| tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: IntegrationTests/applications/neo4j_tools |
 | llama-index | llama-index-graph-stores-neo4j: the same folder |
-| datashare | the statements of the Datashare application, through its version of the driver: Tests/Clients/datashare |
+| datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
 | neomodel | its own suite |
 
-All of them if none is named. Tests/Clients/SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
-from the package index into .build/neo4j_tools, as of one day. They reach the server of the run and nothing else: who
+All of them if none is named. SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
+from the package index, as of one day. They reach the server of the run and nothing else: who
 tries to is a failure. Prints one line per suite, and at last `tools: N passed, M failed`; exits with the number that
 failed, at most 100.
 """
@@ -27,28 +26,13 @@ import tarfile
 import tempfile
 import threading
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from client_support import ROOT, Server, installer, python_with  # noqa: E402
+from harness import PROGRAM, ROOT, Instance, temporary
+from harness.environments import GROUPS, installer, python_for
 
-TESTS = os.path.join(ROOT, "Tests", "Clients")
+TESTS = os.path.dirname(os.path.abspath(__file__))
 PLACE = os.path.join(ROOT, ".build", "neo4j_tools")
-NEOMODEL = "neomodel==7.0.0"
-# Two environments, because some tools need a driver older than 6 and others a newer one.
-NEW = [
-    "neo4j-cli==1.18.1",
-    "neo4j-mcp-server==1.6.1",
-    "mcp-neo4j-cypher==0.6.0",
-    "langchain-neo4j==0.11.0",
-    "neo4j-viz==1.11.0",
-    "yfiles-jupyter-graphs-for-neo4j==2.0.0",
-    NEOMODEL,
-    "pytest==9.2.0",
-    "pytest-asyncio==1.5.0",
-    "pytest-mock==3.15.1",
-    "shapely==2.1.2",
-]
-OLD = ["neo4j==5.18.0", "llama-index-graph-stores-neo4j==0.8.0", "pytest==9.2.0"]
+NEW, OLD = "applications", "applications-driver-5"
+NEOMODEL = next(package for package in GROUPS[NEW] if package.startswith("neomodel="))
 SUITES = {
     "tools": (
         NEW,
@@ -64,7 +48,7 @@ def neomodel_suite():
     """The folder of neomodel's source, whose tests are not in the installed package."""
     place = os.path.join(PLACE, NEOMODEL.replace("==", "-"))
     if not os.path.exists(place):
-        pip = [os.path.join(os.path.dirname(installer()), "python"), "-m", "pip"]
+        pip = [installer(), "-m", "pip"]
         words = ["download", "-q", "--no-deps", "--no-build-isolation", "--no-binary", ":all:", "-d", PLACE, NEOMODEL]
         subprocess.run([*pip, *words], check=True)
         with tarfile.open(glob.glob(place + ".tar.gz")[0]) as archive:
@@ -111,24 +95,22 @@ def exceptions(suite):
 
 
 def test(suite, program, strangers):
-    packages, tests = SUITES[suite]
-    python = python_with(packages, os.path.join("neo4j_tools", "old" if packages is OLD else "new"))
+    group, tests = SUITES[suite]
+    python = python_for(group)
     folder, allowed, plugins = TESTS, exceptions(suite), []
     if suite == "neomodel":
         folder = neomodel_suite()
         # The tests of its asynchronous half are made of those of the other one.
         tests = ["test/sync_", *sorted(glob.glob(os.path.join(folder, "test", "test_*")))]
         plugins = ["-p", "neomodel_suite"]
-    server, home = Server(program), tempfile.TemporaryDirectory(prefix="martlet-tools.")
+    home = tempfile.TemporaryDirectory(prefix="martlet-tools.")
     environment = {
         **os.environ,
         **strangers.variables(),
-        "MARTLET_BOLT": server.bolt,
         "MARTLET_LAST": "\n".join(allowed),
         "NEO4J_BOLT_URL": "bolt://neo4j:foobarbaz@localhost:7687",
         "PATH": os.path.dirname(python) + os.pathsep + os.environ["PATH"],
         "PYTHONPATH": os.pathsep.join([os.path.join(TESTS, "neo4j_tools", "only_this_server"), TESTS]),
-        "PYTHONPYCACHEPREFIX": os.path.join(PLACE, "bytecode"),
         "HOME": home.name,
         "XDG_CONFIG_HOME": home.name,
         "DO_NOT_TRACK": "1",
@@ -150,11 +132,9 @@ def test(suite, program, strangers):
         *plugins,
         *tests,
     ]
-    try:
+    with home, temporary(Instance, program=program) as server:
+        environment["MARTLET_BOLT"] = server.bolt_address
         outcome = subprocess.run(words, capture_output=True, text=True, timeout=1500, cwd=folder, env=environment)
-    finally:
-        server.stop()
-        home.cleanup()
     counts = {word: int(count) for count, word in re.findall(r"(\d+) (passed|failed|error)", outcome.stdout)}
     failed = set(re.findall(r"^(?:FAILED|ERROR) (\S+)", outcome.stdout, re.M))
     broken = sorted(failed - allowed)
@@ -172,7 +152,7 @@ def test(suite, program, strangers):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
-    parser.add_argument("--program", default=os.path.join(ROOT, ".build", "release", "martlet"))
+    parser.add_argument("--program", default=PROGRAM)
     parser.add_argument("suites", nargs="*", choices=[*SUITES, []], default=[])
     options = parser.parse_args()
     strangers = Strangers()

@@ -1,4 +1,4 @@
-"""Backups in directories, buckets and pipes. tools/suite backups runs these tests."""
+"""Backups in directories, buckets and pipes. IntegrationTests/run backups runs these tests."""
 
 import contextlib
 import http.client
@@ -17,7 +17,7 @@ import botocore.auth
 import botocore.awsrequest
 import botocore.credentials
 import pytest
-from client_support import PROGRAM, until
+from harness import PROGRAM, until
 from moto.server import ThreadedMotoServer
 
 

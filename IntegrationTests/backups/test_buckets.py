@@ -12,9 +12,9 @@ import time
 import urllib.parse
 
 import pytest
-from client_support import PROGRAM, Instance, until
 from conftest import Backups, ask
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+from harness import PROGRAM, Instance, until
 
 PREFIX = "a b&ü/graph/"
 

@@ -9,8 +9,8 @@ import threading
 import time
 
 import pytest
-from client_support import PROGRAM, Instance, Members, until
 from conftest import ask
+from harness import PROGRAM, Instance, Members, until
 
 
 @pytest.fixture

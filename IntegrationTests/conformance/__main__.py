@@ -1,12 +1,11 @@
-#!/usr/bin/env python3
 """Runs a conformance suite against a server of its own and compares with what is known to pass.
 
-    tools/conformance [--update] [--program PATH] SUITE...
+    IntegrationTests/run conformance [--update] [--program PATH] SUITE...
 
-A suite is a folder of ../shared/cases; one that is not there is left out. Tests/Conformance/SUITE.txt names the cases
+A suite is a folder of ../shared/cases; one that is not there is skipped. IntegrationTests/conformance/SUITE.txt names the cases
 that pass: one of them failing is a failure here, a further one passing is reported (--update writes the list anew).
-Of tck, openCypher's own suite, all have to pass but those that Tests/Conformance/tck-exceptions.txt names; tck-bolt is
-the same suite through Neo4j's driver, which comes from the package index into .build/conformance.
+Of tck, openCypher's own suite, all have to pass but those that IntegrationTests/conformance/tck-exceptions.txt names; tck-bolt is
+the same suite through Neo4j's driver.
 Prints one line per suite and exits with the number of cases that should pass and do not, at most 100.
 """
 
@@ -16,32 +15,29 @@ import re
 import subprocess
 import sys
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from client_support import ROOT, Server, python_with  # noqa: E402
+from harness import PROGRAM, ROOT, Instance, temporary
+from harness.environments import python_for
 
 CASES = os.path.join(os.path.dirname(ROOT), "shared", "cases")
-DRIVER = ["neo4j==6.4.1"]
+HERE = os.path.dirname(os.path.abspath(__file__))
+TCK_SCENARIOS = {"tck": 2688, "tck-bolt": 2687}
 
 
 def run_tck(suite, program, update):
     runner = os.path.join(CASES, "tck", "run_tck.py")
     if not os.path.exists(runner):
-        print(f"conformance {suite}: not here, left out")
-        return 0
-    python = python_with(DRIVER, "conformance") if suite == "tck-bolt" else sys.executable
-    server = Server(program, "cypher_parser_version=9")
-    try:
-        target = ["--bolt", "bolt://" + server.bolt] if suite == "tck-bolt" else ["--url", server.url]
+        print(f"conformance {suite}: not here, skipped")
+        return 0, 0, TCK_SCENARIOS[suite]
+    python = python_for() if suite == "tck-bolt" else sys.executable
+    with temporary(Instance, {"cypher_parser_version": 9}, program=program) as server:
+        target = ["--bolt", "bolt://" + server.bolt_address] if suite == "tck-bolt" else ["--url", server.url]
         outcome = subprocess.run([python, runner, *target], capture_output=True, text=True, timeout=900).stdout
-    finally:
-        server.stop()
     closing = re.findall(r"(\d+) passed, (\d+) failed", outcome)
     if not closing:
         print(f"conformance {suite}: the runner did not finish:\n{outcome[-2000:]}")
-        return 1
+        return 0, 1, 0
     failed = {match.group(1) for match in re.finditer(r"^FAIL (.+?\.feature :: .+?): ", outcome, re.M)}
-    path = os.path.join(ROOT, "Tests", "Conformance", "tck-exceptions.txt")
+    path = os.path.join(HERE, "tck-exceptions.txt")
     if update:
         with open(path, "w") as file:
             file.writelines(name + "\n" for name in sorted(failed))
@@ -55,7 +51,7 @@ def run_tck(suite, program, update):
         f"conformance {suite}: {passed} pass, {others} do not yet; {passed + len(broken)} are expected to, "
         f"{len(broken)} of them fail"
     )
-    return len(broken)
+    return passed, len(broken), 0
 
 
 def run(suite, program, update):
@@ -64,23 +60,22 @@ def run(suite, program, update):
     folder = os.path.join(CASES, suite)
     runner = os.path.join(folder, "run.py")
     if not os.path.exists(runner):
-        print(f"conformance {suite}: not here, left out")
-        return 0
+        print(f"conformance {suite}: not here, skipped")
+        with open(os.path.join(HERE, suite + ".txt")) as file:
+            return 0, 0, len(file.read().split())
     # The runner serves the documents that scripts load.
-    server = Server(program, *(["martlet.gremlin.document_sources=127.0.0.1"] if suite == "manual-rest" else []))
-    try:
+    settings = {"martlet.gremlin.document_sources": "127.0.0.1"} if suite == "manual-rest" else {}
+    with temporary(Instance, settings, program=program) as server:
         base = [sys.executable, runner, "--url", server.url]
         listed = subprocess.run(base + ["--list"], capture_output=True, text=True).stdout
         outcome = subprocess.run(base, capture_output=True, text=True, timeout=900).stdout
-    finally:
-        server.stop()
     ids = {line.split()[0] for line in listed.splitlines() if line.strip() and not re.match(r"^\d+ ", line)}
     failed = {match.group(1).rstrip(":") for match in re.finditer(r"^FAIL (\S+)", outcome, re.M)}
     closing = re.findall(r"(\d+) passed, (\d+) failed", outcome)
     if not closing:
         print(f"conformance {suite}: the runner did not finish:\n{outcome[-2000:]}")
-        return 1
-    path = os.path.join(ROOT, "Tests", "Conformance", suite + ".txt")
+        return 0, 1, 0
+    path = os.path.join(HERE, suite + ".txt")
     passing = sorted(ids - failed)
     if update:
         with open(path, "w") as file:
@@ -95,12 +90,14 @@ def run(suite, program, update):
         f"conformance {suite}: {closing[-1][0]} pass, {closing[-1][1]} do not yet; {len(expected)} are expected to, "
         f"{len(broken)} of them fail" + (f"; {more} more could be expected" if more else "")
     )
-    return len(broken)
+    return len(expected) - len(broken), len(broken), 0
 
 
 parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
 parser.add_argument("--update", action="store_true", help="write the lists of passing cases anew")
-parser.add_argument("--program", default=os.path.join(ROOT, ".build", "release", "martlet"))
+parser.add_argument("--program", default=PROGRAM)
 parser.add_argument("suites", nargs="*", default=["manual-cypher", "manual-rest", "tck", "tck-bolt"])
 options = parser.parse_args()
-sys.exit(min(100, sum(run(suite, options.program, options.update) for suite in options.suites)))
+passed, failed, skipped = map(sum, zip(*(run(suite, options.program, options.update) for suite in options.suites)))
+print(f"conformance: {passed} passed, {failed} failed, {skipped} skipped")
+sys.exit(min(100, failed))

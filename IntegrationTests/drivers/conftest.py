@@ -1,4 +1,4 @@
-"""Neo4j's own driver for Python against a server of this build. tools/drivers runs it, and names the server."""
+"""Neo4j's own driver for Python against a server of this build. IntegrationTests/run drivers runs it, and names the server."""
 
 import os
 import uuid

@@ -1,83 +1,25 @@
 """A cluster of three behind neo4j://, while it fails and while it is restarted."""
 
-import os
-import re
 import signal
-import subprocess
-import tempfile
 import threading
 import time
 
 import neo4j
 import pytest
+from harness import Members, temporary
 from neo4j import exceptions
-
-PROGRAM = os.environ.get("MARTLET_PROGRAM")
-pytestmark = pytest.mark.skipif(not PROGRAM, reason="MARTLET_PROGRAM names no program")
-
-
-class Member:
-    """A process of the cluster; comes back at the same ports."""
-
-    def __init__(self, directory, number):
-        self.directory = f"{directory}/member{number}"
-        self.process = None
-        self.last = None
-        with open(f"{self.directory}/pid") as file:
-            self.pid = int(file.read().split()[0])
-
-    def log(self):
-        with open(f"{self.directory}/console.log") as file:
-            return file.read()
-
-    @property
-    def bolt(self):
-        """Its latest address; the kernel chooses another one at each start."""
-        self.last = (re.findall(r"Bolt listens address=(\S+)", self.log()) or [self.last])[-1]
-        return self.last
-
-    def end(self, signal_number):
-        os.kill(self.pid, signal_number)
-        if self.process:
-            self.process.wait()
-        while os.path.exists(f"/proc/{self.pid}") and "Z" not in open(f"/proc/{self.pid}/stat").read().split(")")[1]:
-            time.sleep(0.02)
-
-    def start(self):
-        with open(f"{self.directory}/console.log", "w") as log:
-            words = [PROGRAM, "server", "console", "--config", f"{self.directory}/martlet.properties"]
-            self.process = subprocess.Popen(words, stdout=log, stderr=log)
-        self.pid = self.process.pid
-        while "\nready " not in "\n" + self.log():
-            assert self.process.poll() is None, self.log()
-            time.sleep(0.05)
 
 
 @pytest.fixture(scope="module")
 def cluster():
     """The members, by number from 1."""
-    with tempfile.TemporaryDirectory(prefix="martlet-drivers.") as directory:
-        words = [PROGRAM, "cluster", "run", "--members", "3", "--free-ports", "--no-proxy", "--dir", directory]
-        runner = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        lines = []
-        for line in runner.stdout:
-            lines.append(line)
-            if line.startswith("Ctrl-C"):
-                break
-        assert runner.poll() is None, "".join(lines)
-        members = {number: Member(directory, number) for number in (1, 2, 3)}
-        yield members
-        for member in members.values():
-            if member.process:
-                member.process.terminate()
-                member.process.wait()
-        runner.terminate()
-        runner.communicate(timeout=60)
+    with temporary(Members) as members:
+        yield dict(enumerate(members, 1))
 
 
 @pytest.fixture
 def driver(cluster):
-    resolver = lambda _: [neo4j.Address.parse(member.bolt) for member in cluster.values()]
+    resolver = lambda _: [neo4j.Address.parse(member.bolt_address) for member in cluster.values()]
     with neo4j.GraphDatabase.driver("neo4j://cluster:7687", auth=("neo4j", "x"), resolver=resolver) as driver:
         yield driver
 
@@ -96,10 +38,12 @@ def master(cluster):
     for _ in range(600):
         for member in cluster.values():
             try:
-                with neo4j.GraphDatabase.driver(f"neo4j://{member.bolt}", auth=None, connection_timeout=2) as driver:
+                with neo4j.GraphDatabase.driver(
+                    f"neo4j://{member.bolt_address}", auth=None, connection_timeout=2
+                ) as driver:
                     writers = table(driver)["writers"]
                     if len(writers) == 1:
-                        return next(n for n, other in cluster.items() if other.bolt in writers)
+                        return next(n for n, other in cluster.items() if other.bolt_address in writers)
             except (exceptions.DriverError, StopIteration):
                 pass
         time.sleep(0.05)
@@ -108,9 +52,9 @@ def master(cluster):
 
 def test_the_master_writes_and_the_others_read(cluster, driver):
     found = table(driver)
-    addresses = {member.bolt for member in cluster.values()}
+    addresses = {member.bolt_address for member in cluster.values()}
     assert found["routers"] == addresses
-    assert found["writers"] == {cluster[master(cluster)].bolt}
+    assert found["writers"] == {cluster[master(cluster)].bolt_address}
     assert found["readers"] == addresses - found["writers"]
 
 
@@ -128,7 +72,7 @@ def test_bookmarks_hold_on_every_member(cluster, driver, label):
 
 def test_a_slave_passes_writes_on(cluster, label):
     slave = cluster[next(number for number in cluster if number != master(cluster))]
-    with neo4j.GraphDatabase.driver(f"bolt://{slave.bolt}", auth=None) as driver, driver.session() as session:
+    with neo4j.GraphDatabase.driver(f"bolt://{slave.bolt_address}", auth=None) as driver, driver.session() as session:
         session.run(f"CREATE (:{label})").consume()
         session.execute_write(lambda transaction: transaction.run(f"CREATE (:{label})").consume())
         assert session.run(f"MATCH (n:{label}) RETURN count(*)").single()[0] == 2
@@ -136,7 +80,7 @@ def test_a_slave_passes_writes_on(cluster, label):
 
 def test_a_slave_passes_on_each_part_of_a_large_change(cluster, label):
     slave = cluster[next(number for number in cluster if number != master(cluster))]
-    with neo4j.GraphDatabase.driver(f"bolt://{slave.bolt}", auth=None) as driver, driver.session() as session:
+    with neo4j.GraphDatabase.driver(f"bolt://{slave.bolt_address}", auth=None) as driver, driver.session() as session:
         text = f"UNWIND range(1, 100) AS i CALL (i) {{ MERGE (:{label} {{i: i % 30}}) }} IN TRANSACTIONS OF 7 ROWS"
         assert session.run(text).consume().counters.nodes_created == 30
         assert session.run(f"MATCH (n:{label}) RETURN count(*)").single()[0] == 30
@@ -201,7 +145,7 @@ def test_the_master_dies(cluster, driver, label):
         began = time.monotonic()
         load.until(len(load.acknowledged) + 200)
         print(f"writes went on after {time.monotonic() - began:.1f} s")
-        victim.start()
+        victim.start().ready()
         load.until(len(load.acknowledged) + 50)
     load.check()
     # No more than those whose commits were under way.
@@ -212,7 +156,7 @@ def test_all_members_are_restarted_one_after_the_other(cluster, driver, label):
     with Load(driver, label) as load:
         for member in cluster.values():
             member.end(signal.SIGTERM)
-            member.start()
+            member.start().ready()
             load.until(len(load.acknowledged) + 50)
     load.check()
     assert load.unknown == []

@@ -8,7 +8,7 @@ import subprocess
 import threading
 
 import pytest
-from client_support import Server
+from harness import Instance, temporary
 from neo4j import GraphDatabase, Query
 from neo4j.exceptions import Neo4jError
 
@@ -72,13 +72,19 @@ def sites(directory):
 @pytest.fixture(scope="module")
 def loader(directory, sites):
     sources = ",".join(f"127.0.0.1:{site.server_port}" for name, site in sites.items() if name != "other")
-    settings = [f"server.directories.import={directory}", f"martlet.load_csv.sources={sources}"]
+    settings = {
+        "server.directories.import": directory,
+        "martlet.load_csv.sources": sources,
+        "martlet.query.memory": "4M",
+    }
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("SSL_CERT_FILE", sites["secure"].certificate)
-        server = Server(os.environ["MARTLET_PROGRAM"], "martlet.query.memory=4M", *settings)
-    with GraphDatabase.driver(f"bolt://{server.bolt}") as driver, driver.session() as session:
-        yield session
-    server.stop()
+        with (
+            temporary(Instance, settings) as server,
+            GraphDatabase.driver(f"bolt://{server.bolt_address}") as driver,
+            driver.session() as session,
+        ):
+            yield session
 
 
 def refusal(session, address):
@@ -158,7 +164,9 @@ def test_named_servers_are_asked(loader, sites, site):
     for path in ["people", "moved?people", "moved?/people", f"moved?{sites['secure'].url}/people"]:
         assert loader.run(READ, address=f"{url}/{path}").values() == ROWS
     assert loader.run(f"LOAD CSV FROM '{url}/long' AS row RETURN count(*)").value() == [300_000]
-    assert refusal(loader, f"{url}/missing?signature=x").startswith(f"{url}/missing is not loaded: the response status was 404")
+    assert refusal(loader, f"{url}/missing?signature=x").startswith(
+        f"{url}/missing is not loaded: the response status was 404"
+    )
     assert "redirections" in refusal(loader, f"{url}/moved")
     assert "is not loaded" in refusal(loader, f"{url}/cut")
 

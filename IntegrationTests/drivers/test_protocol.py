@@ -3,8 +3,8 @@
 import socket
 
 import pytest
-from bolt_client import FAILURE, HELLO, IGNORED, PULL, RECORD, RESET, RUN, SUCCESS, message, pack, unpack
 from conftest import ADDRESS
+from harness.bolt import FAILURE, HELLO, IGNORED, PULL, RECORD, RESET, RUN, SUCCESS, message, pack, unpack
 
 BEGIN, COMMIT, DISCARD, ROUTE, LOGON = 0x11, 0x12, 0x2F, 0x66, 0x6A
 ALL = message(PULL, {"n": -1})

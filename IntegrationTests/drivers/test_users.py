@@ -1,49 +1,18 @@
 """Name and password, roles, and what a client hears when one is missing."""
 
-import os
-import re
-import subprocess
-import tempfile
-import threading
-
 import pytest
+from harness import Instance, temporary
 from neo4j import GraphDatabase, basic_auth, bearer_auth
 from neo4j.exceptions import AuthError, Neo4jError
 
-PROGRAM = os.environ.get("MARTLET_PROGRAM")
-pytestmark = pytest.mark.skipif(not PROGRAM, reason="MARTLET_PROGRAM names no program")
 ADMIN = basic_auth("neo4j", "the first one")
 
 
 @pytest.fixture(scope="module")
 def address():
     """Of a server whose clients have to log on."""
-    with tempfile.TemporaryDirectory(prefix="martlet-drivers.") as directory:
-        settings = []
-        for key, value in {
-            "org.neo4j.server.database.location": f"{directory}/graph.db",
-            "org.neo4j.server.webserver.port": "0",
-            "online_backup_port": "0",
-            "dbms.security.auth_enabled": "true",
-            "martlet.security.password_cost": "10",
-        }.items():
-            settings += ["--set", f"{key}={value}"]
-        choose = [PROGRAM, "admin", "set-initial-password", *settings]
-        subprocess.run(choose, input="the first one\n", text=True, check=True)
-        process = subprocess.Popen(
-            [PROGRAM, "server", "console", *settings], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
-        )
-        found = None
-        for line in process.stdout:
-            if "Bolt listens" in line:
-                found = re.search(r"address=\"?([^ \"]+)", line).group(1)
-            if line.startswith("ready "):
-                break
-        threading.Thread(target=process.stdout.read, daemon=True).start()
-        assert found
-        yield found
-        process.terminate()
-        process.wait(timeout=60)
+    with temporary(Instance, {"martlet.security.password_cost": 10}, "the first one") as server:
+        yield server.bolt_address
 
 
 def run(address, auth, text, **parameters):

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Keeps a cluster of three under mixed load, with restarts, backups, checkpoints, log rotation and changed settings.
 
 Member 1 is never restarted. The run fails when its memory or descriptors grow, money is lost, a backup fails, or the
@@ -20,9 +19,8 @@ import tempfile
 import threading
 import time
 
-sys.dont_write_bytecode = True
-from bolt_client import BoltClient  # noqa: E402
-from client_support import PROGRAM, Members, until  # noqa: E402
+from harness import PROGRAM, Members, until
+from harness.bolt import BoltClient
 
 ACCOUNT_COUNT = 2000
 # Small, so that each limit is reached many times.

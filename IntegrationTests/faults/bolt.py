@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from bolt_client import FAILURE, PULL, RECORD, RUN, BoltClient, BoltError, message, unpack
+from harness.bolt import FAILURE, PULL, RECORD, RUN, BoltClient, BoltError, message, unpack
 
 BEGIN, COMMIT = 0x11, 0x12
 PORT = 7687

@@ -45,5 +45,5 @@ def run(net, program):
         print(f"what they left is in {directory}")
     else:
         shutil.rmtree(directory, ignore_errors=True)
-    print(f"cluster faults: {passed} passed, {failed} failed")
+    print(f"cluster faults: {passed} passed, {failed} failed, {0 if net.can_cut else len(WITH_NAMESPACES)} skipped")
     return min(failed, 100)

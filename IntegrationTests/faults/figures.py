@@ -1,4 +1,4 @@
-"""Which figures `tools/cluster_faults failover` takes, and what is wanted of them."""
+"""Which figures `IntegrationTests/run faults failover` takes, and what is wanted of them."""
 
 import json
 import os

@@ -7,7 +7,7 @@ import time
 from contextlib import closing
 from typing import NamedTuple
 
-from bolt_client import BoltError
+from harness.bolt import BoltError
 
 from .bolt import Connection
 from .cluster import Cluster

@@ -11,7 +11,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from bolt_client import BoltError
+from harness.bolt import BoltError
 
 from . import anomalies
 from .bolt import Connection

@@ -1,4 +1,4 @@
-"""The command line of tools/cluster_faults."""
+"""The command line of IntegrationTests/run faults."""
 
 import argparse
 import os
@@ -6,9 +6,9 @@ import signal
 import sys
 import tempfile
 
-from . import ci, figures, large, list_append, network, report, schedule
+from harness import PROGRAM
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from . import ci, figures, large, list_append, network, report, schedule
 
 
 def _arguments(text):
@@ -42,7 +42,7 @@ def _arguments(text):
 
 
 def _common(command):
-    command.add_argument("--program", default=os.path.join(ROOT, ".build", "release", "martlet"))
+    command.add_argument("--program", default=PROGRAM)
     command.add_argument("--directory", help="where clusters live; one that violated something stays there")
     command.add_argument("--report", help="writes everything as JSON to this file")
     command.add_argument("--loopback", action="store_true", help="no namespaces even where they are possible")

@@ -1,4 +1,4 @@
-"""Imports of Neo4j's files and of running servers. tools/suite from_neo4j runs these tests.
+"""Imports of Neo4j's files and of running servers. IntegrationTests/run from_neo4j runs these tests.
 
 The archives in made-with-1.8.1 hold stores that Neo4j 1.8.1 wrote, each with what its own interface reads from them.
 Published stores and dumps of later versions are not part of the project; without them their tests are skipped.
@@ -14,7 +14,7 @@ import zipfile
 
 import neo4j
 import pytest
-from client_support import PROGRAM, ROOT, Instance
+from harness import PROGRAM, ROOT, Instance
 
 PUBLIC = pathlib.Path(ROOT).parent / "shared/neo4j-store/public"
 NUMBERS = itertools.count()

@@ -6,8 +6,8 @@ import subprocess
 import zipfile
 
 import pytest
-from client_support import PROGRAM, Instance
 from conftest import Import
+from harness import PROGRAM, Instance
 
 ENDS = "MATCH (a)-->(b) RETURN a.k, b.k"
 

@@ -6,8 +6,8 @@ import socket
 import threading
 
 import pytest
-from client_support import PROGRAM, Instance, free_ports
 from conftest import Import, asking, content
+from harness import PROGRAM, Instance, free_ports
 
 PASSWORD = "of the old server"
 GRAPH = [

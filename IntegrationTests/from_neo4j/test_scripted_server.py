@@ -4,8 +4,8 @@ import contextlib
 import socket
 import threading
 
-from bolt_client import HELLO, PULL, RECORD, RUN, SUCCESS, message, pack, unpack
 from conftest import Import
+from harness.bolt import HELLO, PULL, RECORD, RUN, SUCCESS, message, pack, unpack
 
 ROUTE = 0x66
 # A date and time in a zone that nobody knows. It takes the place of a string of its length.

@@ -1,121 +1,18 @@
-"""What the scripts that run clients share: a server of their own, and a Python that has the clients."""
+"""Servers and clusters as real processes, at ports that the kernel chooses."""
 
 import base64
+import contextlib
 import http.client
 import json
 import os
-import re
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
-import threading
 import time
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PROGRAM = os.path.abspath(os.environ.get("MARTLET_PROGRAM") or os.path.join(ROOT, ".build", "release", "martlet"))
-# Clients bring a hundred packages with them, which pip needs minutes for.
-INSTALLER = ["uv==0.13.15", "setuptools==83.0.0"]
-# Packages that are not named themselves are those of this day.
-DAY = "2026-12-20"
-
-
-def _run(*words, **environment):
-    outcome = subprocess.run(words, capture_output=True, text=True, env=dict(os.environ, **environment))
-    if outcome.returncode != 0:
-        sys.exit(f"{' '.join(words)}:\n{outcome.stdout[-2000:]}{outcome.stderr[-4000:]}")
-
-
-def installer():
-    """The path of the program that installs packages, in a place of its own."""
-    place = os.path.join(ROOT, ".build", "installer")
-    program, stamp = os.path.join(place, "bin", "uv"), os.path.join(place, "packages")
-    if not os.path.exists(stamp) or open(stamp).read() != "\n".join(INSTALLER):
-        _run(sys.executable, "-m", "venv", "--clear", place)
-        _run(os.path.join(place, "bin", "python"), "-m", "pip", "install", "-q", *INSTALLER)
-        with open(stamp, "w") as file:
-            file.write("\n".join(INSTALLER))
-    return program
-
-
-def python_with(packages, place):
-    """The Python in `place`, below .build, that has exactly these packages and what they need."""
-    place = os.path.join(ROOT, ".build", place)
-    python, stamp = os.path.join(place, "bin", "python"), os.path.join(place, "packages")
-    wanted = "\n".join([DAY, *packages])
-    if os.path.exists(stamp) and open(stamp).read() == wanted:
-        return python
-    uv, cache = installer(), os.path.join(ROOT, ".build", "installer", "cache")
-    _run(uv, "venv", "-q", "--clear", "--python", sys.executable, place, UV_CACHE_DIR=cache)
-    words = ["pip", "install", "-q", "--python", python, "--exclude-newer", DAY, *packages]
-    _run(uv, *words, UV_CACHE_DIR=cache)
-    with open(stamp, "w") as file:
-        file.write(wanted)
-    return python
-
-
-def run_tests(python, suite, *words, **environment):
-    """Runs a directory of Tests/Clients by pytest. Returns how many tests passed and failed."""
-    usual = {"MARTLET_PROGRAM": PROGRAM, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": os.path.join(ROOT, "tools")}
-    tests = os.path.join(ROOT, "Tests", "Clients", suite)
-    outcome = subprocess.run(
-        [python, "-m", "pytest", "-q", "-rf", "--tb=short", "-p", "no:cacheprovider", "--no-header", tests, *words],
-        capture_output=True,
-        text=True,
-        timeout=1500,
-        cwd=os.path.join(ROOT, ".build"),
-        env=os.environ | usual | environment,
-    )
-    counts = {word: int(count) for count, word in re.findall(r"(\d+) (passed|failed|error)", outcome.stdout[-200:])}
-    passed, failed = counts.get("passed", 0), counts.get("failed", 0) + counts.get("error", 0)
-    if outcome.returncode != 0 or not passed:
-        failed = failed or 1
-    if failed or words:
-        print(outcome.stdout[-12000:] + outcome.stderr[-2000:])
-    return passed, failed
-
-
-class Server:
-    """One server at ports that the kernel chooses: `url` is that of HTTP, `bolt` the host and port of Bolt."""
-
-    def __init__(self, program, *settings):
-        self.directory = tempfile.TemporaryDirectory(prefix="martlet-clients.")
-        words = [program, "server", "console"]
-        for setting in [
-            "org.neo4j.server.database.location=" + os.path.join(self.directory.name, "graph.db"),
-            "org.neo4j.server.webserver.port=0",
-            "online_backup_port=0",
-            *settings,
-        ]:
-            words += ["--set", setting]
-        self.process = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        lines = []
-        for line in self.process.stdout:
-            lines.append(line)
-            if line.startswith("ready "):
-                break
-        self.said = "".join(lines)
-        url = re.search(r"^ready (http://\S+)", self.said, re.M)
-        if not url:
-            sys.exit("the server does not start:\n" + self.said)
-        self.url = url.group(1).rstrip("/")
-        # A full pipe would hold it up.
-        threading.Thread(target=self.process.stdout.read, daemon=True).start()
-
-    @property
-    def bolt(self):
-        address = re.search(r"Bolt listens address=\"?([^ \"\n]+)", self.said)
-        return address.group(1) if address else sys.exit("the server has no Bolt:\n" + self.said)
-
-    def stop(self):
-        """Ends it; a server that does not end as it should is a failure."""
-        self.process.terminate()
-        code = self.process.wait(timeout=60)
-        self.directory.cleanup()
-        if code != 0:
-            sys.exit(f"the server ended with {code}")
-
 
 _held = []
 
@@ -176,11 +73,15 @@ class Instance:
     With a password its clients log on, and `connect` does so as neo4j.
     """
 
+    # The process's variables; None for those of this process.
+    environment = None
+
     def __init__(self, program, directory, settings=(), password=None):
         os.makedirs(directory, exist_ok=True)
         self.program, self.directory, self.password, self.process = program, directory, password, None
         self.store, self.file = f"{directory}/graph.db", f"{directory}/martlet.properties"
         self.http, self.https, self.bolt, self.backup = free_ports(4)
+        self.url, self.bolt_address = f"http://127.0.0.1:{self.http}", f"127.0.0.1:{self.bolt}"
         self.settings = {
             "org.neo4j.server.database.location": self.store,
             "org.neo4j.server.webserver.port": self.http,
@@ -203,7 +104,7 @@ class Instance:
         with open(f"{self.directory}/console.log", "a") as log:
             self.ready_count = self.log().count("ready http")
             words = [self.program, "server", "console", "--config", self.file]
-            self.process = subprocess.Popen(words, stdout=log, stderr=log)
+            self.process = subprocess.Popen(words, stdout=log, stderr=log, env=self.environment)
         return self
 
     def ready(self):
@@ -219,14 +120,18 @@ class Instance:
             self.process.wait(120)
 
     def log(self):
-        with open(f"{self.directory}/console.log") as file:
+        with open(f"{self.directory}/console.log", errors="replace") as file:
             return file.read()
 
     def connect(self, authorization=None):
         return Connection(self.http, authorization or self.password and basic("neo4j", self.password))
 
     def __enter__(self):
-        return self.start().ready()
+        try:
+            return self.start().ready()
+        except BaseException:
+            self.end(signal.SIGKILL)
+            raise
 
     def __exit__(self, *_):
         self.end()
@@ -250,6 +155,10 @@ class Members(list):
         masters = lambda: [one for one in self if Connection(one.http).ask("/hastatus/master")[0] == 200]
         return until("one is master", masters)[0]
 
+    def slave(self):
+        master = self.master()
+        return next(member for member in self if member is not master)
+
     def whole(self):
         """Waits until every member serves and counts."""
         for member in self:
@@ -270,3 +179,12 @@ class Members(list):
     def __exit__(self, *_):
         for member in self:
             member.end(signal.SIGKILL)
+
+
+@contextlib.contextmanager
+def temporary(kind, settings=(), password=None, program=PROGRAM):
+    """A running `Instance` or `Members` in a temporary directory. A single server must shut down gracefully."""
+    with tempfile.TemporaryDirectory(prefix="martlet-test.") as directory:
+        with kind(program, directory, settings, password) as running:
+            yield running
+        assert kind is Members or running.process.returncode == 0, running.log()

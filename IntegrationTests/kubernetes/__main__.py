@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
-"""Holds the manifests of kubernetes/ to Kubernetes' schemas, and runs their containers as processes on this machine.
+"""Holds the manifests of deploy/kubernetes/ to Kubernetes' schemas, and runs their containers as processes on this machine.
 
-    tools/kubernetes_test [--program PATH]     another program than .build/release/martlet
+    IntegrationTests/run kubernetes [--program PATH]     another program than .build/release/martlet
 
 A pod becomes a process with the pod's environment, arguments and probes. Its names become 127.0.0.1, its ports are chosen by the
 kernel. What a manifest says and this program does not know is left to the schema. Ends with `kubernetes: N passed, M failed`, and
@@ -17,15 +16,13 @@ import sys
 import tempfile
 import time
 
-sys.dont_write_bytecode = True
-from client_support import ROOT, free_ports  # noqa: E402
+from harness import PROGRAM, ROOT, free_ports
+from harness.environments import enter, python_for
 
 sys.path.insert(0, os.path.join(ROOT, "docker"))
-from processes.image import parse_dockerfile  # noqa: E402
-from processes.trying import change_first_password, request, until  # noqa: E402
+from processes.image import parse_dockerfile
+from processes.trying import change_first_password, request, until
 
-PLACE = os.path.join(ROOT, ".build", "kubernetes")
-PACKAGES = ["kubernetes-validate==1.37.0", "PyYAML==6.0.4"]
 # The oldest version that has the label with a pod's number, and the newest with a schema here.
 VERSIONS = ["1.28", "1.37"]
 DOMAIN = ".martlet-members"
@@ -37,24 +34,10 @@ PORT_SETTINGS = {
 }
 
 
-def enter_environment():
-    """Goes on with a Python that has the packages."""
-    python = os.path.join(PLACE, "bin", "python")
-    if sys.prefix == PLACE:
-        return
-    stamp = os.path.join(PLACE, "packages")
-    if not os.path.exists(stamp) or open(stamp).read() != str(PACKAGES):
-        subprocess.run([sys.executable, "-m", "venv", "--clear", PLACE], check=True)
-        subprocess.run([python, "-m", "pip", "install", "-q", "--disable-pip-version-check", *PACKAGES], check=True)
-        with open(stamp, "w") as file:
-            file.write(str(PACKAGES))
-    os.execv(python, [python, *sys.argv])
-
-
 def documents(name):
     import yaml
 
-    with open(os.path.join(ROOT, "kubernetes", name)) as file:
+    with open(os.path.join(ROOT, "deploy", "kubernetes", name)) as file:
         return list(yaml.safe_load_all(file))
 
 
@@ -65,7 +48,7 @@ def of_kind(name, kind):
 def check_schemas():
     import kubernetes_validate
 
-    for name in sorted(os.listdir(os.path.join(ROOT, "kubernetes"))):
+    for name in sorted(os.listdir(os.path.join(ROOT, "deploy", "kubernetes"))):
         for document in documents(name):
             for version in VERSIONS:
                 kubernetes_validate.validate(document, version, strict=True)
@@ -264,9 +247,9 @@ class Nodes:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--program", default=os.path.join(ROOT, ".build/release/martlet"))
+    parser.add_argument("--program", default=PROGRAM)
     program = os.path.abspath(parser.parse_args().program)
-    enter_environment()
+    enter(python_for())
     passed = failed = 0
     with tempfile.TemporaryDirectory(prefix="martlet-kubernetes.") as place:
         nodes = Nodes(program, place)

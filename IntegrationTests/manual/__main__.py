@@ -1,9 +1,8 @@
-#!/usr/bin/env python3
 """Runs the manual: README.md, cluster-configs/README.md and the pages under docs/.
 
-    tools/docs_test                  every page, in about two minutes
-    tools/docs_test backup rest      pages whose paths have one of these words
-    tools/docs_test --program PATH   another program than .build/release/martlet
+    IntegrationTests/run manual                  every page, in about two minutes
+    IntegrationTests/run manual backup rest      pages whose paths have one of these words
+    IntegrationTests/run manual --program PATH   another program than .build/release/martlet
 
 | in a page | what happens |
 | --- | --- |
@@ -20,11 +19,8 @@ Ports are exchanged for free ones, 10.0.0.N for 127.0.0.N. Servers go to the bac
 serve. Ends with `docs: N passed, M failed`, and with the number that failed, at most 100.
 """
 
-import os
 import sys
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from pages import main  # noqa: E402
+from manual import main
 
 sys.exit(main.main(__doc__))

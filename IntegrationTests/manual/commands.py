@@ -165,6 +165,10 @@ def martlet(arguments):
     elif command[:1] == ["cluster"] and command[1] in TOLD_BY_A_MEMBER:
         if "--from" not in arguments:
             arguments = [*arguments, "--from", f"127.0.0.1:{port(7474)}"]
+    elif command == ["shell", "-c"]:
+        # The kernel has chosen the port of Bolt.
+        with urllib.request.urlopen(f"http://127.0.0.1:{port(7474)}/", timeout=30) as discovery:
+            os.environ["NEO4J_URI"] = json.load(discovery)["bolt_direct"]
     elif command[:1] == ["backup"]:
         arguments = [
             re.sub(r"(?<=[/,])([\w.-]+)(?=,|$)", rf"\1:{port(6362)}", one) if "://" in one else one for one in arguments

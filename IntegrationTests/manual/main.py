@@ -7,6 +7,8 @@ import signal
 import sys
 import time
 
+from harness import PROGRAM
+
 from . import names, run, selftest
 from .markdown import Page
 
@@ -67,7 +69,7 @@ def tell_what_is_not_run(pages):
 def main(description):
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("words", nargs="*", metavar="WORD", help="only pages whose paths have one of these")
-    parser.add_argument("--program", default=os.path.join(run.ROOT, ".build/release/martlet"))
+    parser.add_argument("--program", default=PROGRAM)
     options = parser.parse_args()
     program = names.Program(os.path.abspath(options.program))
     pages = [page for page in read_pages() if any(word in page.path for word in options.words or [""])]

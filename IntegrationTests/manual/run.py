@@ -76,10 +76,10 @@ class Sandbox:
 
     @staticmethod
     def _command(name):
-        tools = os.path.join(ROOT, "tools")
+        tools = os.path.join(ROOT, "IntegrationTests")
         return (
             f"#!{sys.executable}\nimport sys\nsys.dont_write_bytecode = True\nsys.path.insert(0, {tools!r})\n"
-            f"from pages import commands\nsys.exit(commands.main({name!r}, sys.argv[1:]))\n"
+            f"from manual import commands\nsys.exit(commands.main({name!r}, sys.argv[1:]))\n"
         )
 
     def script(self):

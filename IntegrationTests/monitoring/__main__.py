@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
-"""Tries the alarms and the dashboard of monitoring/ with a real Prometheus, on a cluster of three.
+"""Tries the alarms and the dashboard of deploy/monitoring/ with a real Prometheus, on a cluster of three.
 
-    tools/monitoring_test [--program PATH]     another program than .build/release/martlet
+    IntegrationTests/run monitoring [--program PATH]     another program than .build/release/martlet
 
 Needs Debian's package prometheus. Ports are chosen by the kernel. Ends with `monitoring: N passed, M failed`, and with the number
 that failed.
@@ -21,8 +20,9 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-FILES = os.path.join(ROOT, "monitoring")
+from harness import PROGRAM, ROOT, Members
+
+FILES = os.path.join(ROOT, "deploy", "monitoring")
 
 
 def until(what, holds, limit=120):
@@ -69,14 +69,11 @@ class Stage:
     """A cluster, and a Prometheus that looks at it."""
 
     def __init__(self, directory):
-        self.directory, self.processes = directory, []
+        self.directory, self.processes, self.cluster = directory, [], []
 
     def open(self, program):
-        self.start("cluster", program, "cluster", "run", "--free-ports", "--no-proxy", "--dir", "run")
-        self.logged("cluster", "Ctrl-C stops it")
-        with open(os.path.join(self.directory, "cluster")) as log:
-            self.members = re.findall(r"(?m)^\d .*http://(127\.0\.0\.1:\d+)/", log.read())
-        assert len(self.members) == 3, self.members
+        self.cluster = Members(program, self.directory).__enter__()
+        self.members = [f"127.0.0.1:{member.http}" for member in self.cluster]
         self.configure()
         self.start(
             "prometheus",
@@ -163,12 +160,13 @@ class Stage:
 
     def check_alarm(self):
         """Two of three members die."""
-        for number in (1, 2):
-            with open(os.path.join(self.directory, "run", "member%d" % number, "pid")) as file:
-                os.kill(int(file.read()), signal.SIGKILL)
+        for member in self.cluster[:2]:
+            member.end(signal.SIGKILL)
         until("MartletNoMaster fires", lambda: "MartletNoMaster" in self.firing())
 
     def close(self):
+        for member in self.cluster:
+            member.end(signal.SIGKILL)
         for process in reversed(self.processes):
             process.terminate()
             process.wait(60)
@@ -176,7 +174,7 @@ class Stage:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--program", default=os.path.join(ROOT, ".build/release/martlet"))
+    parser.add_argument("--program", default=PROGRAM)
     program = os.path.abspath(parser.parse_args().program)
     counts = [0, 0]
 

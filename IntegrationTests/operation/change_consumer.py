@@ -9,7 +9,7 @@ import itertools
 import json
 import sys
 
-from client_support import Connection
+from harness import Connection
 
 
 def statement(change):

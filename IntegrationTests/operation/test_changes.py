@@ -14,7 +14,7 @@ import urllib.parse
 
 import neo4j
 import pytest
-from client_support import PROGRAM, Instance, Members, basic, until
+from harness import PROGRAM, Instance, Members, basic, until
 
 CAPTURE = "ALTER DATABASE neo4j SET OPTION txLogEnrichment '{}'"
 KEYS = [

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import threading
 
-from client_support import PROGRAM, Instance, Members, free_ports, until
+from harness import PROGRAM, Instance, Members, free_ports, until
 
 
 def change(member, verb, address):

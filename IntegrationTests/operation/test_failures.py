@@ -10,7 +10,7 @@ import subprocess
 
 import neo4j
 import pytest
-from client_support import PROGRAM, Instance, Members, until
+from harness import PROGRAM, Instance, Members, until
 
 EAGER_CHECKPOINTS = {"martlet.checkpoint.threshold": "64k"}
 FILL = "UNWIND range(1, 6000) AS k CREATE (:N {k: k, name: 'name-' + k + '-'})"

@@ -5,7 +5,7 @@ import json
 import socket
 
 import neo4j
-from client_support import PROGRAM, Instance, free_ports, until
+from harness import PROGRAM, Instance, free_ports, until
 
 
 def member(directory, host, settings):

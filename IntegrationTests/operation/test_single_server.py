@@ -5,7 +5,7 @@ import socket
 import subprocess
 
 import pytest
-from client_support import PROGRAM, Connection, Instance, Members, free_ports
+from harness import PROGRAM, Connection, Instance, Members, free_ports
 
 
 @pytest.fixture(scope="module")

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Installs the program as a package on a Debian 12 that has nothing else, starts a cluster there, and runs it as a service.
 #
-# The system is made by debootstrap in .build, from this machine's mirror, once: `package_test system` does only that. All processes and mounts are in namespaces
+# The system is made by debootstrap in .build, from this machine's mirror, once: the argument `system` does only that. All processes and mounts are in namespaces
 # of their own, which end with this script. Ends with one line: package: N passed, M failed.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 left_out() {
     echo "package: left out: $1"
-    echo "package: 0 passed, 0 failed"
+    echo "package: 0 passed, 0 failed, 1 skipped"
     exit 0
 }
 if [ "${1:-}" != --inside ]; then
@@ -114,8 +114,8 @@ serves() {
 # The pages that start three members, load data, put HAProxy in front, kill the master, back up, restore and upgrade.
 follows_manual() {
     DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -y --no-install-recommends curl haproxy make openssl python3 &&
-        mkdir "$root/manual" && cp -r README.md Makefile cluster-configs docs tools "$root/manual" &&
-        chroot "$root" /manual/tools/docs_test --program /usr/bin/martlet README.md using/import operating/{load-balancer,backup,upgrade} &&
+        mkdir "$root/manual" && cp -r README.md Makefile cluster-configs docs IntegrationTests "$root/manual" &&
+        chroot "$root" /manual/IntegrationTests/run manual --program /usr/bin/martlet README.md using/import operating/{load-balancer,backup,upgrade} &&
         chroot "$root" dpkg --purge haproxy
 }
 

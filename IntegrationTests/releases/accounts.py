@@ -3,8 +3,8 @@
 import json
 import os
 
-from client_support import basic
 from faults.cluster import wait_until
+from harness import basic
 
 from .common import Failed, Server, ask, run
 

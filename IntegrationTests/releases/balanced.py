@@ -10,7 +10,7 @@ import subprocess
 import threading
 import time
 
-from client_support import Connection, Members, free_ports, until
+from harness import Connection, Members, free_ports, until
 
 from .common import ROOT, LeftOut, run
 from .upgrade import old_program

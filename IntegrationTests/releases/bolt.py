@@ -4,7 +4,7 @@ import json
 import os
 import socket
 
-from bolt_client import FAILURE, HELLO, PULL, RECORD, RESET, RUN, message, unpack
+from harness.bolt import FAILURE, HELLO, PULL, RECORD, RESET, RUN, message, unpack
 
 from .common import Server
 
@@ -76,7 +76,7 @@ def responses(case):
     found = {}
     for major, minor in VERSIONS:
         store = os.path.join(case.directory, f"bolt-{major}.{minor}.db")
-        with Server(case.program, store, "server.bolt.listen_address=127.0.0.1:0") as server:
+        with Server(case.program, store) as server:
             for name, response in _conversation(server.bolt_address, (major, minor)):
                 found[f"{major}.{minor} {name}"] = response
     return found

@@ -8,10 +8,9 @@ import subprocess
 import tarfile
 
 from faults.client import Broken, Client, Unreachable
-from faults.cluster import wait_until
+from harness import ROOT, Instance
 
-HERE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-ROOT = os.path.dirname(os.path.dirname(HERE))
+HERE = os.path.join(ROOT, "Tests", "Released")
 # What is too large for the project: the programs themselves.
 SHARED = os.path.join(os.path.dirname(ROOT), "shared", "released")
 
@@ -78,51 +77,16 @@ def run(program, *words, code=0):
     return outcome.stdout
 
 
-class Server:
-    """A single server on a store, at ports of the kernel's choice; use it with `with`, which stops it in order."""
+class Server(Instance):
+    """An instance on a given store, started at once. `with` requires a graceful shutdown."""
 
     def __init__(self, program, store, *settings):
-        self.log_path = store + ".log"
-        words = [program, "server", "console"]
-        for setting in (
-            "org.neo4j.server.database.location=" + store,
-            "org.neo4j.server.webserver.port=0",
-            "org.neo4j.server.webserver.https.enabled=false",
-            "online_backup_port=0",
-            *settings,
-        ):
-            words += ["--set", setting]
-        with open(self.log_path, "w") as log:
-            self.process = subprocess.Popen(words, stdout=log, stderr=subprocess.STDOUT, env=environment())
-        try:
-            wait_until("the server has started or ended", self._has_begun, 30)
-            self.address = self._logged(r"^ready http://([^/\s]+)")
-            if self.address is None:
-                raise Failed("the server does not start: " + self.log()[-1000:])
-        except BaseException:
-            self.kill()
-            raise
-        host, port = self.address.split(":")
-        self.client = Client(host, int(port), timeout=60)
-
-    def log(self):
-        with open(self.log_path, errors="replace") as log:
-            return log.read()
-
-    def _logged(self, pattern):
-        match = re.search(pattern, self.log(), re.M)
-        return match.group(1) if match else None
-
-    def _has_begun(self):
-        return self.process.poll() is not None or self._logged(r"^ready http://([^/\s]+)")
-
-    @property
-    def backup_address(self):
-        return self._logged(r"backup service listens address=(\S+)")
-
-    @property
-    def bolt_address(self):
-        return self._logged(r"Bolt listens address=(\S+)")
+        own = {"org.neo4j.server.database.location": store, "org.neo4j.server.webserver.https.enabled": "false"}
+        super().__init__(program, store + "-server", own | dict(setting.split("=", 1) for setting in settings))
+        self.address, self.backup_address = f"127.0.0.1:{self.http}", f"127.0.0.1:{self.backup}"
+        self.environment = environment()
+        super().__enter__()
+        self.client = Client("127.0.0.1", self.http, timeout=60)
 
     def is_checkpointed(self):
         metrics = self.get("/metrics").body.decode()
@@ -136,9 +100,7 @@ class Server:
         return answer
 
     def kill(self):
-        if self.process.poll() is None:
-            self.process.kill()
-        self.process.wait()
+        self.end(signal.SIGKILL)
 
     def __enter__(self):
         return self

@@ -98,7 +98,7 @@ def dump(module, modules, to):
     # Modules of C have their maps beside what the package builds of them, or beside their sources. What ends in -tool
     # is built a second time, for plugins.
     maps = glob.glob(os.path.join(os.path.dirname(modules), "*.build", "module.modulemap"))
-    for path in maps + glob.glob(os.path.join(ROOT, "Sources", "*", "module.modulemap")):
+    for path in maps + glob.glob(os.path.join(ROOT, "Sources", "*", "*", "module.modulemap")):
         if not os.path.dirname(path).endswith("-tool.build"):
             words += ["-I", os.path.dirname(path)]
     said = _digester(*words)

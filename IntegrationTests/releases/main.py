@@ -13,6 +13,7 @@ import traceback
 from faults import network
 from faults.client import Broken, Unreachable
 from faults.cluster import NotInTime
+from harness import PROGRAM
 
 from . import accounts, balanced, bolt, bucket, exports, interfaces, library, record, selftest, stores, upgrade
 from .common import HERE, ROOT, Failed, LeftOut, Release
@@ -122,7 +123,7 @@ def _releases(options):
 def main(text):
     parser = argparse.ArgumentParser(description=text, formatter_class=argparse.RawDescriptionHelpFormatter)
     built = os.path.join(ROOT, ".build", "release", "martlet")
-    parser.add_argument("--program", default=built)
+    parser.add_argument("--program", default=PROGRAM)
     parser.add_argument("--modules", help="where the build of the program left its Swift modules")
     parser.add_argument(
         "--release", action="append", metavar="DIR", help="a release's directory, in place of all of Tests/Released"
@@ -163,5 +164,5 @@ def main(text):
     if not outcomes:
         failed = 1
         print("released: there is no such release or check")
-    print(f"released: {passed} passed, {failed} failed")
+    print(f"released: {passed} passed, {failed} failed, {outcomes.count(None)} skipped")
     return min(failed, 100)

@@ -1,10 +1,9 @@
-#!/usr/bin/env python3
 """Runs the test suites of client libraries of the manual's time, and a property-based client of today, against servers.
 
-    tools/clients [--program PATH] [SUITE ...]        SUITE: neo4jrestclient, bulbs, openapi; all of them if none is named
+    IntegrationTests/run rest_clients [--program PATH] [SUITE ...]        SUITE: neo4jrestclient, bulbs, openapi; all of them if none is named
 
 Libraries come from the package index as they were published, into .build/clients. Each suite runs on a master and on a
-slave, side by side in two clusters of three. Tests/Clients/SUITE-exceptions.txt names tests that cannot pass, and why. Prints one line per
+slave, side by side in two clusters of three. SUITE-exceptions.txt names tests that cannot pass, and why. Prints one line per
 suite and member, and at last `clients: N passed, M failed`; exits with the number that failed, at most 100.
 """
 
@@ -17,29 +16,19 @@ import shutil
 import subprocess
 import sys
 import tarfile
-import tempfile
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-HERE = os.path.join(ROOT, "Tests", "Clients")
+from harness import PROGRAM, ROOT, Members, temporary
+from harness.environments import python_for
+
+HERE = os.path.dirname(os.path.abspath(__file__))
 PLACE = os.path.join(ROOT, ".build", "clients")
-PYTHON = os.path.join(PLACE, "python", "bin", "python")
-PACKAGES = [
-    "neo4jrestclient==2.1.1",
-    "httplib2==0.22.0",
-    "omnijson==0.1.2",
-    "six==1.16.0",
-    "python-dateutil==2.9.0",
-    "pytest==9.2.0",
-    "PyYAML==6.0.4",
-    "requests==2.34.2",
-    "schemathesis==4.32.5",
-]
+PYTHON = python_for("rest-clients")
 # Its setup script asks for packages that are no more; the library itself needs none of them.
 UNPACKED = "bulbs==0.3.29.post20140417"
 
 
 def prepare():
-    wanted = "\n".join(PACKAGES + [UNPACKED])
+    wanted = UNPACKED
     stamp = os.path.join(PLACE, "packages")
     if os.path.exists(stamp) and open(stamp).read() == wanted:
         return
@@ -51,8 +40,6 @@ def prepare():
         if outcome.returncode != 0:
             sys.exit(f"{' '.join(words)}:\n{outcome.stdout[-2000:]}{outcome.stderr[-2000:]}")
 
-    run(sys.executable, "-m", "venv", os.path.join(PLACE, "python"))
-    run(PYTHON, "-m", "pip", "install", "-q", "setuptools<66", "wheel", *PACKAGES)
     run(
         PYTHON,
         "-m",
@@ -74,42 +61,6 @@ def prepare():
         file.write(wanted)
 
 
-class Cluster:
-    """Three members on this machine; `urls` by role."""
-
-    def __init__(self, program):
-        self.program = program
-        self.directory = tempfile.TemporaryDirectory(prefix="martlet-clients.")
-        words = [
-            program,
-            "cluster",
-            "run",
-            "--members",
-            "3",
-            "--free-ports",
-            "--no-proxy",
-            "--dir",
-            os.path.join(self.directory.name, "cluster"),
-        ]
-        self.process = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        # It prints a table of its members once they serve, and how to end it last.
-        lines = []
-        for line in self.process.stdout:
-            lines.append(line)
-            if line.startswith("Ctrl-C"):
-                break
-        self.urls = {
-            role: url for role, url in re.findall(r"^\d+ +(master|slave) .*?(http://[0-9.]+:\d+)", "".join(lines), re.M)
-        }
-        if set(self.urls) != {"master", "slave"}:
-            sys.exit("the cluster does not start:\n" + "".join(lines))
-
-    def stop(self):
-        self.process.terminate()
-        self.process.communicate(timeout=60)
-        self.directory.cleanup()
-
-
 def exceptions(suite):
     path = os.path.join(HERE, suite + "-exceptions.txt")
     if not os.path.exists(path):
@@ -127,7 +78,9 @@ def unit_tests(suite, url):
         NEO4J_VERSION="1.8.3",
         PYTHONPATH=os.path.join(PLACE, "bulbs") + os.pathsep + HERE,
     )
-    tests = glob.glob(os.path.join(PLACE, "python", "lib", "*", "site-packages", suite, "tests"))
+    tests = glob.glob(
+        os.path.join(os.path.dirname(os.path.dirname(PYTHON)), "lib", "*", "site-packages", suite, "tests")
+    )
     if suite == "bulbs":
         tests = [os.path.join(HERE, "bulbs_tests.py")]
     words = [
@@ -162,7 +115,7 @@ def unit_tests(suite, url):
 def described(url, place):
     """Requests made from the server's own description: answers are as described, and none is a fault of the server."""
     words = [
-        os.path.join(os.path.dirname(PYTHON), "schemathesis"),
+        os.path.join(os.path.dirname(python_for()), "schemathesis"),
         "run",
         url + "/openapi.json",
         "--url",
@@ -196,22 +149,19 @@ def described(url, place):
 def run_on(role, options):
     """Runs the suites on a member of a cluster of their own. Returns how many tests passed, and how many failed."""
     passed, failed = 0, 0
-    cluster = Cluster(options.program)
-    try:
-        url = cluster.urls[role]
+    with temporary(Members, {"ha.master_timeout": "4s"}, program=options.program) as members:
+        url = (members.master() if role == "master" else members.slave()).url
         for suite in options.suites:
             fine, broken = described(url, os.path.join(PLACE, role)) if suite == "openapi" else unit_tests(suite, url)
             print(f"clients {suite} on the {role}: {fine} pass, {len(broken)} fail", flush=True)
             passed += fine
             failed += len(broken)
-    finally:
-        cluster.stop()
     return passed, failed
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
-    parser.add_argument("--program", default=os.path.join(ROOT, ".build", "release", "martlet"))
+    parser.add_argument("--program", default=PROGRAM)
     parser.add_argument("suites", nargs="*", default=["neo4jrestclient", "bulbs", "openapi"])
     options = parser.parse_args()
     prepare()

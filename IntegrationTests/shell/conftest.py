@@ -4,7 +4,7 @@ import subprocess
 
 import pexpect
 import pytest
-from client_support import PROGRAM
+from harness import PROGRAM
 
 
 class Shell:

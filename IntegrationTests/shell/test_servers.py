@@ -4,7 +4,7 @@ import json
 import pathlib
 import signal
 
-from client_support import PROGRAM, Instance, Members, free_ports, until
+from harness import PROGRAM, Instance, Members, free_ports, until
 
 PASSWORD = "correct horse"
 

@@ -5,7 +5,7 @@ import contextlib
 
 import neo4j
 import pytest
-from client_support import PROGRAM, Instance, Members, until
+from harness import PROGRAM, Instance, Members, until
 
 # No test depends on a lock timing out, however slow the machine is.
 SETTINGS = {"martlet.lock.timeout": "100s"}

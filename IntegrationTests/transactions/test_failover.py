@@ -4,7 +4,7 @@ import signal
 
 import neo4j
 import pytest
-from client_support import until
+from harness import until
 
 
 @pytest.mark.parametrize("fault", [signal.SIGKILL, signal.SIGSTOP])

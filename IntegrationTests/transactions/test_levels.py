@@ -4,8 +4,8 @@ import json
 
 import neo4j
 import pytest
-from client_support import PROGRAM, Instance
 from conftest import Deployment
+from harness import PROGRAM, Instance
 
 LEVELS = ["read_committed", "snapshot", "serializable"]
 

@@ -6,7 +6,7 @@ import threading
 
 import neo4j
 import pytest
-from client_support import until
+from harness import until
 
 INCREMENT = "MATCH (a:A) SET a.v = a.v + 1 RETURN a.v"
 PLACES = [(0, 1), (1, 0), (1, 2), (1, 1)]

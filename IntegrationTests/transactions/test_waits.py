@@ -4,8 +4,8 @@ import asyncio
 
 import neo4j
 import pytest
-from bolt_client import PULL, RESET, RUN, BoltClient, message
-from client_support import until
+from harness import until
+from harness.bolt import PULL, RESET, RUN, BoltClient, message
 
 BEGIN = 0x11
 WRITE = "MATCH (a:A) SET a.v = 2"

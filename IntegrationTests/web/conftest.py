@@ -1,26 +1,21 @@
-"""A cluster of three with a small graph, and a browser. tools/webadmin_test runs these tests, and names the program."""
+"""A cluster of three with a small graph, and a browser. IntegrationTests/run web runs these tests."""
 
-import importlib.machinery
-import importlib.util
 import json
 import os
-import re
-import subprocess
-import tempfile
 import threading
 import urllib.request
 
+import dev_server
 import pytest
+from harness import Members, temporary
 from playwright.sync_api import expect, sync_playwright
 
 expect.set_options(timeout=15_000)
-PROGRAM = os.environ["MARTLET_PROGRAM"]
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Markup as a name: it must be seen as it is, everywhere.
 MARKUP = "<img src=x onerror=document.title='broken'><b>Eve</b>"
 
 
-class Server:
+class Site:
     """One member: its address, and that of its page."""
 
     def __init__(self, address):
@@ -46,47 +41,31 @@ class Server:
 
 def front(address, prefix=""):
     """The page's files from the working tree, before the server at this address. It answers below `prefix`."""
-    loader = importlib.machinery.SourceFileLoader("webadmin_page", os.path.join(ROOT, "tools", "webadmin_page"))
-    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("webadmin_page", loader))
-    loader.exec_module(module)
-    server = module.start(address, prefix)
+    server = dev_server.start(address, prefix)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return f"http://127.0.0.1:{server.server_address[1]}{prefix}/webadmin/"
 
 
-class Cluster:
-    def __init__(self, directory, addresses):
-        self.directory = directory
-        self.members = {number: Server(address) for number, address in enumerate(addresses, 1)}
+class Sites:
+    """The pages of a cluster, by role."""
+
+    def __init__(self, members):
+        self.members = members
 
     @property
     def master(self):
-        for server in self.members.values():
-            if server.ask("hastatus")["master"]:
-                return server
-        raise AssertionError("no member is master")
+        return Site(self.members.master().url + "/")
 
     @property
     def slave(self):
-        return next(server for server in self.members.values() if server.ask("hastatus")["slave"])
+        return Site(self.members.slave().url + "/")
 
 
 @pytest.fixture(scope="session")
 def cluster():
-    with tempfile.TemporaryDirectory(prefix="martlet-webadmin.") as directory:
-        words = [PROGRAM, "cluster", "run", "--members", "3", "--free-ports", "--no-proxy", "--dir", directory]
-        runner = subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        lines = []
-        for line in runner.stdout:
-            lines.append(line)
-            if line.startswith("Ctrl-C"):
-                break
-        assert runner.poll() is None, "".join(lines)
-        cluster = Cluster(directory, re.findall(r"^\d +\w+ .*(http://\S+)", "".join(lines), re.MULTILINE))
-        fill(cluster.master)
-        yield cluster
-        runner.terminate()
-        runner.communicate(timeout=60)
+    with temporary(Members) as members:
+        fill(Sites(members).master)
+        yield Sites(members)
 
 
 def fill(server):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Serves the web administration from this working tree, and passes everything else on to a server: for work on the page.
 
-    tools/webadmin_page http://127.0.0.1:7474/
+    IntegrationTests/web/dev_server.py http://127.0.0.1:7474/
 
 Prints the address of the page. A change to a file is there after a reload; nothing has to be built.
 """
@@ -14,9 +14,9 @@ import re
 import sys
 import urllib.parse
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-PAGE = os.path.join(ROOT, "Sources", "CWebAdmin", "page")
-ROUTES = os.path.join(ROOT, "Sources", "RESTServer", "WebAdmin", "WebAdminRoutes.swift")
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+PAGE = os.path.join(ROOT, "Sources", "Server", "CWebAdmin", "page")
+ROUTES = os.path.join(ROOT, "Sources", "Server", "RESTServer", "WebAdmin", "WebAdminRoutes.swift")
 TYPES = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
 # Of one connection only.
 HOP_BY_HOP = {"connection", "keep-alive", "transfer-encoding", "content-length"}

@@ -1,8 +1,8 @@
 """Users, passwords, and consoles that are switched off."""
 
 import pytest
-from client_support import Instance, basic, until
-from conftest import PROGRAM, Server
+from conftest import Site
+from harness import PROGRAM, Instance, basic, until
 from playwright.sync_api import expect
 
 PASSWORD = "correct horse"
@@ -16,7 +16,7 @@ def server(tmp_path):
 
 @pytest.fixture
 def visit(server, open_page):
-    place = Server(f"http://127.0.0.1:{server.http}/")
+    place = Site(f"http://127.0.0.1:{server.http}/")
     return lambda name, address="": open_page(place, address, http_credentials={"username": name, "password": PASSWORD})
 
 

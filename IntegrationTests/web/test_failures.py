@@ -2,8 +2,8 @@
 
 import signal
 
-from client_support import Members
-from conftest import PROGRAM, Server
+from conftest import Site
+from harness import PROGRAM, Members
 from playwright.sync_api import expect
 
 
@@ -11,7 +11,7 @@ def test_no_page_shows_a_dead_member_as_alive(browser, tmp_path):
     with Members(PROGRAM, str(tmp_path)) as members, browser.new_context() as context:
         pages = {member: context.new_page() for member in members}
         for member, page in pages.items():
-            page.goto(Server(f"http://127.0.0.1:{member.http}/").page + "#/cluster")
+            page.goto(Site(f"http://127.0.0.1:{member.http}/").page + "#/cluster")
             expect(page.get_by_role("cell", name="leads", exact=True).first).to_be_visible(timeout=60_000)
         for _ in range(2):
             dead = members.master()

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from conftest import front
 from playwright.sync_api import expect
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Sources", "CWebAdmin")
+PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Sources", "Server", "CWebAdmin")
 
 
 def test_every_file_of_the_page_is_in_the_program():
@@ -83,8 +83,7 @@ def test_a_proxy_may_add_to_the_path(cluster, open_page):
 
 
 def test_the_page_is_served_over_https(cluster, open_page):
-    with open(f"{cluster.directory}/member1/console.log") as file:
-        address = re.search(r"HTTPS listens address=(\S+)", file.read()).group(1)
+    address = f"127.0.0.1:{cluster.members[0].https}"
     page = open_page(SimpleNamespace(page=f"https://{address}/webadmin/"), ignore_https_errors=True)
     expect(page).to_have_title(re.compile("Martlet"))
     status = page.evaluate(
@@ -122,8 +121,7 @@ def test_another_member_becomes_master(cluster, open_page):
 def test_zz_a_lost_member_is_missed(cluster, open_page):
     """The last test: the member stays away."""
     master, lost = cluster.master, cluster.slave.ask("hastatus")["server_id"]
-    with open(f"{cluster.directory}/member{lost}/pid") as file:
-        os.kill(int(file.read().split()[0]), signal.SIGKILL)
+    cluster.members[lost - 1].end(signal.SIGKILL)
     page = open_page(master)
     expect(
         page.get_by_text(re.compile(f"Member {lost} has been away for .* One more failure stops writes"))

@@ -1,4 +1,4 @@
-# A backup of the cluster every night; the last seven are kept: kubectl apply -f kubernetes/backup.yaml
+# A backup of the cluster every night; the last seven are kept: kubectl apply -f deploy/kubernetes/backup.yaml
 #
 # To restore: docs/operating/backup.md.
 

@@ -1,13 +1,13 @@
 # A cluster of three:
 #
 #     openssl rand -hex 32 | kubectl create secret generic martlet --from-file=cluster=/dev/stdin      # once
-#     kubectl apply -f kubernetes/martlet.yaml
+#     kubectl apply -f deploy/kubernetes/martlet.yaml
 #
 # Needs Kubernetes 1.28 or later, and the image of docker/Dockerfile under a name that the nodes can pull (image, below).
 # Clients within the namespace use http://martlet:7474 and bolt://martlet:7687. Every member takes writes and passes them on to
 # the master. The policy at the end keeps other namespaces out.
 #
-# Clients log on as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
+# Clients log in as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
 # password, says so in its log, and has it in /data/graph.db.password.
 #
 # For more than three members apply a second StatefulSet: a copy with another name, with `ordinals: {start: 3}` in its spec, and

@@ -1,4 +1,4 @@
-# What to raise an alarm for. Every cluster, and every single server, is a job of its own whose name begins with martlet.
+# What to raise an alert for. Every cluster, and every single server, is a job of its own whose name begins with martlet.
 groups:
   - name: martlet
     rules:

@@ -1,10 +1,10 @@
-# promtool test rules monitoring/alerts_test.yml
+# promtool test rules deploy/monitoring/alerts_test.yml
 rule_files:
   - alerts.yml
 evaluation_interval: 5s
 
 tests:
-  - name: a cluster that is well raises no alarm, nor does a single server
+  - name: a cluster that is well raises no alert, nor does a single server
     interval: 5s
     input_series:
       - { series: 'up{job="martlet", instance="a"}', values: 1x200 }

@@ -2,7 +2,7 @@
 """Writes the scripts and blocks of Unicode as the Swift file that regular expressions take them from.
 
     pip install fonttools
-    tools/unicode_ranges.py > Sources/Base/MartletText/RegularExpressions/UnicodeRanges.swift
+    tools/generate/unicode_ranges.py > Sources/Base/MartletText/RegularExpressions/UnicodeRanges.swift
 
 The package fontTools brings the tables of the newest Unicode version.
 """
@@ -51,7 +51,7 @@ scripts = [
 blocks = [entry([key(name)], ranges) for name, ranges in ranges_by_value(Blocks, "No_Block").items()]
 print(f'''/// Scripts and blocks of Unicode {version}, which the standard library does not know.
 ///
-/// Made by `tools/unicode_ranges.py`.
+/// Made by `tools/generate/unicode_ranges.py`.
 /// - Source: Scripts.txt and Blocks.txt of the Unicode Character Database, © Unicode, Inc.,
 ///   https://www.unicode.org/terms_of_use.html
 enum UnicodeRanges {{

@@ -1,5 +1,5 @@
 """What the Datashare application asks of its database, in statements of the same shapes: files, the names found in them, and
-the jobs that import both. tools/neo4j_tools runs it, and names the server."""
+the jobs that import both. IntegrationTests/run applications runs it, and names the server."""
 
 import os
 

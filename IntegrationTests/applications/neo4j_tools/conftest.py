@@ -1,4 +1,4 @@
-"""Published tools against a server of this build. tools/neo4j_tools runs it, and names the server."""
+"""Published tools against a server of this build. IntegrationTests/run applications runs it, and names the server."""
 
 import os
 

@@ -4,11 +4,12 @@ import argparse
 import json
 import os
 
-from . import commands, program, server
+from harness import ROOT, Members, temporary
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from . import commands, cypher, program, server
+
 DIRECTORY = os.path.join(ROOT, "docs", "reference")
-MARK = "<!-- Made from the program by tools/docs. Do not edit: run make docs. -->"
+MARK = "<!-- Made from the program by tools/generate/docs. Do not edit: run make docs. -->"
 
 SETTINGS = """# Settings
 
@@ -29,16 +30,16 @@ def pages(path):
         "settings.md": SETTINGS + program.output(path, "server", "config", "--table"),
         "command-line.md": commands.page(program.commands(path)),
     }
-    running = program.Server(path)
-    try:
-        api = json.loads(running.get("openapi.json"))
+    # A member of a cluster has every metric that there is.
+    with temporary(Members, program=path) as members:
+        connection = members.master().connect()
+        api = json.loads(connection.ask("/openapi.json")[1])
         made["status.md"] = server.status(api)
         made["errors.md"] = server.errors(api)
         made["http-api.md"] = server.http(api)
         # Metrics by route come with the first requests, these.
-        made["metrics.md"] = server.metrics(running.get("metrics"))
-    finally:
-        running.close()
+        made["metrics.md"] = server.metrics(connection.ask("/metrics")[1])
+        made["functions.md"] = cypher.page(connection.rows)
     return {name: _marked(text) for name, text in made.items()}
 
 

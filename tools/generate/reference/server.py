@@ -8,7 +8,7 @@ from .commands import escaped
 def _type(schema):
     kinds = schema.get("type", "")
     kinds = [kinds] if isinstance(kinds, str) else kinds
-    word = {"string": "text", "integer": "number", "boolean": "true or false", "array": "list"}
+    word = {"integer": "number", "boolean": "true or false", "array": "list"}
     return ", or null".join([word.get(kinds[0], kinds[0])] + ([""] if "null" in kinds else []))
 
 
@@ -93,7 +93,7 @@ def http(api):
         "# HTTP API",
         "",
         "Every address of a server. [REST](../using/rest.md) explains them with examples; `GET /openapi.json` has the forms of bodies",
-        "and answers for tools. `HEAD` and `OPTIONS` work everywhere.",
+        "and responses for tools. `HEAD` and `OPTIONS` work everywhere.",
         "",
     ]
     for topic, rows in by_topic.items():

@@ -1,4 +1,4 @@
-"""Lets a Python process reach the server of this run, and nothing else; tools/neo4j_tools puts it before every tool.
+"""Lets a Python process reach the server of this run, and nothing else; IntegrationTests/run applications puts it before every tool.
 
 Suites that expect their server at localhost:7687 reach it as well. What else a process tries to reach is refused, and
 written to the file that MARTLET_STRANGERS names.
