@@ -19,11 +19,12 @@ _held = []
 
 def free_ports(count):
     """Ports that the kernel has chosen. They stay bound, so it gives them to nobody else, but a server can listen there."""
-    for _ in range(count):
-        _held.append(socket.socket())
-        _held[-1].setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        _held[-1].bind(("127.0.0.1", 0))
-    return [one.getsockname()[1] for one in _held[-count:]]
+    sockets = [socket.socket() for _ in range(count)]
+    for one in sockets:
+        one.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        one.bind(("127.0.0.1", 0))
+    _held.extend(sockets)
+    return [one.getsockname()[1] for one in sockets]
 
 
 def until(what, find, seconds=120):

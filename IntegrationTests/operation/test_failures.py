@@ -52,7 +52,14 @@ def fill(server):
 
 
 def flip(server):
-    (path,) = [path for path in pathlib.Path(server.store).glob("nodes.*.seg") if b"name-5000-" in path.read_bytes()]
+    def has_name(path):
+        try:
+            return b"name-5000-" in path.read_bytes()
+        except FileNotFoundError:
+            # The server is removing the segments that the checkpoint has replaced.
+            return False
+
+    (path,) = filter(has_name, pathlib.Path(server.store).glob("nodes.*.seg"))
     with path.open("r+b") as file:
         file.seek(file.read().index(b"name-5000-"))
         file.write(b"N")

@@ -31,7 +31,7 @@ class Outcome:
 
     def count(self, exit_code: int) -> None:
         def swift_tests(verb: str) -> Counter[str]:
-            return Counter(re.findall(rf"^\S Test (\w+)\(\S*\) (?:with \d+ test cases? )?{verb}", self.output, re.M))
+            return Counter(re.findall(rf"\S Test (\w+)\(\S*\) (?:with \d+ test cases? )?{verb}", self.output, re.M))
 
         if summaries := SUMMARY.findall(self.output):
             self.passed, self.failed, self.skipped = (int(number or 0) for number in summaries[-1])
@@ -63,7 +63,7 @@ class Group:
     has_tests: bool = True
     is_cancelled: bool = False
 
-    def run(self, limit_seconds: float, is_background: bool) -> Outcome:
+    def run(self, limit_seconds: float, is_background: bool, has_session: bool = False) -> Outcome:
         # Not by niceness: servers run their queries at a low priority, too.
         command = (["chrt", "--idle", "0"] if is_background else []) + self.command
         LOGS.mkdir(parents=True, exist_ok=True)
@@ -76,7 +76,8 @@ class Group:
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=output,
-                process_group=0,
+                start_new_session=has_session,
+                process_group=None if has_session else 0,
             )
         cpu_seconds = self._wait(process, began + limit_seconds)
         outcome = Outcome(self.name, time.monotonic() - began, cpu_seconds, log.read_text(errors="replace"))

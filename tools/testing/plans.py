@@ -10,6 +10,8 @@ ENGINE = "StorageTests|QueryEngineTests"
 SIMULATION = "SimulationTests|LostStateModelTests"
 # Swift Testing waits for the process of an exit test for ever if another test has left a child that has ended.
 EXIT_TEST = "aPeerThatDoesNotReadCostsNoMoreThanItsQueue"
+# End-to-end suites that mostly wait and assert no latency.
+PATIENT = "EndToEndTests.*(BackupFailure|BranchedData|Container|CoordinatorWatch|Namesake|OnlineBackup|Rejoin|SecuredCluster|Upsert)Tests"
 # With hundreds under way at once, a test waits seconds for a thread, and misses the times that it measures.
 FEW_AT_ONCE = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "12"}
 # `soak` has the random runs at full length.
@@ -40,13 +42,16 @@ def build() -> list[Stage]:
 
 def everything() -> list[Stage]:
     others = f"{ENGINE}|{SIMULATION}|EndToEndTests|{EXIT_TEST}"
+    first = [swift("engine", "--filter", ENGINE), swift("end-to-end", "--filter", PATIENT, "--no-parallel")]
     unit_tests = [
-        swift("engine", "--filter", ENGINE),
         swift("modules", "--skip", others, variables=SHORT | FEW_AT_ONCE | {"MARTLET_INVARIANTS": "1"}),
         swift("exit", "--filter", EXIT_TEST),
     ]
     # These depend on the timeouts of their clusters, so nothing else runs at their priority.
-    timed = [swift("end-to-end", "--filter", "EndToEndTests", "--no-parallel"), suite("faults", "ci")]
+    timed = [
+        swift("end-to-end-timed", "--filter", "EndToEndTests", "--skip", PATIENT, "--no-parallel"),
+        suite("faults", "ci"),
+    ]
     untimed = [
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt"),
         suite("applications"),
@@ -61,7 +66,13 @@ def everything() -> list[Stage]:
         *map(suite, ["shell", "drivers", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
-    return [*build(), Stage(unit_tests), Stage(integration, width=3), Stage(timed, background=untimed)]
+    return [
+        *build(),
+        Stage(first, width=2),
+        Stage(unit_tests),
+        Stage(timed, background=untimed),
+        Stage(integration, width=3),
+    ]
 
 
 def soak() -> list[Stage]:

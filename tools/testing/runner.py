@@ -10,7 +10,8 @@ from .groups import LOGS, ROOT, Group, Outcome
 @dataclass
 class Stage:
     groups: list[Group]
-    # How many of them run at a time.
+    # How many of them run at a time. Each then gets a session: Linux shares the CPU equally among sessions (autogroups),
+    # so the clients of one group do not starve the low-priority query threads of another.
     width: int = 1
     # These run one at a time, with the CPU time that the others leave.
     background: list[Group] = field(default_factory=list)
@@ -20,7 +21,8 @@ class Stage:
         print("== " + ", ".join(group.name for group in self.groups + self.background), flush=True)
         with ThreadPoolExecutor(self.width) as front, ThreadPoolExecutor(1) as back:
             futures = [
-                front.submit(group.run, limit_seconds if group.has_tests else math.inf, False) for group in self.groups
+                front.submit(group.run, limit_seconds if group.has_tests else math.inf, False, self.width > 1)
+                for group in self.groups
             ]
             futures += [back.submit(group.run, 2 * limit_seconds, True) for group in self.background]
             try:

@@ -154,7 +154,7 @@ import Tools
             #expect(try failure { $0.files.nodes = [] }?.code == .configuration)
             #expect(
                 try failure { $0.files.nodes = ["Person="] }?.message
-                    == "--nodes Person=: expected FILE, or NAME=FILE, or several files with commas between")
+                    == "--nodes Person=: expected FILE, or NAME=FILE, or several files separated by commas")
             #expect(try failure { $0.files.relationships = ["A:B=x.csv"] }?.code == .configuration)
             #expect(
                 try failure { $0.files.delimiter = "::" }?.message

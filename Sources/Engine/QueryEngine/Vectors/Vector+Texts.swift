@@ -27,9 +27,9 @@ extension Vector {
         expression.requiredTexts.inner.withUnsafeBytes { required in
             produce(truths: x.count) { required.isEmpty || x.text($0).offset(of: required, from: 0) != nil }
         }
-        let cells = cells
+        let (cells, control) = (cells, frame.control)
         for row in x.rows where cells.words[row] != 0 {
-            guard let isMatch = try? expression.matchesAll(of: x.text(row), frame.control) else { return false }
+            guard let isMatch = try? expression.matchesAll(of: x.text(row), control) else { return false }
             cells.words[row] = isMatch ? 1 : 0
         }
         takeNulls(of: a)
