@@ -15,6 +15,8 @@ be cut, delayed or filled. Exits with 0 when nothing was violated.
 
 import sys
 
+# With this directory on the path, faults.py would hide the package.
+sys.path.pop(0)
 from faults import main
 
 sys.exit(main.main(__doc__))
