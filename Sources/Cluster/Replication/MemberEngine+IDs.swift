@@ -59,10 +59,16 @@ extension MemberEngine {
     func forwardedReserveEnded(_ id: UInt64, _ outcome: ReplicationMessage.ReserveOutcome) {
         guard let waiting = waiters.forwardedReserves.removeValue(forKey: id) else { return }
         switch outcome {
-        case .failed(let reason, let message): waiting.completion(GraphError(reason.code, message))
+        case .failed(let reason, let message): waiting.completion(GraphError(reason.code.fromPresumedMaster, message))
         case .reserved(let epoch, let nodes, let relationships):
             reserve.add(nodes: nodes, relationships: relationships, epoch: epoch)
             waiting.completion(nil)
         }
     }
+}
+
+extension ErrorCode {
+    /// The code of a refusal for the member that has asked. If the member that it took for the master is none, the
+    /// master has changed while the request was on its way, and the transaction can run again.
+    var fromPresumedMaster: ErrorCode { self == .noMaster ? .masterChanged : self }
 }

@@ -104,7 +104,8 @@ extension MemberEngine {
         }
         switch outcome {
         case .granted(let lastChange): finishLock(pending.request.entity, lastChange, now, pending.completion)
-        case .failed(let reason, let message): pending.completion(.failure(GraphError(reason.code, message)))
+        case .failed(let reason, let message):
+            pending.completion(.failure(GraphError(reason.code.fromPresumedMaster, message)))
         }
     }
 

@@ -85,6 +85,15 @@ import Testing
     }
 
     /// A refusal is not an outcome: the same request may still succeed.
+    @Test func aWriteAsksTheNextMasterForIDs() async throws {
+        let pipeline = try FakePipeline(masterStatus())
+        try await withServer(pipeline) { client async throws in
+            pipeline.failNextReserve(GraphError(.masterChanged, "no ids could be reserved"))
+            let body = #"{"query": "UNWIND range(1, 70000) AS i CREATE ()"}"#
+            #expect(try await client.send("POST", "/db/data/cypher", body: body).status == 200)
+        }
+    }
+
     @Test func aRefusedWriteMayBeSentAgain() async throws {
         let pipeline = try FakePipeline(masterStatus())
         try await withServer(pipeline) { client async throws in

@@ -53,6 +53,7 @@ final class FakePipeline: CommitPipeline {
         var isLinearizable = true
         var waitsAnswer = true
         var waitCount = 0
+        var reserveFailure: GraphError?
         var commitEpoch: Epoch?
     }
     private let state: Mutex<State>
@@ -66,6 +67,7 @@ final class FakePipeline: CommitPipeline {
 
     func set(_ change: (inout DatabaseStatus) -> Void) { state.withLock { change(&$0.status) } }
     func failCommits(_ error: GraphError?) { state.withLock { $0.commitFailure = error } }
+    func failNextReserve(_ error: GraphError) { state.withLock { $0.reserveFailure = error } }
     func setLinearizable(_ value: Bool) { state.withLock { $0.isLinearizable = value } }
     func setCommitEpoch(_ epoch: Epoch) { state.withLock { $0.commitEpoch = epoch } }
     func setWaitsAnswer(_ value: Bool) { state.withLock { $0.waitsAnswer = value } }
@@ -86,6 +88,7 @@ final class FakePipeline: CommitPipeline {
     }
 
     func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
+        if let error = state.withLock({ $0.reserveFailure.take() }) { return done(error) }
         guard let inner else { return done(GraphError(.noMaster, "there is no master")) }
         inner.reserveIDs(nodes: nodes, relationships: relationships, done: done)
     }

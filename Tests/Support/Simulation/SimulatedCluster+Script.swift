@@ -1,4 +1,4 @@
-import GraphModel
+package import GraphModel
 import Replication
 import Storage
 
@@ -94,6 +94,18 @@ extension SimulatedCluster {
             if case .committed = answer.outcome { return violation == nil } else { return false }
         }
         return false
+    }
+
+    /// Requests ids and a lock from the master, without waiting. Calls `failed` for each refusal.
+    package func requestIDsAndLock(at member: Int, failed: @escaping @Sendable (GraphError) -> Void) {
+        let node = nodes[member - 1]
+        node.engine?.reserveIDs(nodes: 1, relationships: 1, now: node.now) { $0.map(failed) }
+        let request = ReplicationMessage.LockRequest(
+            session: random.next() | 1, isFirst: true, entity: .node(NodeID(1 << 30)), mode: .shared, timeout: 2000)
+        node.engine?.lock(request, isHeldHere: true, now: node.now, onWait: { _ in }) { result in
+            if case .failure(let error) = result { failed(error) }
+        }
+        settle(node)
     }
 
     /// How often a client was told that the outcome of its write is unknown.

@@ -65,8 +65,12 @@ extension Database {
             }
             switch attempt {
             case .needsIDs:
-                try await reserveIDs(idBlock)
-                idBlock = min(idBlock * 8, 1 << 22)
+                do throws(GraphError) {
+                    try await reserveIDs(idBlock)
+                    idBlock = min(idBlock * 8, 1 << 22)
+                } catch {
+                    guard isWorthAnotherTry(error, deadline, session) else { throw error }
+                }
             case .waitsForLock:
                 let listed = listWaiting(session)
                 defer { listed?.close() }
