@@ -275,6 +275,14 @@ final class Base: @unchecked Sendable {
         return (range, labelSets[slot])
     }
 
+    @inline(__always)
+    func prefetchLabelSet(ofNode id: UInt64) {
+        let range = id &>> nodeShift
+        if range < rangeCount, let sets = labelSets[Int(truncatingIfNeeded: range)] {
+            martlet_prefetch(sets + Int(truncatingIfNeeded: id & nodeMask))
+        }
+    }
+
     /// The same numbers for all nodes of the range that has this node, and the id of the first of them. 0 stands for no node.
     func labelSets(aroundNode id: UInt64) -> (range: Int, firstID: UInt64, sets: UnsafeBufferPointer<UInt16>)? {
         guard let (range, slot) = place(ofNode: id), let sets = labelSets[range] else { return nil }
@@ -376,6 +384,12 @@ final class Base: @unchecked Sendable {
     /// The end of the range that an id belongs to, but at most `end`. Behind the last range it is `end`.
     func endOfNodeRange(_ id: UInt64, upTo end: UInt64) -> UInt64 {
         id >> nodeShift < rangeCount ? min(end, (id | nodeMask) + 1) : end
+    }
+
+    /// Whether the range of an id has nodes with a label. The segment need not be verified for that.
+    func hasNodes(label: TokenID?, around id: UInt64) -> Bool {
+        guard id >> nodeShift < rangeCount, let segment = nodeSegments[Int(id >> nodeShift)] else { return false }
+        return NodeSegment.Selection(segment, label) != nil
     }
 
     func endOfRelationshipRange(_ id: UInt64, upTo end: UInt64) -> UInt64 {

@@ -20,6 +20,13 @@ extension StoreView {
             while index < nodes.count {
                 let count = min(Self.batchCount, nodes.count - index)
                 for place in 0..<count { base.prefetchAdjacency(nodes[index + place], isIncoming: isIncoming) }
+                if !types.isEmpty, base.adjacency(nodes[index], isIncoming: isIncoming)?.0.pointee.onlyType == nil {
+                    for node in nodes[index..<index + count] {
+                        if let (adjacency, slot) = base.adjacency(node, isIncoming: isIncoming) {
+                            adjacency.pointee.prefetchGroups(slot)
+                        }
+                    }
+                }
                 for place in 0..<count {
                     let run = run(nodes[index + place], isIncoming: isIncoming, types: types, mayChange: mayChange)
                     run?.prefetch()

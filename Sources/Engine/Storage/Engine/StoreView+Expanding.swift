@@ -162,7 +162,7 @@ extension StoreView {
         forEachPart(
             node, isIncoming: true, types: types, at: transaction,
             run: { adjacency, _, entries in
-                if !skipsLoops {
+                if !skipsLoops || adjacency.run(entries).count(of: node) == 0 {
                     adjacency.append(entries, to: &neighbours)
                     adjacency.relationshipIDs.append(entries, to: &relationships)
                     return
@@ -195,7 +195,9 @@ extension StoreView {
         forEachPart(
             node, isIncoming: true, types: types, at: transaction,
             run: { adjacency, _, entries in
-                if !skipsLoops { return adjacency.append(entries, to: &neighbours) }
+                if !skipsLoops || adjacency.run(entries).count(of: node) == 0 {
+                    return adjacency.append(entries, to: &neighbours)
+                }
                 for entry in entries where adjacency.neighbour(entry) != node {
                     neighbours.append(adjacency.neighbour(entry))
                 }
@@ -218,7 +220,7 @@ extension StoreView {
             node, isIncoming: true, types: types, at: transaction,
             run: { adjacency, _, entries in
                 count += entries.count
-                if skipsLoops { for entry in entries where adjacency.neighbour(entry) == node { count -= 1 } }
+                if skipsLoops { count -= adjacency.run(entries).count(of: node) }
             },
             edge: { _, neighbour, _ in if !skipsLoops || neighbour != node { count += 1 } })
         return count

@@ -113,7 +113,18 @@ struct Adjacency {
 
     /// Starts loading the memory that says where a node's entries are.
     @inline(__always)
-    func prefetch(_ slot: Int) { martlet_prefetch(entryStarts + slot) }
+    func prefetch(_ slot: Int) {
+        martlet_prefetch(entryStarts + slot)
+        if onlyType == nil { martlet_prefetch(groupStarts + slot) }
+    }
+
+    /// The second load for the entries of one type, where a segment has several.
+    @inline(__always)
+    func prefetchGroups(_ slot: Int) {
+        guard onlyType == nil else { return }
+        martlet_prefetch(groupTypes + Int(groupStarts[slot]))
+        martlet_prefetch(groupEntryStarts + Int(groupStarts[slot]))
+    }
 
     /// A node's entries of one type.
     func run(_ slot: Int, type: TokenID) -> Range<Int> {
@@ -204,6 +215,18 @@ struct NeighbourRun {
     }
 
     static var empty: NeighbourRun { NeighbourRun(Adjacency().pointer(0..<0), isWide: false, count: 0) }
+
+    /// How often it has a node. Without an early end the loops use vector instructions.
+    func count(of node: UInt64) -> Int {
+        if isWide {
+            return UnsafeBufferPointer(start: base.assumingMemoryBound(to: UInt64.self), count: count).reduce(0) {
+                $0 &+ ($1 == node ? 1 : 0)
+            }
+        }
+        guard let node = UInt32(exactly: node) else { return 0 }
+        let ids = UnsafeBufferPointer(start: base.assumingMemoryBound(to: UInt32.self), count: count)
+        return Int(ids.reduce(UInt32(0)) { $0 &+ ($1 == node ? 1 : 0) })
+    }
 
     /// This run and another as one; nil unless the other follows directly, or one is empty.
     @inline(__always)

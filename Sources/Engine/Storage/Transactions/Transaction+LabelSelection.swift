@@ -17,14 +17,16 @@ extension Transaction {
         vector.begin(.boolean, count: nodes.count)
         let (cells, base) = (vector.cells, base)
         // The answers for some label sets: the range and the number of the set, with the answer as the lowest bit.
-        withUnsafeTemporaryAllocation(of: Int.self, capacity: 64) { known in
+        withUnsafeTemporaryAllocation(of: Int.self, capacity: 256) { known in
             known.initialize(repeating: -1)
             for row in cells.rows {
+                // Nodes in no order would each wait for memory.
+                if row &+ 16 < nodes.count { base.prefetchLabelSet(ofNode: nodes[row &+ 16]) }
                 guard let (range, labelSet) = base.labelSet(ofNode: nodes[row]) else {
                     if nodes[row] == .max { vector.setNull(row) } else { cells.words[row] = 0 }
                     continue
                 }
-                let (key, place) = (range &<< 16 | Int(labelSet), (range &+ 13 &* Int(labelSet)) & 63)
+                let (key, place) = (range &<< 16 | Int(labelSet), (range &+ 101 &* Int(labelSet)) & 255)
                 if known[place] >> 1 != key {
                     known[place] = key << 1 | (base.labelSet(labelSet, range: range, contains: label) ? 1 : 0)
                 }

@@ -29,6 +29,11 @@ extension Transaction {
 
     /// For choosing an algorithm: it does not count as a read.
     package var estimatedNodeCount: Int { state.counts.nodes + (writes?.nodeCountChange ?? 0) }
+
+    /// The same for the nodes with a label, or the relationships of a type.
+    package func estimatedCount(_ kind: TokenKind, _ token: TokenID) -> Int {
+        untracked { kind == .label ? nodeCount(label: token) : relationshipCount(type: token) }
+    }
     package var estimatedRelationshipCount: Int { state.counts.relationships + (writes?.relationshipCountChange ?? 0) }
 
     // MARK: Nodes

@@ -32,6 +32,25 @@ extension Transaction {
         return cursor < end
     }
 
+    /// The ranges of ids that may have nodes with a label, none longer than a segment can be. It reads no segment's data.
+    package func nodeRanges(label: TokenID?) -> [Range<UInt64>] {
+        let drafts = ownChanges(ofLabel: label) ?? IDGroups()
+        let aspect = label.map(ChangeMarks.Aspect.label) ?? .existence
+        let last = max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0)
+        var (ranges, start) = ([Range<UInt64>](), 0 as UInt64)
+        while start < last {
+            let end = base.endOfNodeRange(start, upTo: last)
+            if !base.hasNodes(label: label, around: start) {
+                start = drafts.first(
+                    from: start, upTo: view.firstChanged(aspect, ofNodes: true, from: start, upTo: end))
+            }
+            let range = start..<min(end, start + 1 << 15)
+            if !range.isEmpty { ranges.append(range) }
+            start = range.upperBound
+        }
+        return ranges
+    }
+
     /// The nodes to which this transaction may have given a label, or from which it may have taken it. For nil, those
     /// that it may have created or deleted.
     func ownChanges(ofLabel label: TokenID?) -> IDGroups? {

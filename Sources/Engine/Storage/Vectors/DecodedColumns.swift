@@ -12,6 +12,8 @@ struct DecodedColumns {
         let readsCodes: Bool
         /// How many values were read from the segments one by one.
         var rowCount = 0
+        /// To decode the column takes as long as so many of those reads; nil until it is known.
+        var cost: Int?
         /// How many of them had changed since, as far as they were counted.
         var changedCount = 0
         var column: DecodedColumn?
@@ -26,12 +28,17 @@ struct DecodedColumns {
         let known = entries.firstIndex { $0.key == gathering.key && $0.readsCodes == gathering.readsCodes }
         if known == nil { entries.append(Entry(key: gathering.key, readsCodes: gathering.readsCodes)) }
         let index = known ?? entries.count - 1
-        let slotCount = gathering.base.nodeSegments.count << gathering.base.manifest.nodeRangeBits
         // It is tried only once.
-        if entries[index].rowCount > slotCount { return entries[index].column }
+        if entries[index].rowCount > entries[index].cost ?? .max { return entries[index].column }
         entries[index].rowCount += rowCount
-        if entries[index].rowCount > slotCount {
-            let step = 1 << Int(gathering.base.manifest.nodeRangeBits)
+        let (segments, step) = (gathering.base.nodeSegments, 1 << Int(gathering.base.manifest.nodeRangeBits))
+        guard entries[index].rowCount > entries[index].cost ?? step else { return nil }
+        // Segments of other labels mostly lack the property, and take little time.
+        let hasKey = segments.map { $0?.columns.columns.contains { $0.key == gathering.key } ?? false }
+        let slotCount = ((hasKey.lastIndex(of: true) ?? -1) + 1) * step
+        let cost = max(hasKey.count { $0 } * step, slotCount / 4)
+        entries[index].cost = cost
+        if entries[index].rowCount > cost, slotCount > 0 {
             entries[index].column = DecodedColumn(count: slotCount, step: step, isCurrent: false) { ids, vector in
                 vector.begin(gathering.readsCodes ? .integer : .null, count: ids.count)
                 return gathering.read(consecutive: ids, into: vector)
