@@ -97,6 +97,9 @@ class BoltClient:
             if not part:
                 raise BoltError("the server has closed the connection")
             data += part
+            # The server sends empty chunks to keep the connection alive.
+            while data.startswith(b"\0\0"):
+                del data[:2]
             if data.endswith(b"\0\0") and self.summaries(data) >= answers:
                 return bytes(data)
 
