@@ -15,11 +15,18 @@ public final class PreparedQuery: Sendable {
     private let allowance: IdleAllowance
     private let idle: IdleExecutions
     private let running: RunningQueries
+    private let statistics: GraphStatistics
     /// As clients are shown it: without passwords.
     package let text: String
     private let hasFoundMany = Atomic<Bool>(false)
     /// The number of nodes when the query was planned. When it has changed much, the engine plans the query again.
     let plannedNodeCount: Int
+    /// The same for the labels and types that the planner has asked about.
+    let plannedCounts: [PlannedCount]
+    /// Roughly the memory that it keeps.
+    let byteCount: Int
+    /// How often each rule has changed the plan. Empty unless rules are traced.
+    package var firedRules: [PlanRule: Int] { plan.firedRules }
     /// The version of the indexes with which the query was planned.
     let plannedIndexesVersion: UInt64
     public let isExplain: Bool
@@ -77,14 +84,13 @@ public final class PreparedQuery: Sendable {
         _ allowance: IdleAllowance
     ) throws(GraphError) {
         self.running = running
+        statistics = options.statistics
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
         self.allowance = allowance
-        let logical = try transaction.untracked { () throws(GraphError) in
-            try Planner.plan(query, over: transaction, options)
-        }
-        plan = Plan(logical, options, mode: query.mode)
-        variants = PlanVariants(query, options, logical.context)
+        let context = PlanContext(query, transaction, options, mode: query.mode)
+        plan = try transaction.untracked { () throws(GraphError) in try Plan(Planner.plan(context)) }
+        variants = PlanVariants(query, options, context)
         var plain = options
         plain.nullParameters = options.nullParameters ?? [:]
         plain.makesAssumptions = false
@@ -93,6 +99,8 @@ public final class PreparedQuery: Sendable {
         isExplain = query.mode == .explain
         columns = isExplain ? ["plan"] : plan.columns.map(\.name)
         plannedNodeCount = transaction.estimatedNodeCount
+        plannedCounts = context.estimator.plannedCounts
+        byteCount = context.planByteCount + 64 * query.source.count + (general?.byteCount ?? 0)
         plannedIndexesVersion = transaction.readableIndexesVersion
     }
 
@@ -112,7 +120,7 @@ public final class PreparedQuery: Sendable {
             try? PreparedQuery(query, over: transaction, options, running, allowance)
         }
         if let variant { return variant }
-        guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction) }) else { return nil }
+        guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction, statistics) }) else { return nil }
         return general
     }
 
@@ -149,7 +157,7 @@ public final class PreparedQuery: Sendable {
         }
         if isExplain {
             var statistics = QueryStatistics()
-            let description = PlanDescription(plan.recorded, columns: plan.columns.map(\.name))
+            let description = PlanDescription(plan)
             statistics.plan = description
             try onBatch(ResultBatch([.string(description.text)]), transaction)
             return statistics

@@ -18,8 +18,17 @@ public final class QueryEngine: Sendable {
         public var batchRowCount = 1024
         /// Whether plans look up entities in indexes, and in hash tables of their own.
         public var usesIndexes = true
-        /// Whether rows are merged early when they only differ in columns that nothing reads later.
+        /// Whether the planner applies any of its rules.
         public var mergesRows = true
+        package var disabledRules: Set<PlanRule> = []
+        /// Whether rules are counted and verified for all plans, as they are for EXPLAIN.
+        package var tracesRules = checksInvariants
+        /// With a seed, the costs of join orders are distorted at random. Tests reach unusual plans that way.
+        package var costNoiseSeed: UInt64?
+        /// Roughly the most memory of all plans that are kept, in bytes.
+        package var planCacheByteCountMaximum = 128 << 20
+        /// Each engine has its own.
+        var statistics = GraphStatistics()
         /// The element at which a MATCH begins if it has the choice, by its number in the pattern; nil for the
         /// cheapest.
         public var forcedStart: Int?
@@ -83,6 +92,7 @@ public final class QueryEngine: Sendable {
     private struct Cache {
         var young: [Key: PreparedQuery] = [:]
         var old: [Key: PreparedQuery] = [:]
+        var youngByteCount = 0
         /// Some of the young plans: for each place the one that was used last. These are found without a second hash.
         var latest = ContiguousArray<(key: Key, query: PreparedQuery)?>(repeating: nil, count: placeCount)
         static var placeCount: Int { 64 }
@@ -96,6 +106,8 @@ public final class QueryEngine: Sendable {
     private let allowance: IdleAllowance
 
     public init(_ options: Options = Options()) {
+        var options = options
+        options.statistics = GraphStatistics()
         self.options = options
         allowance = IdleAllowance(countMaximum: options.idleExecutionCountMaximum)
         generationCapacity = max(1, options.planCacheCapacity / 2)
@@ -124,7 +136,7 @@ public final class QueryEngine: Sendable {
         let key = Key(text, dialect)
         if let known = known(key, transaction) { return known }
         let prepared = try plan(text, dialect, transaction)
-        if !prepared.isCacheable { return prepared }
+        if !prepared.isCacheable || prepared.byteCount > options.planCacheByteCountMaximum / 2 { return prepared }
         let crowded = cache.withLock { cache -> Cache? in
             insert(prepared, key, into: &cache)
             return allowance.isUsedUp ? cache : nil
@@ -185,17 +197,21 @@ public final class QueryEngine: Sendable {
     }
 
     private func insert(_ query: PreparedQuery, _ key: Key, into cache: inout Cache) {
-        if cache.young.count >= generationCapacity, cache.young[key] == nil {
+        cache.youngByteCount -= cache.young.removeValue(forKey: key)?.byteCount ?? 0
+        if cache.young.count >= generationCapacity
+            || cache.youngByteCount + query.byteCount > options.planCacheByteCountMaximum / 2
+        {
             cache = Cache(old: cache.young)
         }
+        cache.youngByteCount += query.byteCount
         cache.young[key] = query
         cache.latest[key.place] = (key, query)
     }
 
-    /// Whether the graph still has roughly the size for which the plan was made, and the same indexes.
+    /// Whether the graph still has roughly the statistics for which the plan was made, and the same indexes.
     private func isCurrent(_ query: PreparedQuery, _ transaction: Transaction) -> Bool {
         if query.plannedIndexesVersion != transaction.readableIndexesVersion { return false }
         let (before, now) = (query.plannedNodeCount + 100, transaction.estimatedNodeCount + 100)
-        return now < before * 8 && before < now * 8
+        return now < before * 8 && before < now * 8 && !query.plannedCounts.contains { $0.hasDrifted(in: transaction) }
     }
 }

@@ -1,7 +1,7 @@
 import GraphModel
 import Testing
 
-/// A CASE that chooses among lists is computed element by element, and gives what it gives as a whole.
+/// A CASE that chooses among lists works as a key, in aggregates and in UNWIND.
 @Suite struct ChosenListTests {
     @Test(arguments: [
         "CASE WHEN a.k < b.k THEN [a.k, b.k] ELSE [b.k, a.k] END",
@@ -25,15 +25,6 @@ import Testing
             let answers = try [list, whole].map { try graph.lines(match + result.replacing("§", with: $0)) }
             #expect(!answers[0].isEmpty && answers[0] == answers[1], "\(result)")
         }
-    }
-
-    @Test func anAggregateReadsTheElementsItself() throws {
-        let query = """
-            EXPLAIN MATCH (a:P)-[:R]->(b) WITH CASE WHEN a.k < b.k THEN [a.k, b.k] ELSE [b.k, a.k] END AS l
-            RETURN count(DISTINCT l)
-            """
-        let plan = try WholeGraphTests.makeGraph().lines(query).joined()
-        #expect(plan.contains("count(DISTINCT") && !plan.contains("Projection"), "\(plan)")
     }
 
     @Test func aListThatIsAKeyIsNotTakenApart() throws {

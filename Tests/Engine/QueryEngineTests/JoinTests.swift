@@ -121,26 +121,26 @@ import Testing
         }
     }
 
-    /// Each query with whether its length becomes single hops. The sign § stands for a condition on each two hops.
+    /// The sign § stands for a condition on each two hops.
     @Test(
         arguments: [
-            ("(a:P {i: 6})-[r:R*3]->(b) WHERE § RETURN count(*), sum(a.k * b.k)", true),
-            ("(b)-[r*2]-(:P {i: 6})<-[s:R]-() WHERE § AND s.w < 1 RETURN count(*), count(DISTINCT b)", true),
-            ("(a:P)<-[r:R|S*4..4]-(b) WHERE a.i = 6 AND § WITH b RETURN sum(b.k)", true),
-            ("(a:P {i: 6})-[r:R*2..3]->(b) WHERE § RETURN count(*)", false),
-            ("(a:P {i: 6})-[r:R*3]->(b) WHERE § RETURN sum(r[0].w)", false),
-            ("(a:P {i: 6})-[r:R*3]->(b) WHERE § AND r[1].w < 1 RETURN count(*)", false),
-            ("(a:P {i: 6})-[r:R*3]->(b) WHERE § WITH DISTINCT * RETURN count(*)", false),
-            ("(a:P {i: 6})-[r:R*2]->(b) WHERE § MATCH (b)-[`r[0]`]->() RETURN count(*)", false),
+            "(a:P {i: 6})-[r:R*3]->(b) WHERE § RETURN count(*), sum(a.k * b.k)",
+            "(b)-[r*2]-(:P {i: 6})<-[s:R]-() WHERE § AND s.w < 1 RETURN count(*), count(DISTINCT b)",
+            "(a:P)<-[r:R|S*4..4]-(b) WHERE a.i = 6 AND § WITH b RETURN sum(b.k)",
+            "(a:P {i: 6})-[r:R*2..3]->(b) WHERE § RETURN count(*)",
+            "(a:P {i: 6})-[r:R*3]->(b) WHERE § RETURN sum(r[0].w)",
+            "(a:P {i: 6})-[r:R*3]->(b) WHERE § AND r[1].w < 1 RETURN count(*)",
+            "(a:P {i: 6})-[r:R*3]->(b) WHERE § WITH DISTINCT * RETURN count(*)",
+            "(a:P {i: 6})-[r:R*2]->(b) WHERE § MATCH (b)-[`r[0]`]->() RETURN count(*)",
         ],
         [
             "all(i IN range(0, size(r) - 2) WHERE r[i].w <= r[i + 1].w + 0.25)",
             "none(i IN range(1, size(r) - 1) WHERE r[i].c = r[i - 1].c)",
         ])
-    func aFixedLengthBecomesSingleHops(test: (query: String, isWrittenOut: Bool), condition: String) throws {
+    func aFixedLengthTestsEachTwoHops(query: String, condition: String) throws {
         let graph = try WholeGraphTests.makeGraph()
-        let plan = try profile("MATCH " + test.query.replacing("§", with: condition), graph).plan
-        #expect(plan.contains("VarLengthExpand") != test.isWrittenOut, "\(plan)")
+        let plan = try profile("MATCH " + query.replacing("§", with: condition), graph).plan
+        #expect(!plan.contains("IN range"), "\(plan)")
     }
 
     @Test(arguments: ["{k: a.k, c: a.c}", "CASE WHEN a.k % 50 > 0 THEN {k: a.k / 2.0} END", "[a, {k: a.k}][a.k % 2]"])

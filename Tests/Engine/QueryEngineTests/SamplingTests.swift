@@ -60,7 +60,7 @@ import Testing
         #expect(try Self.makeGraph().lines(query).joined().contains("NodeIndexSeek"))
     }
 
-    /// A profile counts the properties that are read.
+    /// A profile counts the records that the plans of the subquery read.
     @Test(arguments: ["(a)-[:R]->(b:P)", "(a)-[:R]->()-[:R]->(b:P)"])
     func existsIsAnsweredFromItsRareEndForManyRows(pattern: String) throws {
         let graph = try Self.makeGraph()
@@ -73,7 +73,9 @@ import Testing
                 try QueryEngine($0).prepare("PROFILE " + query, dialect: .cypher9, over: transaction), transaction)
         }
         #expect(answers.allSatisfy { $0.lines == answers[1].lines } && answers[1].lines != ["4000"])
-        let hits = answers.map { $0.statistics.plan?.operators.compactMap(\.hitCount).reduce(0, +) ?? 0 }
+        let hits = answers.map { answer in
+            (answer.statistics.plan?.operators ?? []).flatMap(\.inside).joined().compactMap(\.hitCount).reduce(0, +)
+        }
         #expect(hits[0] * 5 < hits[1])
     }
 

@@ -94,6 +94,11 @@ final class Graph {
         return try #require(answer.rows.first?.first)
     }
 
+    /// The text of a plan, without its estimates.
+    func plan(_ query: String) throws -> String {
+        try lines("EXPLAIN " + query).joined().replacing(/\s+\[estimated \d+\]/, with: "")
+    }
+
     /// The only value of the only row.
     func value(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws -> Value {
         let answer = try run(query, parameters, dialect: dialect)

@@ -73,7 +73,7 @@ import Testing
             """
             MATCH (a:P) OPTIONAL MATCH (a)-->(x:P) WITH a, count(x) AS o OPTIONAL MATCH (a)<--(y) WITH a, o, count(y) AS i
             RETURN max(o - i), min(o * i)
-            """, "#9\nAggregation max"
+            """, "to a\nAggregation max"
         ),
         ("MATCH (a:P)-->(b) WITH a, count(*) AS n WHERE n < 3 RETURN count(*)", "> 0\nAggregation"),
         ("MATCH (a:P)-->(b)-->(c)-->(d:P) RETURN c.g, count(*)", "from degree"),
@@ -193,7 +193,8 @@ import Testing
     @Test(arguments: queries.indices)
     func answersAsThePlainestPlan(number: Int) throws {
         let (graph, (query, step)) = (try Self.makeGraph(), Self.queries[number])
-        #expect(try graph.lines("EXPLAIN " + query).joined().contains(step))
+        let plan = try graph.plan(query)
+        #expect(plan.contains(step), "\(plan)")
         var (fast, plain) = (QueryEngine.Options(), QueryEngine.Options())
         fast.batchRowCount = 40
         (plain.mergesRows, plain.usesIndexes, plain.vectorRowCountMinimum) = (false, false, .max)

@@ -83,10 +83,6 @@ public struct PatternNode: Sendable {
     /// Whether the pattern says more of it than its name.
     public var isDescribed: Bool { !labels.isEmpty || labelExpression != nil || properties != nil }
 
-    /// A node that has nothing but a name.
-    package static func named(_ name: String, at offset: Int) -> PatternNode {
-        PatternNode(variable: name, labels: [], properties: nil, offset: offset)
-    }
 }
 
 /// A relationship in a pattern, such as `-[r:KNOWS*1..3]->`.
@@ -116,13 +112,6 @@ public struct PatternRelationship: Sendable {
         PatternRelationship(
             variable: variable, types: types, direction: direction, isOptional: isOptional, length: length,
             properties: properties, offset: offset, repeated: repeated)
-    }
-
-    /// One hop of a variable length, under a name of its own.
-    package func hop(named name: String) -> PatternRelationship {
-        PatternRelationship(
-            variable: name, types: types, typeExpression: typeExpression, direction: direction, isOptional: isOptional,
-            length: nil, properties: properties, offset: offset)
     }
 
     public struct VariableLength: Sendable, Equatable {

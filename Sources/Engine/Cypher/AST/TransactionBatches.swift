@@ -18,7 +18,7 @@ public struct TransactionBatches: Sendable {
     public internal(set) var onError = ErrorHandling.fail
     public internal(set) var retries: Retries?
     /// The variable that tells what became of a row's transaction.
-    public internal(set) var status: String?
+    public package(set) var status: String?
     public let offset: Int
 
     init(offset: Int) { self.offset = offset }

@@ -26,7 +26,7 @@ struct Column {
 /// wants to keep. Columns that no later operator reads are not filled. So only live slots have `rowCount` entries.
 final class Batch {
     var rowCount = 0
-    var columns: ContiguousArray<Column>
+    var columns: Columns
     /// Where the columns of values are instead, for an operator that ``Operator/takesRuns``.
     var runs: Runs?
     /// A column that a projection need not compute if it has all rows, because an index has filled it.
@@ -36,7 +36,7 @@ final class Batch {
     private var repeatingColumn: Int?
     private var spent: ContiguousArray<Value> = []
 
-    init(slotCount: Int) { columns = ContiguousArray(repeating: Column(), count: slotCount) }
+    init(slotCount: Int) { columns = Columns(count: slotCount) }
 
     func value(_ slot: Slot, _ row: Int) -> Value {
         switch slot.holding {
@@ -74,21 +74,21 @@ final class Batch {
     /// Keeps the first rows of all columns.
     func truncate(to count: Int) {
         rowCount = count
-        for index in columns.indices {
-            columns[index].ids.removeLast(max(0, columns[index].ids.count - count))
-            columns[index].values.removeLast(max(0, columns[index].values.count - count))
+        for index in columns.stored.indices {
+            columns.stored[index].ids.removeLast(max(0, columns.stored[index].ids.count - count))
+            columns.stored[index].values.removeLast(max(0, columns.stored[index].values.count - count))
         }
     }
 
     /// Removes all values, and frees the memory of columns that have grown unusually long.
     func trim() {
         if spent.capacity > 0 { spent = [] }
-        for index in 0..<columns.count {
-            if columns[index].ids.capacity > Self.keptCapacity { columns[index].ids = [] }
-            if columns[index].values.capacity > Self.keptCapacity {
-                columns[index].values = []
-            } else if !columns[index].values.isEmpty {
-                columns[index].values.removeAll(keepingCapacity: true)
+        for index in 0..<columns.stored.count {
+            if columns.stored[index].ids.capacity > Self.keptCapacity { columns.stored[index].ids = [] }
+            if columns.stored[index].values.capacity > Self.keptCapacity {
+                columns.stored[index].values = []
+            } else if !columns.stored[index].values.isEmpty {
+                columns.stored[index].values.removeAll(keepingCapacity: true)
             }
         }
     }

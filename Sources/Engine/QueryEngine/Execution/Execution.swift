@@ -45,7 +45,7 @@ final class Execution {
             _ = try head.push(source)
             try head.finish()
             if let profile = frame.profile {
-                frame.statistics.plan = PlanDescription(plan.recorded, columns: plan.columns.map(\.name), profile)
+                frame.statistics.plan = PlanDescription(plan, profile)
             }
             return frame.statistics
         }
@@ -148,7 +148,7 @@ final class ResultSink: Operator {
         // The arrays are moved to local variables meanwhile. So each object's field is accessed once, not once for each
         // column.
         var own: ContiguousArray<Column> = []
-        var others: ContiguousArray<Column> = []
+        var others = Columns()
         swap(&own, &storage.columns)
         swap(&others, &batch.columns)
         for index in 0..<layout.slots.count {

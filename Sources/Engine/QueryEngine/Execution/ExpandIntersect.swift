@@ -43,6 +43,8 @@ private final class ExpandIntersectOperator: BatchingOperator {
     private var neighbours: ContiguousArray<UInt64> = []
     fileprivate var plain: Operator?
     private let single: Batch
+    /// The nodes of all relationships that the row has used; nil when some are not known.
+    private let usedNodes: [Slot]?
 
     init(_ frame: Frame, next: Operator, _ plan: ExpandIntersectPlan) {
         self.plan = plan
@@ -54,6 +56,11 @@ private final class ExpandIntersectOperator: BatchingOperator {
         types = TypeNumbers(plan.types)
         closingTypes = TypeNumbers(plan.closingTypes)
         single = Batch(slotCount: frame.slotCount)
+        let used = plan.closing.unique.filter { $0.slot != plan.expansion.relationship }
+        let areKnown =
+            plan.closing.unique.allSatisfy { !$0.ends.isEmpty }
+            && Set(used.map(\.slot)).isSuperset(of: plan.expansion.unique.map(\.slot))
+        usedNodes = areKnown ? used.flatMap(\.ends) : nil
         super.init(frame, next: next, carried: plan.carried, produced: [plan.expansion.to])
     }
 
@@ -107,6 +114,14 @@ private final class ExpandIntersectOperator: BatchingOperator {
 
     /// Whether one of the two relationships may be one that the row already uses, or whether both may be the same.
     private func mustCompare(_ batch: Batch, _ row: Int, _ from: UInt64, _ other: UInt64) -> Bool {
+        if let usedNodes {
+            // Both relationships end at the common neighbour. So a used one has that neighbour as an end.
+            return from == other
+                || usedNodes.contains { slot in
+                    let node = batch.columns[slot.index].ids[row]
+                    return table.first(node) >= 0 && neighbours.contains(node)
+                }
+        }
         for unique in plan.expansion.unique {
             if let condition = unique.onlyWhereFromIs, batch.columns[condition.index].ids[row] != from { continue }
             guard let far = unique.onlyWhereToIs, far.index != toColumn else { return true }

@@ -24,6 +24,8 @@ private final class ExpandIntoOperator: BatchingOperator {
     private var tableNode = noID
     /// Whether that node is the one from which the expansion goes.
     private var isTableOfFrom = false
+    /// The rows of the batch before this one share a node that is not worth a table.
+    private var searchedEnd = 0
     private var found: ContiguousArray<UInt64> = []
     private var neighbours: ContiguousArray<UInt64> = []
     private var relationships: ContiguousArray<UInt64> = []
@@ -41,6 +43,7 @@ private final class ExpandIntoOperator: BatchingOperator {
         guard let types = types.resolve(frame) else { return true }
         // A write since the last batch may have changed the node's relationships.
         if !frame.transaction.isReadOnly { tableNode = noID }
+        searchedEnd = 0
         let from = batch.columns[fromColumn].ids
         let to = batch.columns[toColumn].ids
         for row in 0..<batch.rowCount where from[row] != noID && to[row] != noID {
@@ -65,7 +68,7 @@ private final class ExpandIntoOperator: BatchingOperator {
                     entry = table.following(entry)
                 }
             } else {
-                look(from[row], to[row], types)
+                look(from[row], to[row], types, needsIDs: needsRelationships)
             }
             if mustCompare { plan.expansion.dropUsed(&found, batch, row) }
             if found.isEmpty { continue }
@@ -82,7 +85,7 @@ private final class ExpandIntoOperator: BatchingOperator {
         _ from: ContiguousArray<UInt64>, _ to: ContiguousArray<UInt64>, _ row: Int, _ rowCount: Int, _ types: [TokenID]
     ) {
         if tableNode != noID, tableNode == (isTableOfFrom ? from[row] : to[row]) { return }
-        guard row + 1 < rowCount else { return }
+        guard row >= searchedEnd, row + 1 < rowCount else { return }
         let isOfFrom: Bool
         if to[row + 1] == to[row] {
             isOfFrom = false
@@ -95,23 +98,29 @@ private final class ExpandIntoOperator: BatchingOperator {
         let node = column[row]
         let direction = isOfFrom ? plan.expansion.direction : plan.expansion.direction.reversed
         var end = row + 2
-        let enough = min(rowCount, row + 64)
-        while end < enough, column[end] == node { end += 1 }
+        while end < rowCount, column[end] == node { end += 1 }
         // Filling the table costs as much as the node has relationships, even if few of them are asked for.
         let degree = frame.transaction.expansionCost(node, direction, types: types)
-        if degree > 64 && degree > 32 * (end - row) { return }
+        if degree > 64 && degree > 32 * (end - row) { return searchedEnd = end }
         table.fill(frame.transaction, node, direction, types, withRelationships: plan.isRelationshipNeeded)
         tableNode = node
         isTableOfFrom = isOfFrom
     }
 
     /// Puts the relationships between the two nodes of a row into `found`. Searches those of the node that has fewer.
-    private func look(_ from: UInt64, _ to: UInt64, _ types: [TokenID]) {
+    ///
+    /// - Parameter needsIDs: with false, only their number is right.
+    private func look(_ from: UInt64, _ to: UInt64, _ types: [TokenID], needsIDs: Bool) {
         found.removeAll(keepingCapacity: true)
         neighbours.removeAll(keepingCapacity: true)
         relationships.removeAll(keepingCapacity: true)
         let (near, direction, far) = frame.transaction.search(
             from: from, to: to, plan.expansion.direction, types: types)
+        guard needsIDs else {
+            frame.transaction.expand(near, direction, types: types, neighbours: &neighbours)
+            for neighbour in neighbours where neighbour == far { found.append(noID) }
+            return
+        }
         frame.transaction.expand(near, direction, types: types, neighbours: &neighbours, relationships: &relationships)
         for index in 0..<neighbours.count where neighbours[index] == far { found.append(relationships[index]) }
     }
@@ -149,6 +158,8 @@ extension Step.UniqueAgainst {
     func mayApply(_ batch: Batch, _ row: Int, from: UInt64, to: UInt64) -> Bool {
         if let condition = onlyWhereFromIs, batch.columns[condition.index].ids[row] != from { return false }
         if let condition = onlyWhereToIs, batch.columns[condition.index].ids[row] != to { return false }
-        return true
+        guard ends.count == 2 else { return true }
+        let pair = (batch.columns[ends[0].index].ids[row], batch.columns[ends[1].index].ids[row])
+        return pair == (from, to) || pair == (to, from)
     }
 }

@@ -43,6 +43,10 @@ struct Compiled: Sendable {
     var composite: Composite?
     /// The lists within it that an operator may find for a whole batch beforehand.
     var lists: [ListSubquery] = []
+    /// The tree that it was compiled from; nil if a rule has made it.
+    var source: Expression?
+    /// For EXPLAIN and PROFILE, the plans of its subqueries.
+    var subqueries: [PlanRecorder.Subquery] = []
 
     /// Whether it has a form for vectors, or consists of columns and of parts that have one.
     var isReadByVectors: Bool {
@@ -108,6 +112,12 @@ struct CompiledPredicate: Sendable {
     var joinedSlot: Slot?
     /// As for ``Compiled``.
     var lists: [ListSubquery] = []
+    var subqueries: [PlanRecorder.Subquery] = []
+    var source: Expression?
+    /// See ``Expression/mayFailAsCondition(in:)``.
+    var mayFail = true
+    /// The share of the rows that are expected to pass.
+    var selectivity = 1.0
 
     /// One condition for two that compare the same property with constants, which then is read once; nil for others.
     func and(_ other: CompiledPredicate) -> CompiledPredicate? {

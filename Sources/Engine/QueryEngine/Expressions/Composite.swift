@@ -2,8 +2,7 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-/// A short list or map whose parts are written out in the query: `[a.x, b.x]`, `{x: a.x}` or `a {.x, .y}`. A CASE that
-/// chooses among such lists of one length is one too.
+/// A short list or map whose parts are written out in the query: `[a.x, b.x]`, `{x: a.x}` or `a {.x, .y}`.
 ///
 /// Grouping, DISTINCT, UNWIND and `collect` read the parts as vectors, and do not make a list or map for each row.
 struct Composite: Sendable {
@@ -145,28 +144,8 @@ extension ExpressionCompiler {
                 }
             }
             return (entries, slot)
-        case .conditional(nil, let branches, let otherwise?):
-            return elements(choosingAmong: branches, otherwise).map { ($0.map { (nil, $0) }, nil) }
         default: return nil
         }
     }
 
-    /// A CASE for each element of the list that a CASE gives, as for the pair in
-    /// `CASE WHEN a.k < b.k THEN [a.k, b.k] ELSE [b.k, a.k] END`; nil where that would be slower.
-    private func elements(choosingAmong branches: [Expression.Branch], _ otherwise: Expression) -> [Expression]? {
-        let results = branches.map(\.result) + [otherwise]
-        let lists = results.compactMap { result -> [Expression]? in
-            if case .list(let elements) = result.kind, substitution(result) == nil { elements } else { nil }
-        }
-        // Each element tests the conditions again, so there must be few elements, and the tests must be plain.
-        guard context.rewords, lists.count == results.count, let last = lists.last, last.count <= 4,
-            lists.allSatisfy({ $0.count == last.count && $0.allSatisfy(\.isPlainValue) }),
-            branches.allSatisfy({ $0.condition.isPlainCondition && !$0.condition.variables.isEmpty }),
-            !results.allSatisfy(\.isConstant)
-        else { return nil }
-        return last.indices.map { index in
-            let own = zip(branches, lists).map { Expression.Branch(condition: $0.condition, result: $1[index]) }
-            return Expression(.conditional(subject: nil, branches: own, otherwise: last[index]), at: otherwise.offset)
-        }
-    }
 }

@@ -143,6 +143,7 @@ extension ExpressionCompiler {
                 function: .count, argument: argument, argumentSlot: nil, isDistinct: false, slot: slot,
                 text: "count where \(condition.text)"))
         slots.insert(slot)
+        context.record(.collectFusion)
         return slot
     }
 }

@@ -5,7 +5,7 @@ extension ExpressionCompiler {
     /// The slot in which a MATCH has the entity that an expression such as `endNode(r)` or `nodes(p)[1]` means; nil when
     /// there is none.
     func patternElement(_ expression: Expression) -> Slot? {
-        guard context.rewordsReading, unboundMessage == nil else { return nil }
+        guard context.allows(.scalarReplacement), context.isGraphSteady, unboundMessage == nil else { return nil }
         switch expression.kind {
         case .function("startnode", false, let arguments): return onlyVariable(arguments)?.ends?.start
         case .function("endnode", false, let arguments): return onlyVariable(arguments)?.ends?.end

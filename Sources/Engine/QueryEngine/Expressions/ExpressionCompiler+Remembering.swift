@@ -32,7 +32,7 @@ extension Frame {
 extension ExpressionCompiler {
     /// Compiles an expression so that rows share its value where they can.
     mutating func evaluator(_ expression: Expression) throws(GraphError) -> Evaluator {
-        guard context.rewords, constantLocalCount != locals.count, expression.isComputed,
+        guard context.allows(.memoisation), constantLocalCount != locals.count, expression.isComputed,
             case let names = expression.variables.filter({ scope.find($0) != nil || local($0) != nil }),
             names.count <= (expression.goesThroughList ? 1 : 0), names.allSatisfy({ local($0) == nil })
         else { return try plainEvaluator(expression) }
@@ -65,7 +65,8 @@ extension ExpressionCompiler {
 
     /// Computes a value again only when the graph has changed.
     func once(_ evaluate: @escaping Evaluator) -> Evaluator {
-        { [number = context.references.rememberedValue()] frame, row throws(GraphError) in
+        context.record(.memoisation)
+        return { [number = context.references.rememberedValue()] frame, row throws(GraphError) in
             try frame.value(number, of: nil, row, evaluate)
         }
     }
@@ -75,7 +76,8 @@ extension ExpressionCompiler {
     mutating func membership(
         _ variable: String, _ list: Expression, _ condition: Expression
     ) throws(GraphError) -> Predicate? {
-        guard context.rewords, list.isVariable || list.isConstant, list.variables.allSatisfy({ local($0) == nil }),
+        guard context.allows(.memoisation), list.isVariable || list.isConstant,
+            list.variables.allSatisfy({ local($0) == nil }),
             case .compare(.equal, let a, let b) = condition.kind, a.isPlainValue, b.isPlainValue,
             case let (own, other) = a.variables == [variable] ? (a, b) : (b, a), own.variables == [variable],
             !other.variables.contains(variable)

@@ -34,15 +34,26 @@ extension ExpressionCompiler {
     private mutating func subplan(
         _ planner: Planner, needed: [Slot], _ locals: [Subplan.Local]
     ) -> Subplan {
-        let subplan = Subplan(planner.steps, needed: Set(needed), locals: locals, context: context)
+        let subplan = recorded(planner.steps, needed: Set(needed), locals: locals, isAlternative: false)
         slots.formUnion(subplan.imports)
         context.privilege = max(context.privilege, planner.steps.privilege)
         return subplan
     }
 
+    /// Makes a subplan that EXPLAIN and PROFILE show.
+    mutating func recorded(_ steps: [Step], needed: Set<Slot>, locals: [Subplan.Local] = [], isAlternative: Bool)
+        -> Subplan
+    {
+        let subplan = Subplan(steps, needed: needed, locals: locals, context: context, recorder: context.recorder)
+        if let recorder = context.recorder {
+            recordedSubqueries.append(.init(operators: recorder.operators, isAlternative: isAlternative))
+        }
+        return subplan
+    }
+
     /// Lets a subquery run only once if it is the same for all rows.
     private func once(_ planner: Planner, _ subplan: Subplan, _ evaluate: @escaping Evaluator) -> Evaluator {
-        guard context.rewords, planner.isRepeatable, subplan.imports.isEmpty, subplan.locals.isEmpty else {
+        guard context.allows(.memoisation), planner.isRepeatable, subplan.imports.isEmpty, subplan.locals.isEmpty else {
             return evaluate
         }
         return once(evaluate)
@@ -63,9 +74,9 @@ extension ExpressionCompiler {
             default: return
             }
         }
-        guard locals.isEmpty, context.dialect == .cypher9, hopCount <= 1 || !endsAtFirst else { return }
+        guard locals.isEmpty, hopCount <= 1 || !endsAtFirst, context.applies(.decorrelation) else { return }
         let row = context.slot(.node)
-        var subplan = Subplan(planner.steps, needed: [row], context: context)
+        var subplan = recorded(planner.steps, needed: [row], isAlternative: true)
         subplan.joinKeys = planner.steps.joinKeys(needing: [])
         let count = VectorExpression.rowCount(subplan, row: row, join)
         if endsAtFirst { existenceCounts[offset] = count } else { rowCounts[offset] = count }
@@ -147,7 +158,9 @@ extension ExpressionCompiler {
         -> Predicate
     {
         prepareBatches(planner, endsAtFirst: true, offset, join)
-        if context.rewords { planner.steps = RowMerging.rewrite(inner: planner.steps, needed: []) }
+        if context.dialect == .cypher9 {
+            planner.steps = Optimizer.run(.existence, on: planner.steps, needed: [], context)
+        }
         let subplan = subplan(planner, needed: [], locals)
         let search = once(planner, subplan) { frame, row throws(GraphError) in
             var found = false
@@ -178,7 +191,7 @@ extension ExpressionCompiler {
         let (scope, locals) = inside()
         let planner = Planner(context, scope: scope, imports: scope)
         try planner.plan(body)
-        planner.dropUnreadValues()
+        planner.optimize(.pruning)
         return (planner, locals)
     }
 
@@ -187,7 +200,9 @@ extension ExpressionCompiler {
         prepareBatches(planner, endsAtFirst: false, offset)
         // This also notes what a client needs, which a stored count needs too.
         let subplan = subplan(planner, needed: planner.columns.map(\.slot), locals)
-        if context.rewords, let stored = planner.storedRowCount { return { frame, _ in frame.count(stored) } }
+        if let stored = planner.steps.storedRowCount, context.applies(.countFromStore) {
+            return { frame, _ in frame.count(stored) }
+        }
         return once(planner, subplan) { frame, row throws(GraphError) in
             var count = 0
             try frame.run(subplan, row) { batch throws(GraphError) in
@@ -212,11 +227,12 @@ extension ExpressionCompiler {
     {
         let subplan = subplan(planner, needed: [slot], locals)
         let alone = once(planner, subplan, collect(slot, subplan))
-        guard context.rewords, locals.isEmpty, !subplan.imports.isEmpty, planner.isRepeatable else { return alone }
+        guard locals.isEmpty, !subplan.imports.isEmpty, planner.isRepeatable else { return alone }
         let row = context.slot(.node)
-        guard let steps = planner.steps.allSatisfy(\.keepsRowsApart) ? planner.steps : planner.steps.sortingEach(row)
+        guard let steps = planner.steps.allSatisfy(\.keepsRowsApart) ? planner.steps : planner.steps.sortingEach(row),
+            context.applies(.decorrelation)
         else { return alone }
-        let together = Subplan(steps, needed: [row, slot], context: context)
+        let together = recorded(steps, needed: [row, slot], isAlternative: true)
         listSubqueries[offset] = ListSubquery(subplan: together, row: row, element: slot)
         return { [number = together.number] frame, row throws(GraphError) in
             frame.batchLists[number].isEmpty ? try alone(frame, row) : frame.batchLists[number][row]

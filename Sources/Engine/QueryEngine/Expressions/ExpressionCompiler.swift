@@ -12,6 +12,7 @@ struct ExpressionCompiler {
     /// When this is set, a variable that no substitution covers is an error with this text.
     var unboundMessage: ((String) -> String)?
     var slots: Set<Slot> = []
+    var recordedSubqueries: [PlanRecorder.Subquery] = []
     /// For the patterns and subqueries that can run for a whole batch, by their offset: what counts their rows.
     var rowCounts: [Int: VectorExpression] = [:]
     /// The same for conditions, whose count only tells none from some. A rewrite may make one at the offset of a COUNT.
@@ -41,17 +42,15 @@ struct ExpressionCompiler {
         if case .length? = try? shape(expression) { countsByList = true }
         defer { countsByList = false }
         let composite = asWhole ? nil : try composite(expression)
-        // For a single row a CASE tests its conditions once, and not for each part.
-        let isCase = if case .conditional = expression.kind { true } else { false }
-        let evaluate = if let composite, !isCase { composite.evaluator } else { try evaluator(expression) }
+        let evaluate = if let composite { composite.evaluator } else { try evaluator(expression) }
         let isRandom = context.randomCallCount > randomCallCount
         let isLiteral = if case .literal = expression.kind { slots.isEmpty } else { false }
         return Compiled(
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
             vector: vector(expression)
                 ?? (isRandom || composite != nil ? nil : vector(ofOneProperty: expression, evaluate)),
-            isRandom: isRandom, isLiteral: isLiteral, composite: composite,
-            lists: neededLists(expression))
+            isRandom: isRandom, isLiteral: isLiteral, composite: composite, lists: neededLists(expression),
+            source: expression, subqueries: recordedSubqueries)
     }
 
     mutating func compilePredicate(_ expression: Expression) throws(GraphError) -> CompiledPredicate {
@@ -63,7 +62,8 @@ struct ExpressionCompiler {
         return CompiledPredicate(
             test: test, slots: slots, text: expression.text,
             vector: vector(expression) ?? (isRandom ? nil : vector(ofOneProperty: expression, evaluate)),
-            isRandom: isRandom, lists: neededLists(expression))
+            isRandom: isRandom, lists: neededLists(expression), subqueries: recordedSubqueries, source: expression,
+            mayFail: expression.mayFailAsCondition(in: scope), selectivity: expression.guessedSelectivity)
     }
 
     private func shape(_ expression: Expression) throws(GraphError) -> Compiled.Shape {
@@ -130,8 +130,9 @@ struct ExpressionCompiler {
 
     /// A subquery in place of a function that only asks how many elements a pattern comprehension has.
     func reworded(_ function: Expression) -> Expression? {
-        guard context.rewords, let subquery = function.asSubquery else { return nil }
-        return function.children.allSatisfy { substitution($0) == nil } ? subquery : nil
+        guard let subquery = function.asSubquery else { return nil }
+        return function.children.allSatisfy { substitution($0) == nil } && context.applies(.countNormalisation)
+            ? subquery : nil
     }
 
     func substitution(_ expression: Expression) -> Slot? {
@@ -170,9 +171,10 @@ struct ExpressionCompiler {
 
     func variable(_ name: String, _ offset: Int) throws(GraphError) -> Variable {
         if let unboundMessage { throw context.fail(unboundMessage(name), at: offset) }
+        // The binder has found it, but a grouping may have dropped it, or its pattern may not have made it yet.
         guard let variable = scope.find(name) else {
             throw context.fail(
-                context.dialect == .cypher18 ? "Unknown identifier `\(name)`" : "Variable `\(name)` not defined",
+                context.undefinedMessage(name),
                 at: offset)
         }
         return variable

@@ -55,8 +55,9 @@ extension ExpressionCompiler {
             try refuseWrongTypes(first)
             (first, others) = (left, [right] + others)
         }
-        guard context.rewords, case .variable(let name) = first.kind, codeUnitsEqual(name, total),
-            others.allSatisfy({ !$0.variables.contains(total) && $0.first(where: \.looksAround) == nil })
+        guard case .variable(let name) = first.kind, codeUnitsEqual(name, total),
+            others.allSatisfy({ !$0.variables.contains(total) && $0.first(where: \.looksAround) == nil }),
+            context.applies(.loopOptimisation)
         else { return nil }
         return others
     }

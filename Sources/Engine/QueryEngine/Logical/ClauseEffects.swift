@@ -27,25 +27,6 @@ extension [PatternPart] {
     }
 }
 
-extension Expression {
-    /// Whether it searches the graph for patterns.
-    var looksAround: Bool {
-        switch kind {
-        case .pattern, .patternComprehension, .subquery: true
-        default: false
-        }
-    }
-
-    /// Whether it may read properties or labels.
-    var readsEntities: Bool {
-        switch kind {
-        case .property, .subscripted, .hasLabels, .mapProjection: true
-        case .function(let name, _, _): ["properties", "keys", "labels"].contains(name)
-        default: false
-        }
-    }
-}
-
 extension Collection<Clause> {
     /// The variables that hold no entity: rows of LOAD CSV, elements of parameters and ranges, and the status of transactions.
     var plainVariables: Set<String> {
@@ -83,6 +64,23 @@ extension Collection<Clause> {
             case .subquery(let body, _), .inTransactions(let body, _, _):
                 body.branches.contains { $0.mayReadGraph(plainVariables: plainVariables) }
             default: true
+            }
+        }
+    }
+}
+
+extension Clause {
+    /// Whether it is a RETURN that only counts rows or variables. Earlier writes need not have ended for that.
+    var onlyReturnsCounts: Bool {
+        guard case .return(let projection) = kind, !projection.includesAll, projection.limit == nil else {
+            return false
+        }
+        return projection.items.allSatisfy { item in
+            switch item.expression.kind {
+            case .countAll: true
+            case .function("count", _, let arguments):
+                if case .variable? = arguments.first?.kind { true } else { false }
+            default: false
             }
         }
     }

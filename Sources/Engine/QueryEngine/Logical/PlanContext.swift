@@ -12,6 +12,19 @@ final class PlanContext {
     /// For counts and names. The plan must not keep it.
     let transaction: Transaction
     let options: QueryEngine.Options
+    let estimator: CardinalityEstimator
+    /// Set for EXPLAIN and PROFILE.
+    let recorder: PlanRecorder?
+    /// Whether rules are counted, and the plan is verified after each.
+    let tracesRules: Bool
+    var firedRules: [PlanRule: Int] = [:]
+    /// The first rule that has left a wrong plan.
+    var faultyRule: PlanRule?
+    /// Roughly the memory of the operators so far, with that of one idle execution.
+    var planByteCount = 0
+    var symbols = SymbolTable()
+    /// For a call that lists no fields, by its offset, the symbols of those that it gives.
+    var fieldSymbols: [Int: [String]] = [:]
     var references = References()
     var notifications: [QueryNotification] = []
     /// What must hold in a transaction for the plan to be right there.
@@ -40,31 +53,36 @@ final class PlanContext {
     private(set) var localCount = 0
     private(set) var subplanCount = 0
 
-    init(_ query: Query, _ transaction: Transaction, _ options: QueryEngine.Options) {
+    init(_ query: Query, _ transaction: Transaction, _ options: QueryEngine.Options, mode: Query.Mode) {
         self.options = options
         self.query = query
         dialect = query.dialect
         self.transaction = transaction
+        estimator = CardinalityEstimator(transaction, options.statistics)
+        recorder = mode == .run ? nil : PlanRecorder(profiles: mode == .profile)
+        tracesRules = options.tracesRules || mode != .run
     }
 
     var source: [UInt8] { query.source }
 
-    /// Whether the query may be planned in other words than its own: see `Rewording.swift`.
-    var rewords: Bool { dialect == .cypher9 && options.mergesRows }
-    /// The same for a statement that sees one state of the graph from its beginning to its end.
-    var rewordsReading: Bool { rewords && !isWrite && !commitsParts }
+    /// Whether the statement has seen only one state of the graph so far.
+    var isGraphSteady: Bool { !isWrite && !commitsParts }
 
     /// The address at which the thread's stack is used up.
     private let stackFloor = ThreadStack.floor
     private var clauseCount = 0
-    /// The most clauses of one statement, with those of its subqueries. Planning takes longer than in proportion to
-    /// them: about 10 s for so many.
+    /// The most clauses of one statement, with those of its subqueries.
     static let clauseCountMaximum = 10_000
+
+    /// Throws when the stack is used up, or the statement is cancelled.
+    func checkProgress(at offset: Int) throws(GraphError) {
+        if ThreadStack.position < stackFloor { throw fail("too many subqueries inside one another", at: offset) }
+        if let error = transaction.cancellation?.cancellationError { throw error }
+    }
 
     /// Counts a clause that is planned on its own. Throws `.syntaxError` when there are too many.
     func countClause(at offset: Int) throws(GraphError) {
-        if ThreadStack.position < stackFloor { throw fail("too many subqueries inside one another", at: offset) }
-        if let error = transaction.cancellation?.cancellationError { throw error }
+        try checkProgress(at: offset)
         clauseCount += 1
         if clauseCount <= Self.clauseCountMaximum { return }
         throw fail(
@@ -105,5 +123,7 @@ final class PlanContext {
         return Slot(index: slotCount, holding: holding)
     }
 
-    func fail(_ message: String, at offset: Int) -> GraphError { .syntax(message, at: offset, in: source) }
+    func fail(_ message: String, at offset: Int) -> GraphError {
+        .syntax(SymbolTable.readable(message), at: offset, in: source)
+    }
 }

@@ -4,9 +4,9 @@ internal import GraphModel
 extension Planner {
     /// Plans the call of a procedure, or a command such as SHOW INDEXES.
     func call(_ call: ProcedureCall) throws(GraphError) {
-        let procedure = try call.command.isEmpty ? procedure(call) : command(call)
+        let procedure = try context.procedure(for: call)
         let arguments = try arguments(call, procedure)
-        let fields = procedure.fields
+        let (fields, symbols) = (procedure.fields, context.fieldSymbols[call.offset] ?? [])
         var outputs: [(field: Int, slot: Slot)] = []
         if let yields = call.yields, !yields.isEmpty {
             for yield in yields {
@@ -18,20 +18,15 @@ extension Planner {
                 outputs.append((field, try declare(yield.variable, .any, at: yield.offset)))
             }
         } else {
-            for (index, field) in fields.enumerated() {
-                switch field.visibility {
-                case .always: break
-                case .yielded: if call.yields == nil { continue }
-                case .named: continue
-                }
-                outputs.append((index, try declare(field.name, .any, at: call.offset)))
+            for (field, symbol) in zip(procedure.fields(yieldingAll: call.yields != nil), symbols) {
+                outputs.append((field.index, try declare(symbol, .any, at: call.offset)))
             }
         }
         if procedure.isWrite { context.isWrite = true }
         context.randomCallCount += 1
         steps.append(
             .call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)))
-        if call.yields == nil { standAlone(outputs.map { (fields[$0.field].name, $0.slot) }) }
+        if call.yields == nil { standAlone(zip(symbols, outputs).map { ($0, $1.slot) }) }
     }
 
     /// Plans LOAD CSV. It reads nothing from the graph, so its rows stream into clauses that write.
@@ -43,26 +38,6 @@ extension Planner {
         context.randomCallCount += 1
         steps.append(.call(.init(procedure: .loadCSV, arguments: arguments, outputs: outputs, isUnit: false)))
         context.loadedRow = ["linenumber": line, "file": file]
-    }
-
-    private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
-        if let procedure = Procedure.find(call.name) { return procedure }
-        throw GraphError.syntax(
-            "There is no procedure with the name `\(call.name)` registered for this database instance: SHOW PROCEDURES lists them",
-            at: call.offset, in: context.source, code: .procedureNotFound)
-    }
-
-    private func command(_ call: ProcedureCall) throws(GraphError) -> Procedure {
-        guard let request = TableCommand.find(call.command) else {
-            let verb = call.command[0].uppercased()
-            let known = TableCommand.all.filter { $0.verb == verb }.map(\.noun).joined(separator: ", ")
-            let wrong = call.command.dropFirst().joined(separator: " ")
-            throw fail("\(verb) takes \(known), not \(wrong)", at: call.offset)
-        }
-        if request.command.ending != .names, let argument = call.arguments?.first {
-            throw fail("\(request.command.verb) \(request.command.noun) takes no names", at: argument.offset)
-        }
-        return TableCommand.procedure(for: request)
     }
 
     private func arguments(_ call: ProcedureCall, _ procedure: Procedure) throws(GraphError) -> [Compiled] {

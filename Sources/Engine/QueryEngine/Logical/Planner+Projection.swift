@@ -7,10 +7,6 @@ extension Planner {
         let name: String
         let offset: Int
 
-        /// Whether it is a variable under its own name.
-        var passesOn: Bool {
-            if case .variable(let variable) = expression.kind { codeUnitsEqual(variable, name) } else { false }
-        }
     }
 
     /// Plans WITH or RETURN. It computes the items, makes them the new scope, and returns them as columns.
@@ -24,7 +20,8 @@ extension Planner {
         let aggregates = items.contains { $0.expression.containsAggregate }
         let (outer, kept) = (scope, keptImports(behind: projection, later))
         let isTop = !projection.order.isEmpty && projection.limit != nil
-        let keepsParts = context.rewords && !context.isWrite && !projection.isDistinct && (!isReturn || isTop)
+        let keepsParts =
+            context.allows(.scalarReplacement) && !context.isWrite && !projection.isDistinct && (!isReturn || isTop)
         let columns =
             aggregates
             ? try aggregate(items, projection.order.map(\.expression), keeping: kept)
@@ -36,33 +33,21 @@ extension Planner {
         scope = inner
         if !aggregates && !projection.isDistinct {
             scope = outer
-            let unshadowed = isReturn ? projection.subjectsReadByOrder : []
-            for column in columns.variables where !unshadowed.contains(column.name) { scope.add(column) }
-        }
-        // An alias may hide an earlier variable of the same name. An item that was computed from the earlier one must
-        // not be used for an expression with the alias.
-        let rebound = items.filter { !$0.passesOn && outer.find($0.name) != nil }.map(\.name)
-        func isUnshadowed(_ item: Expression) -> Bool {
-            rebound.isEmpty || item.containsAggregate || item.variables.isDisjoint(with: rebound)
+            for column in columns.variables { scope.add(column) }
         }
         let computed = columns.substitutions + zip(items, columns.variables).map { ($0.expression, $1.slot) }
-        // As in Neo4j, a sort key that repeats a whole grouping key means that column.
-        try order(
-            projection,
-            computed.filter { item, _ in
-                isUnshadowed(item) || aggregates && projection.order.contains { $0.expression.isSame(as: item) }
-            })
+        try order(projection, computed)
         for condition in filter?.conjuncts ?? [] {
             try refuseAggregates(in: condition)
             var compiler = compiler()
-            compiler.substitutions = computed.filter { !$0.expression.isVariable && isUnshadowed($0.expression) }
+            compiler.substitutions = computed.filter { !$0.expression.isVariable }
             steps.append(.filter(try compiler.compilePredicate(condition), isLenient: false))
         }
         scope = inner
         return columns.variables.map { ($0.name, $0.slot) }
     }
 
-    /// The columns of a projection, with those of `*`. Throws when their names are not allowed.
+    /// The columns of a projection, with those of `*`.
     private func items(of projection: Projection, _ offset: Int, isReturn: Bool) throws(GraphError) -> [Item] {
         var items: [Item] = []
         if projection.includesAll {
@@ -78,16 +63,6 @@ extension Planner {
         }
         for item in projection.items {
             items.append(Item(expression: item.expression, name: item.name, offset: item.expression.offset))
-        }
-        if context.dialect == .cypher9 {
-            var names: Set<CodeUnitKey> = []
-            for item in items where !names.insert(CodeUnitKey(item.name)).inserted {
-                throw fail(
-                    "Multiple result columns with the same name are not supported: `\(item.name)`", at: item.offset)
-            }
-        }
-        if !isReturn, let item = items.first(where: { isImported($0.name) && !$0.passesOn }) {
-            throw fail("Variable `\(item.name)` already declared in outer scope: choose another name", at: item.offset)
         }
         return items
     }
@@ -153,14 +128,16 @@ extension Planner {
             try collectAggregates(expression, &aggregates, &substitutions)
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
+        for key in keys { context.estimator.derive(key.slot, from: key.expression) }
+        for aggregate in aggregates { context.estimator.derive(aggregate.slot, from: aggregate.argument) }
         context.loadedRow = [:]
         if !imports.isEmpty {
             try nestAggregation(keys.map(\.slot) + aggregates.map(\.slot), at: items[0].offset)
             substitutions += imports.map { (Expression(.variable($0.name), at: 0), $0.slot) }
-        } else if context.rewords {
+        } else if context.allows(.collectFusion) {
             noteCollectedLists(aggregates, keys, substitutions)
         }
-        let sizes = context.rewords ? addSizes(of: aggregates, &substitutions) : [:]
+        let sizes = context.allows(.collectFusion) ? addSizes(of: aggregates, &substitutions) : [:]
         var computed: [(expression: Compiled, slot: Slot)] = []
         for (index, item) in items.enumerated() where variables[index] == nil {
             let entities = scope.entities(in: item.expression)
@@ -201,7 +178,7 @@ extension Planner {
 
     /// Whether an aggregate gives what `count(*)` gives.
     private func countsRows(_ aggregate: Expression) -> Bool {
-        guard context.rewords, case .function(let name, false, let arguments) = aggregate.kind, arguments.count == 1
+        guard case .function(let name, false, let arguments) = aggregate.kind, arguments.count == 1
         else { return false }
         switch (name, arguments[0].kind) {
         case ("sum", .literal(.integer(1))): return true
@@ -209,24 +186,6 @@ extension Planner {
         case ("count", .variable(let name)): return scope.find(name)?.path != nil
         default: return false
         }
-    }
-
-    /// `CASE WHEN … THEN id(n) END` for a CASE that gives only nodes, or only relationships; else the expression itself. Both
-    /// have the same count, and ids fit into vectors.
-    private func idOfChosenEntity(_ expression: Expression) -> Expression {
-        guard context.rewords, case .conditional(let subject, let branches, let otherwise) = expression.kind else {
-            return expression
-        }
-        var holdings: Set<Slot.Holding> = []
-        func id(_ result: Expression) -> Expression {
-            if case .literal(.null) = result.kind { return result }
-            holdings.insert(compiler().onlyVariable([result])?.slot.holding ?? .value)
-            return Expression(.function("id", distinct: false, [result]), at: result.offset)
-        }
-        let ids = Expression.Kind.conditional(
-            subject: subject, branches: branches.map { .init(condition: $0.condition, result: id($0.result)) },
-            otherwise: otherwise.map(id))
-        return holdings == [.node] || holdings == [.relationship] ? Expression(ids, at: expression.offset) : expression
     }
 
     private func collectAggregates(
@@ -245,7 +204,9 @@ extension Planner {
         var function = Step.Aggregate.Function.count
         var isDistinct = false
         var parameter: Compiled?
-        if case .function(let name, let distinct, let arguments) = expression.kind, !countsRows(expression) {
+        if case .function(let name, let distinct, let arguments) = expression.kind,
+            !(countsRows(expression) && context.applies(.countNormalisation))
+        {
             let count = name.hasPrefix("percentile") ? 2 : 1
             guard let known = Step.Aggregate.Function(rawValue: name), arguments.count == count else {
                 throw compiler().wrongCount(name, "\(count)", arguments.count, expression.offset)
@@ -257,7 +218,7 @@ extension Planner {
             function = known
             isDistinct = distinct
             var compiler = compiler()
-            argument = try compiler.compile(known == .count ? idOfChosenEntity(arguments[0]) : arguments[0])
+            argument = try compiler.compile(arguments[0])
             if case .variable(let variable) = arguments[0].kind { argumentSlot = scope.find(variable)?.slot }
         }
         aggregates.append(
@@ -297,7 +258,7 @@ extension Planner {
             for item in projection.order {
                 let (expression, isDescending) = (item.expression, item.isDescending)
                 var compiler = compiler()
-                // An alias hides earlier variables: ORDER BY n means the new n, even if the old n was an item.
+
                 if case .variable(let name) = expression.kind, scope.find(name) != nil {
                 } else {
                     compiler.substitutions = try clear(substitutions, in: expression)
@@ -350,7 +311,7 @@ extension Planner {
     private func rowCount(_ expression: Expression?) throws(GraphError) -> Compiled? {
         guard let expression else { return nil }
         var compiler = ExpressionCompiler(context, Scope())
-        compiler.unboundMessage = { _ in "SKIP and LIMIT take a number or a parameter, not a variable" }
+
         let isWrong: Bool =
             switch expression.kind {
             case .literal(.integer(let number)): number < 0
@@ -362,31 +323,7 @@ extension Planner {
     }
 }
 
-extension Projection {
-    /// The variables of items such as `n {.name}` that ORDER BY reads as they were before. It reads the map only where it
-    /// names a computed entry or the whole map, so that `ORDER BY n.age` still finds the age.
-    fileprivate var subjectsReadByOrder: [String] {
-        items.filter { item in
-            guard !item.hasAlias, case .mapProjection(let subject, let entries) = item.expression.kind else {
-                return false
-            }
-            let computed = entries.compactMap { if case .entry(let key, _) = $0 { key } else { nil } }
-            func readsEntry(_ part: Expression) -> Bool {
-                guard case .property(let map, let key, _) = part.kind else { return false }
-                return map.isSame(as: subject) && computed.contains(key)
-            }
-            return !order.contains {
-                $0.expression.isSame(as: subject) || $0.expression.first(where: readsEntry) != nil
-            }
-        }.map(\.name)
-    }
-}
-
 extension Expression {
-    /// Whether it calls a function that returns another value each time.
-    var isRandom: Bool {
-        if case .function(let name, _, _) = kind { name == "rand" || name == "randomuuid" } else { false }
-    }
 
     /// Whether it is a variable, or a property of one.
     fileprivate var isSimple: Bool {

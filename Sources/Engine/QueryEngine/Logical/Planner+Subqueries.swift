@@ -9,40 +9,16 @@ extension Planner {
     func subquery(_ body: QueryBody, _ imports: [String]?, _ offset: Int) throws(GraphError) {
         let inner = try planInside(body, imports, offset)
         let isSameForAllRows =
-            context.rewords && !body.isUpdating && !inner.columns.isEmpty && inner.isRepeatable
-            && inner.steps.liveSlots(after: Set(inner.columns.map(\.slot)))[0].isEmpty
+            !body.isUpdating && !inner.columns.isEmpty && inner.isRepeatable
+            && inner.steps.liveSlots(after: Set(inner.columns.map(\.slot)))[0].isEmpty && context.applies(.memoisation)
         if let own = withoutApply(inner, isSameForAllRows) {
+            context.record(.decorrelation)
             steps += own
             for column in inner.columns { add(column.name, in: column.slot) }
             return
         }
         let (step, outputs) = addColumns(of: inner)
         steps.append(.apply([step], outputs: outputs, isUnit: outputs.isEmpty, isSameForAllRows: isSameForAllRows))
-    }
-
-    /// Steps that do for whole batches what the subquery does for each row; nil when there are none.
-    private func withoutApply(_ inner: Planner, _ isSameForAllRows: Bool) -> [Step]? {
-        guard context.rewordsReading, !inner.columns.isEmpty else { return nil }
-        // At the beginning of a query there is only one row.
-        if isOutermost, steps.isEmpty { return inner.steps }
-        // To find such rows takes longer than to pass them on again.
-        if isSameForAllRows, inner.steps.contains(where: { $0.isFilter || !$0.keepsRowsApart }) { return nil }
-        guard let end = inner.steps.firstIndex(where: { !$0.keepsRowsApart }) else { return inner.steps }
-        if case .sort = inner.steps[end] {
-            let row = context.slot(.node)
-            return inner.steps.sortingEach(row).map { [.numberRows(row)] + $0 }
-        }
-        let (before, behind) = (Array(inner.steps[..<end]), inner.steps[(end + 1)...])
-        guard case .aggregate(let keys, let aggregates) = inner.steps[end], keys.isEmpty,
-            behind.allSatisfy(\.keepsRowsApart),
-            // These would keep the values of a whole batch at once, although the results do not have them.
-            aggregates.allSatisfy({ !$0.isDistinct && $0.parameter == nil }),
-            // On its own, a row's search for extremes need not follow every path.
-            !aggregates.allSatisfy(\.ignoresEqualRows)
-                || before.count(where: { !$0.writes.isEmpty }) <= 1
-                    && !before.contains(where: \.hasVariableLength)
-        else { return nil }
-        return [.aggregateEach(before, aggregates, row: context.slot(.node))] + behind
     }
 
     /// Plans CALL { … } IN TRANSACTIONS. Its parts see what the database has when they begin, and the statement around
@@ -87,10 +63,7 @@ extension Planner {
             try inner.planImporting(body, from: visibleScope)
         } else {
             try inner.plan(body)
-            inner.improveAsPart()
-        }
-        if let column = inner.columns.first(where: { scope.find($0.name) != nil }) {
-            throw fail("Variable `\(column.name)` already declared in outer scope", at: offset)
+            inner.optimize(.subquery)
         }
         return inner
     }

@@ -30,6 +30,12 @@ final class Planner {
     /// Whether it plans the clauses of the statement itself, not those of a subquery or of one branch of a UNION.
     private(set) var isOutermost = false
     private let earlierRandomCallCount: Int
+    /// Whether it sees variables of an outer row.
+    let isCorrelated: Bool
+    /// While steps inside another one are planned, the last steps before that.
+    private var outerSteps: [Step] = []
+    /// Estimates go back no further, so that long statements are planned in linear time.
+    private static let estimatedStepCount = 64
 
     var transaction: Transaction { context.transaction }
     var options: QueryEngine.Options { context.options }
@@ -38,19 +44,18 @@ final class Planner {
         self.imports = imports
         self.context = context
         self.scope = scope
+        isCorrelated = !scope.variables.isEmpty
         earlierRandomCallCount = context.randomCallCount
     }
 
     /// Whether its steps find the same each time. Ask before anything behind them is planned.
     var isRepeatable: Bool { context.randomCallCount == earlierRandomCallCount }
 
-    static func plan(
-        _ query: Query, over transaction: Transaction, _ options: QueryEngine.Options
-    ) throws(GraphError) -> LogicalPlan {
-        let context = PlanContext(query, transaction, options)
+    static func plan(_ context: PlanContext) throws(GraphError) -> LogicalPlan {
+
         let planner = Planner(context)
         planner.isOutermost = true
-        switch query.statement {
+        switch context.query.statement {
         case .schema(let command):
             context.isWrite = true
             planner.steps = [.schema(command)]
@@ -60,34 +65,39 @@ final class Planner {
             for text in command.texts { texts.append(try planner.compile(text)) }
             planner.steps = [.accounts(command.action, texts: texts)]
         case .query(let body):
-            try planner.plan(body)
-            planner.dropUnreadValues()
-            planner.rewriteForWholeGraph()
-            planner.answerCountsFromStore()
-            planner.countDegrees()
-            planner.limitEarly()
-            planner.limitBeforeOptionalMatches()
-            planner.takeOrderFromIndex()
-            planner.changeEachEntityOnce()
+            try planner.plan(Binder.bind(body, context).body)
+            planner.optimize(.statement)
         }
         let needed = Set(planner.columns.map(\.slot))
-        planner.steps = planner.steps.rewritten(needed: needed, options)
-        planner.avoidProductsOfOptionalMatches()
-        planner.tallyRows()
-        planner.makeListsLate()
         let steps = planner.steps
         // Nothing fills a column that no step writes, so reading it would go beyond its end.
         guard steps.liveSlots(after: needed).first?.isEmpty ?? true else {
             throw GraphError(.general, "a plan reads a column that nothing in it fills: this is a fault of the planner")
         }
         return LogicalPlan(
-            steps: steps, columns: planner.columns, isWrite: context.isWrite || context.partsWrite, context: context)
+            steps: steps, columns: planner.columns.map { (context.symbols.name(of: $0.name), $0.slot) },
+            isWrite: context.isWrite || context.partsWrite, context: context)
     }
 
     /// Makes the fields of a procedure the result. That happens when it is called without YIELD.
     func standAlone(_ columns: [(name: String, slot: Slot)]) { self.columns = columns }
 
     func fail(_ message: String, at offset: Int) -> GraphError { context.fail(message, at: offset) }
+
+    /// The rows behind the steps so far.
+    var rowEstimate: RowEstimate {
+        RowEstimate(context, count: isCorrelated ? RowEstimate.guessedLength : 1).after(
+            outerSteps + steps.suffix(Self.estimatedStepCount))
+    }
+
+    /// Returns the steps that `body` adds, for a plan inside the next step.
+    func nested(_ body: () throws(GraphError) -> Void) throws(GraphError) -> [Step] {
+        let before = (exchange(&steps, with: []), outerSteps)
+        defer { (steps, outerSteps) = before }
+        outerSteps += before.0.suffix(Self.estimatedStepCount)
+        try body()
+        return steps
+    }
 
     func compiler() -> ExpressionCompiler { ExpressionCompiler(context, scope) }
 
@@ -118,28 +128,18 @@ final class Planner {
         try adopt(branches, body)
     }
 
-    /// Leaves out what neither the columns nor a later step needs.
-    func dropUnreadValues() {
-        if context.rewords { steps = steps.withoutUnreadValues(needed: Set(columns.map(\.slot))) }
-    }
-
-    /// The rewrites that also hold for a subquery or a branch of a UNION. They assume nothing about the graph.
-    func improveAsPart() {
-        guard context.rewords else { return }
-        dropUnreadValues()
-        answerCountsFromStore()
-        countDegrees(asPart: true)
-        limitEarly()
+    func optimize(_ stage: Optimizer.Stage) {
+        steps = Optimizer.run(stage, on: steps, needed: Set(columns.map(\.slot)), context)
     }
 
     /// Takes over the plans of a query's branches: a single one as it is, several as a union.
     func adopt(_ branches: [Planner], _ body: QueryBody) throws(GraphError) {
         for branch in branches {
-            branch.improveAsPart()
+            branch.optimize(.subquery)
             // So the branch need not follow every path, nor make the value that many relationships lead to again and again.
             let repeatsValues = branch.columns.count == 1 && branch.steps.contains(where: \.isExpansion)
-            if branches.count > 1, body.unionIsDistinct, !branch.columns.isEmpty, context.rewords, !context.isWrite,
-                repeatsValues || branch.steps.contains(where: \.hasVariableLength)
+            if branches.count > 1, body.unionIsDistinct, !branch.columns.isEmpty, !context.isWrite,
+                repeatsValues || branch.steps.contains(where: \.hasVariableLength), context.applies(.distinctPushdown)
             {
                 branch.steps.append(.distinct(branch.columns.map(\.slot)))
             }
@@ -150,16 +150,19 @@ final class Planner {
             columns = first
             return
         }
+        func haveOneName(_ a: String, _ b: String) -> Bool {
+            codeUnitsEqual(context.symbols.name(of: a), context.symbols.name(of: b))
+        }
         for branch in branches {
             let isAlike =
                 branch.columns.count == first.count
-                && branch.columns.allSatisfy { column in first.contains { codeUnitsEqual($0.name, column.name) } }
+                && branch.columns.allSatisfy { column in first.contains { haveOneName($0.name, column.name) } }
             guard isAlike else {
                 throw fail("All sub queries in an UNION must have the same column names", at: body.offset)
             }
         }
         func column(_ name: String, _ branch: Planner) -> Slot? {
-            branch.columns.first { codeUnitsEqual($0.name, name) }?.slot
+            branch.columns.first { haveOneName($0.name, name) }?.slot
         }
         var outputs: [Slot] = []
         for item in first {
@@ -177,7 +180,7 @@ final class Planner {
     }
 
     func plan(_ written: [Clause]) throws(GraphError) {
-        let clauses = context.rewords ? written.reworded(hasVariables: !scope.variables.isEmpty) : written
+        let clauses = written.rewritten(hasVariables: !scope.variables.isEmpty, context)
         var index = 0
         var wroteBefore = false
         let loadedOutside = context.loadedRow
@@ -230,7 +233,8 @@ final class Planner {
                 steps.append(.eager)
             }
             if !writes { recordReads(clause, filter) }
-            if context.rewords { collectOnlyWhatIsRead(by: clause, followedBy: later) }
+            collectOnlyWhatIsRead(by: clause, followedBy: later)
+            context.recorder?.name(scope)
         }
         addCountsOfCollectedLists()
     }
@@ -259,15 +263,19 @@ final class Planner {
             readsPending = true
             if let filter { try add(filter: filter) }
         case .match(let parts, let optional):
-            try match(parts, filter, isOptional: optional, clause.offset)
+            try withNarrowScope(clause, filter) { () throws(GraphError) in
+                try match(
+                    parts, filter, isOptional: optional, clause.offset, before: later.dropFirst(filter == nil ? 0 : 1))
+            }
             readsPending = true
         case .filter(let condition): try add(filter: condition)
-        case .unwind(let list, let variable): try unwind(list, variable, clause.offset)
+        case .unwind(let list, let variable): try unwind(list, variable)
         case .with(let projection): _ = try project(projection, clause.offset, filter, later)
         case .return(let projection): columns = try project(projection, clause.offset, nil, [], isReturn: true)
         case .create(let parts): try create(parts)
         case .createUnique(let parts): try createUnique(parts)
-        case .merge(let part, let onCreate, let onMatch): try merge(part, onCreate, onMatch)
+        case .merge(let part, let onCreate, let onMatch):
+            try withNarrowScope(clause, nil) { () throws(GraphError) in try merge(part, onCreate, onMatch) }
         case .set(let items): steps.append(.update(try updates(items, isRemoval: false)))
         case .remove(let items): steps.append(.update(try updates(items, isRemoval: true)))
         case .delete(let targets, let detach): try delete(targets, detach)
@@ -285,6 +293,21 @@ final class Planner {
         }
     }
 
+    /// Plans a clause with only the variables that it names. It copies its scope, and a script may have thousands of variables.
+    private func withNarrowScope(_ clause: Clause, _ filter: Expression?, _ body: () throws(GraphError) -> Void)
+        throws(GraphError)
+    {
+        guard scope.variables.count > 64, context.dialect == .cypher9 else { return try body() }
+        var whole = exchange(&scope, with: Scope())
+        let names = QueryBody(branches: [[clause]], unionIsDistinct: false, offset: 0).mentionedNames.union(
+            filter?.variables ?? [])
+        // The first variable tells that there are earlier rows.
+        for variable in [whole.variables[0]] + names.sorted().compactMap({ whole.find($0) }) { scope.add(variable) }
+        try body()
+        for variable in scope.variables where whole.find(variable.name)?.slot != variable.slot { whole.add(variable) }
+        scope = whole
+    }
+
     func add(filter condition: Expression) throws(GraphError) {
         for condition in condition.conjuncts {
             try refuseAggregates(in: condition)
@@ -300,7 +323,7 @@ final class Planner {
         }
     }
 
-    private func unwind(_ list: Expression, _ variable: String, _ offset: Int) throws(GraphError) {
+    private func unwind(_ list: Expression, _ variable: String) throws(GraphError) {
         let slot = context.slot(.value)
         let step: Step
         if case .function("range", false, let bounds) = list.kind, 2...3 ~= bounds.count {
@@ -311,26 +334,27 @@ final class Planner {
             if let aggregate = list.first(where: \.isAggregate) {
                 throw fail("an aggregate cannot stand in UNWIND: pass it through WITH", at: aggregate.offset)
             }
-            step = .unwind(try compile(list), slot)
+            let compiled = try compile(list)
+            context.estimator.derive(slot, from: compiled)
+            step = .unwind(compiled, slot)
         }
-        guard scope.find(variable) == nil else { throw fail("Variable `\(variable)` already declared", at: offset) }
+
         let types = compiler().elementTypes(of: list)
         steps.append(step)
-        guard context.rewords, !context.isWrite, let type = scope.entities(in: list) else {
+        guard !context.isWrite, let type = scope.entities(in: list), context.applies(.scalarReplacement) else {
             return scope.add(Variable(name: variable, slot: slot, type: .any, types: types))
         }
         // Properties are read as vectors only for a column of ids.
         let ids = context.slot(type.holding)
         steps.append(.entity(from: slot, to: ids))
+        context.estimator.origins[ids] = .copy(of: slot)
         scope.add(Variable(name: variable, slot: ids, type: type, types: types))
     }
 
     // MARK: START
 
     private func plan(_ item: StartItem) throws(GraphError) {
-        guard scope.find(item.variable) == nil else {
-            throw fail("`\(item.variable)` is declared already", at: item.offset)
-        }
+
         let type: VariableType = item.isNode ? .node : .relationship
         let slot = context.slot(type.holding)
         switch item.source {

@@ -6,7 +6,8 @@ extension Step {
     var privilege: Privilege {
         switch self {
         case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
-            .indexSeek, .join, .expand, .distinctWalk, .endpoints, .entity, .path, .count, .shortestPath, .repetition,
+            .indexSeek, .join, .hashJoin, .countMatches, .expand, .distinctWalk, .endpoints, .entity, .path, .count,
+            .shortestPath, .repetition,
             .pathSelection, .startIndex:
             return .read
         // These only work with the values of their rows.

@@ -36,13 +36,18 @@ extension Step {
             var slots: Set<Slot> = [expansion.from]
             if expansion.isInto { slots.insert(expansion.to) }
             for other in expansion.unique {
-                slots.insert(other.slot)
+                slots.formUnion([other.slot] + other.ends)
                 if let node = other.onlyWhereFromIs { slots.insert(node) }
                 if let node = other.onlyWhereToIs { slots.insert(node) }
             }
             for other in expansion.used { slots.formUnion([other.near, other.far]) }
             return slots.union(expansion.hopTests?.imports ?? [])
         case .join(let join): return join.reads
+        case .hashJoin(let join):
+            return join.nestedLoop.liveSlots(after: [join.node])[0].union(join.build.liveSlots(after: [])[0])
+        case .countMatches(let count):
+            return Set(
+                [count.branch.expansion.from, count.factor].compactMap { $0 } + (count.branch.mask?.reads ?? []))
         case .distinctWalk(let walk): return [walk.from]
         case .endpoints(let ends):
             var slots = Set(ends.unique).union([ends.relationship])
@@ -92,6 +97,8 @@ extension Step {
         case .repetition(let step): return step.stretch.writes.union(step.hops?.all ?? [])
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
+        case .hashJoin(let join): return Set(join.produced)
+        case .countMatches(let count): return [count.product]
         case .join(let join): return join.part.reduce(into: [join.slot]) { $0.formUnion($1.writes) }
         case .distinctWalk(let walk): return walk.distance.map { [walk.to, $0] } ?? [walk.to]
         case .expand(let expansion):

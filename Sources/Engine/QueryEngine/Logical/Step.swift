@@ -14,6 +14,8 @@ indirect enum Step: Sendable {
     case relationshipsByID(Slot, Compiled, IDSeekMode)
     case indexSeek(IndexSeek)
     case join(Join)
+    case hashJoin(HashJoin)
+    case countMatches(MatchCount)
     case expand(Expansion)
     case distinctWalk(DistinctWalk)
     case endpoints(Endpoints)
@@ -218,6 +220,8 @@ indirect enum Step: Sendable {
         /// The conditions that the seek guarantees. They are tested when the index has been dropped. They are also
         /// tested for values that the index treats as equal but a query does not.
         let test: CompiledPredicate?
+        /// For each row that it gets.
+        let estimatedRowCount: Double
         /// With an order, the numbers after SKIP and LIMIT.
         var wantedCounts: [Compiled] = []
         /// The number after SKIP, if the seek may leave out so many rows. With further sort keys it must not part the
@@ -301,6 +305,8 @@ indirect enum Step: Sendable {
         let onlyWhereFromIs: Slot?
         /// When set, both can only be the same relationship if the expansion leads to this node.
         let onlyWhereToIs: Slot?
+        /// Its two nodes, or none. Both can only be the same relationship if the expansion connects these.
+        var ends: [Slot] = []
     }
 
     /// Finds the two ends of a relationship that is already known.

@@ -9,14 +9,18 @@ struct PhysicalPlanner {
     var recorder: PlanRecorder?
 
     func operators(_ steps: [Step], needed: Set<Slot>) -> [any OperatorPlan] {
-        // The steps of the whole plan have been rewritten before. Those of plans inside it are rewritten here.
-        var steps = steps.rewritten(needed: needed, context.options)
-        if context.rewords { steps = steps.withoutUnreadRelationships(needed: needed).makingPathsLate(needed: needed) }
+        let steps = Optimizer.run(.last, on: steps, needed: needed, context)
         let live = steps.liveSlots(after: needed)
         var result: [any OperatorPlan] = []
         var index = 0
+        let operatorByteCount = 3072 + 32 * min(context.slotCount, Columns.denseCountMaximum)
+        for slots in live { context.planByteCount += operatorByteCount + 256 * slots.count }
+        let input = recorder?.rows
         recorder?.beginPlan()
-        defer { recorder?.endPlan() }
+        defer {
+            recorder?.endPlan()
+            recorder?.rows = input
+        }
         while index < steps.count {
             // EXPLAIN and PROFILE show each step on its own.
             if recorder == nil, let fused = intersection(steps, live, index) {
@@ -40,6 +44,7 @@ struct PhysicalPlanner {
                 let end = index + projections.parts.count
                 let deferred = deferring(
                     projections, inputs: live[index], steps[end...].first, live[end...].dropFirst().first ?? [])
+                if deferred != nil { context.record(.lateProjection) }
                 result += deferred ?? [projections]
                 index = deferred == nil ? end : end + 1
                 continue
@@ -49,7 +54,8 @@ struct PhysicalPlanner {
             if let recorder {
                 let number = recorder.beginOperator()
                 let plan = make(steps[index], after, carried: carried)
-                recorder.endOperator(number, steps[index].text)
+                recorder.rows = (recorder.rows ?? RowEstimate(context)).after([steps[index]])
+                recorder.endOperator(number, steps[index])
                 result.append(
                     recorder.profiles
                         ? ProfiledPlan(plan: plan, number: number, readsRows: steps[index].readsRows) : plan)
@@ -94,7 +100,7 @@ struct PhysicalPlanner {
             guard let item = projection.parts.joined().first(where: { $0.slot == slot }) else { return .reading(slot) }
             return item.expression.isReadByVectors && item.expression.slots.isSubset(of: inputs) ? item.expression : nil
         }
-        guard let step, context.options.mergesRows, context.dialect == .cypher9 else { return nil }
+        guard let step, context.allows(.lateProjection) else { return nil }
         switch step {
         case .sort(let keys, _, .some):
             let first = keys.map { key($0.slot)?.vector }.prefix { $0 != nil }.compactMap { $0 }
@@ -116,8 +122,10 @@ struct PhysicalPlanner {
 
     /// Counts the entities of a query's first scan by their labels or types; nil where the query reads more of them.
     func takingCensus(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan]? {
-        guard context.rewords, let scan = operators.first as? ScanPlan else { return nil }
-        return CensusScanPlan(scan, steps).map { [$0] + operators.dropFirst() }
+        guard let scan = operators.first as? ScanPlan, let census = CensusScanPlan(scan, steps),
+            context.applies(.censusScan)
+        else { return nil }
+        return [census] + operators.dropFirst()
     }
 
     /// Lets threads share the beginning of a query, from its scan to an aggregation or a sort with a limit.
@@ -134,7 +142,7 @@ struct PhysicalPlanner {
                 return aggregates.contains(where: \.isDistinct) ? operators : [shared] + operators[(end + 1)...]
             case .sort(_, _, let limit): return limit == nil ? operators : [shared] + operators[(end + 1)...]
             // Each morsel would make the table again.
-            case .join: return operators
+            case .join, .hashJoin: return operators
             case .tally: continue
             default: if !step.isRowByRow { return operators }
             }
@@ -149,7 +157,7 @@ struct PhysicalPlanner {
         else { return nil }
         let after = live[index + 2]
         guard closing.from == first.to || closing.to == first.to, closing.from != closing.to,
-            !after.contains(first.relationship), !after.contains(closing.relationship)
+            !after.contains(first.relationship), !after.contains(closing.relationship), context.applies(.intersection)
         else { return nil }
         let carried = Self.sorted(after.subtracting([first.to]))
         return ExpandIntersectPlan(
@@ -174,8 +182,14 @@ struct PhysicalPlanner {
             let produced = Self.sorted(after.intersection(step.writes).union([join.slot]))
             return JoinedScanPlan(
                 scan: ScanPlan(slot: join.slot, name: label, carried: carried), join: join,
-                part: join.part.isEmpty ? nil : subplan(join.part, produced), produced: produced,
+                part: join.part.isEmpty ? nil : subplan(join.part, produced, runsOnce: true), produced: produced,
                 keys: join.properties.map { context.references.name(.propertyKey, $0.key) }, number: context.join())
+        case .hashJoin(let join):
+            let produced = join.produced.filter(after.contains)
+            return HashJoinPlan(
+                step: join, build: subplan(join.build, produced + [join.node], runsOnce: true),
+                nestedLoop: subplan(join.nestedLoop, produced + [join.row]), produced: produced, carried: carried)
+        case .countMatches(let count): return MatchCountPlan(step: count, branch: branch(count.branch), slots: all)
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
             return ScanPlan(slot: slot, name: context.references.name(.relationshipType, type), carried: carried)
@@ -209,7 +223,8 @@ struct PhysicalPlanner {
         case .project(let items): return ProjectPlan(parts: [items])
         case .aggregate(let keys, let aggregates):
             return AggregatePlan(
-                keys: keys, aggregates: aggregates, isGraphSteady: context.rewordsReading,
+                keys: keys, aggregates: aggregates,
+                isGraphSteady: context.isGraphSteady && context.allows(.memoisation),
                 unread: keys.map(\.slot).filter { !after.contains($0) })
         case .aggregateEach(let inner, let aggregates, let row):
             let read = Step.aggregate(keys: [], aggregates: aggregates).reads
@@ -267,7 +282,7 @@ struct PhysicalPlanner {
                 from: step.from, stretch: stretch(step.stretch), unique: step.unique, carried: carried,
                 produced: Self.sorted(after.intersection(step.stretch.writes)))
         case .pathSelection(let step):
-            let hop = context.rewords ? step.stretches.commonHop : nil
+            let hop = step.stretches.commonHop.flatMap { context.applies(.distancePruning) ? $0 : nil }
             return PathSelectionPlan(
                 step: step, stretches: step.stretches.map(stretch),
                 commonHop: hop.map { ($0.direction, Set(types($0.types)).sorted()) },
@@ -283,8 +298,15 @@ struct PhysicalPlanner {
 
     private func types(_ names: [String]) -> [Int] { names.map { context.references.name(.relationshipType, $0) } }
 
-    private func subplan(_ steps: [Step], _ needed: [Slot]) -> Subplan {
-        Subplan(steps, needed: Set(needed), context: context, recorder: recorder)
+    private func subplan(_ steps: [Step], _ needed: [Slot], runsOnce: Bool = false) -> Subplan {
+        let rows = recorder?.rows
+        defer { recorder?.rows = rows }
+        if runsOnce { recorder?.rows = nil }
+        return Subplan(steps, needed: Set(needed), context: context, recorder: recorder)
+    }
+
+    private func branch(_ step: Step.MatchCount.Branch) -> MatchCountPlan.Branch {
+        .init(step: step, types: types(step.expansion.types), children: step.children.map(branch))
     }
 
     private func stretch(_ step: Step.Stretch) -> StretchPlan {

@@ -9,11 +9,12 @@ struct Plan: Sendable {
     enum Assumption: Sendable {
         /// The property tells all nodes with the label apart.
         case identifies(key: String, label: String)
-        case allNodesHave(label: String)
+        /// The hop leads only to nodes with the label, wherever it starts.
+        case leadsOnlyTo(label: String, Hop)
         /// An index of the property has all nodes with the label, so none of them lacks it.
         case allAreIndexed(key: String, label: String)
 
-        func holds(in transaction: Transaction) -> Bool {
+        func holds(in transaction: Transaction, _ statistics: GraphStatistics) -> Bool {
             switch self {
             case .identifies(let key, let label):
                 guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
@@ -23,8 +24,7 @@ struct Plan: Sendable {
                 guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
                 else { return false }
                 return transaction.indexHasAllNodes(label: label, key: key)
-            case .allNodesHave(let label):
-                return transaction.token(.label, label).map(transaction.nodeCount(label:)) == transaction.nodeCount()
+            case .leadsOnlyTo(let label, let hop): return statistics.leads(hop, onlyTo: label, in: transaction)
             }
         }
     }
@@ -62,8 +62,10 @@ struct Plan: Sendable {
     /// sorts or groups.
     let isStreamed: Bool
     let notifications: [QueryNotification]
+    let firedRules: [PlanRule: Int]
 
-    init(_ logical: LogicalPlan, _ options: QueryEngine.Options, mode: Query.Mode) {
+    init(_ logical: LogicalPlan) throws(GraphError) {
+        let (options, recorder) = (logical.context.options, logical.context.recorder)
         batchRowCount = max(1, options.batchRowCount)
         vectorRowCountMinimum = max(1, options.vectorRowCountMinimum)
         dialect = logical.context.dialect
@@ -82,21 +84,26 @@ struct Plan: Sendable {
             default: false
             }
         }
-        let recorder = mode == .run ? nil : PlanRecorder(profiles: mode == .profile)
+
         let planner = PhysicalPlanner(context: logical.context, recorder: recorder)
         let plain = planner.operators(logical.steps, needed: Set(logical.columns.map(\.slot)))
         operators =
             isWrite ? plain : planner.takingCensus(plain, logical.steps) ?? planner.sharingScan(plain, logical.steps)
-        recorded = recorder?.operators ?? []
-        profiledCount = mode == .profile ? recorder?.operatorCount ?? 0 : 0
+        if let rule = logical.context.faultyRule {
+            throw GraphError(.general, "the rule \(rule) has made a wrong plan: this is a fault of the planner")
+        }
+        firedRules = logical.context.firedRules
+        recorded = recorder?.namedOperators ?? []
+        profiledCount = recorder?.profiles == true ? recorder?.operatorCount ?? 0 : 0
         references = logical.context.references
         slotCount = logical.context.slotCount
         localCount = logical.context.localCount
         subplanCount = logical.context.subplanCount
         connections = logical.context.connections
         resultLayout = ResultLayout(columns.map(\.slot))
-        isReusable = operators.allSatisfy(\.isReusable)
-        isPointRead = mode == .run && !isWrite && Self.isPointRead(logical.steps)
+        // Idle operators keep their buffers, which the plan cache does not count.
+        isReusable = operators.count + subplanCount <= 128 && operators.allSatisfy(\.isReusable)
+        isPointRead = recorder == nil && !isWrite && Self.isPointRead(logical.steps)
         isStreamed =
             logical.context.dialect == .cypher18 && !isWrite
             && logical.steps.allSatisfy { step in

@@ -7,6 +7,8 @@ public struct PlanDescription: Sendable, Equatable {
         public let details: String
         /// The plans that it runs for its rows.
         public let inside: [[Operator]]
+        /// The number of rows that the planner expects it to pass on.
+        public let estimatedRowCount: Double
         /// The number of rows that it passed on; nil when the query was not profiled.
         public let rowCount: Int?
         /// The number of records that were read: entities found and properties looked up.
@@ -18,19 +20,28 @@ public struct PlanDescription: Sendable, Equatable {
     /// In the order in which rows pass through them.
     public let operators: [Operator]
     public let columns: [String]
+    /// The rules that have changed the plan, with how often each has.
+    public let rules: [String: Int]
 
-    init(_ recorded: [PlanRecorder.Node], columns: [String], _ profile: Profile? = nil) {
-        operators = Self.operators(recorded, profile)
-        self.columns = columns
+    init(_ plan: Plan, _ profile: Profile? = nil) {
+        operators = Self.operators(plan.recorded, profile)
+        columns = plan.columns.map(\.name)
+        rules = Dictionary(uniqueKeysWithValues: plan.firedRules.map { ($0.rawValue, $1) })
     }
 
     private static func operators(_ recorded: [PlanRecorder.Node], _ profile: Profile?) -> [Operator] {
         recorded.map { node in
             let name = node.text.prefix { $0 != " " }
             let entry = profile.flatMap { node.number < $0.entries.count ? $0.entries[node.number] : nil }
+            // Of the plans of subqueries, a profile shows those that have run.
+            let run = node.subqueries.filter {
+                $0.operators.contains { profile?.entries[$0.number].nanoseconds ?? 0 != 0 }
+            }
+            let subqueries = run.isEmpty ? node.subqueries.filter { !$0.isAlternative } : run
             return Operator(
                 name: String(name), details: String(node.text.dropFirst(name.count + 1)),
-                inside: node.inside.map { operators($0, profile) }, rowCount: entry?.rowCount,
+                inside: (node.inside + subqueries.map(\.operators)).map { operators($0, profile) },
+                estimatedRowCount: node.estimatedRowCount, rowCount: entry?.rowCount,
                 hitCount: entry?.hitCount, nanoseconds: entry?.nanoseconds)
         }
     }
@@ -46,6 +57,7 @@ public struct PlanDescription: Sendable, Equatable {
     private static func describe(_ operators: [Operator], _ indentation: String, _ lines: inout [String]) {
         for item in operators {
             var line = indentation + item.name + (item.details.isEmpty ? "" : " " + item.details)
+            line += "  [estimated \(Int64(item.estimatedRowCount.rounded(.up)))]"
             if let rows = item.rowCount, let hits = item.hitCount, let nanoseconds = item.nanoseconds {
                 line += "  [rows \(rows), hits \(hits), \(nanoseconds / 1000) us]"
             }
@@ -56,7 +68,12 @@ public struct PlanDescription: Sendable, Equatable {
 
     /// The plan as a map, for JSON.
     public var value: Value {
-        .map(MapValue([("operators", Self.value(operators)), ("columns", .list(columns.map { .string($0) }))]))
+        let counts = rules.sorted { $0.key < $1.key }.map { (key: $0, value: Value.integer(Int64($1))) }
+        return .map(
+            MapValue([
+                ("operators", Self.value(operators)), ("columns", .list(columns.map { .string($0) })),
+                ("rules", .map(MapValue(counts))),
+            ]))
     }
 
     private static func value(_ operators: [Operator]) -> Value {
@@ -64,6 +81,7 @@ public struct PlanDescription: Sendable, Equatable {
             operators.map { item in
                 var entries: [(key: String, value: Value)] = [
                     ("operator", .string(item.name)), ("details", .string(item.details)),
+                    ("estimatedRows", .float(item.estimatedRowCount)),
                 ]
                 if let rows = item.rowCount { entries.append(("rows", .integer(Int64(rows)))) }
                 if let hits = item.hitCount { entries.append(("dbHits", .integer(Int64(hits)))) }

@@ -2,15 +2,30 @@
 final class PlanRecorder {
     struct Node: Sendable {
         let number: Int
-        let text: String
+        var text: String
+        let estimatedRowCount: Double
         /// The plans that the operator runs for its rows.
-        let inside: [[Node]]
+        var inside: [[Node]]
+        /// Those of its expressions.
+        var subqueries: [Subquery]
+    }
+
+    /// The plan of a subquery in an expression. Its estimates are for one outer row.
+    struct Subquery: Sendable {
+        var operators: [Node]
+        /// Whether it may run in place of another plan, for many rows at once.
+        let isAlternative: Bool
     }
 
     /// Whether the operators will be measured.
     let profiles: Bool
     private(set) var operatorCount = 0
+    /// The outermost plan that has ended last.
     private(set) var operators: [Node] = []
+    /// The rows that the next operator gets; nil at the start of a plan that runs once.
+    var rows: RowEstimate?
+    /// The variables by the indexes of their slots.
+    private var names: [Int: String] = [:]
     /// The plans that are being made, the innermost one last. `inside` has the inner plans of each operator that is
     /// being made.
     private var plans: [[Node]] = []
@@ -32,8 +47,65 @@ final class PlanRecorder {
         return operatorCount
     }
 
-    func endOperator(_ number: Int, _ text: String) {
+    func endOperator(_ number: Int, _ step: Step) {
         guard let inner = inside.popLast(), !plans.isEmpty else { return }
-        plans[plans.count - 1].append(Node(number: number, text: text, inside: inner))
+        plans[plans.count - 1].append(
+            Node(
+                number: number, text: step.text, estimatedRowCount: rows?.count ?? 1, inside: inner,
+                subqueries: step.subqueries))
+    }
+
+    /// Remembers the first name of each slot.
+    func name(_ scope: Scope) {
+        for variable in scope.variables.suffix(PatternGraph.elementCountMaximum)
+        where !variable.isHidden && names[variable.slot.index] == nil {
+            // A column without an alias has its expression as its name.
+            if !variable.name.contains(where: ".( ".contains) { names[variable.slot.index] = variable.name }
+        }
+    }
+
+    /// The operators with variables in place of the numbers of slots.
+    var namedOperators: [Node] { operators.map(named) }
+
+    private func named(_ node: Node) -> Node {
+        var node = node
+        // Every second piece is within a string literal.
+        node.text = node.text.split(separator: "'", omittingEmptySubsequences: false).enumerated()
+            .map { $0.isMultiple(of: 2) ? named($1) : String($1) }.joined(separator: "'")
+        node.text = SymbolTable.readable(node.text)
+        node.inside = node.inside.map { $0.map(named) }
+        node.subqueries = node.subqueries.map {
+            Subquery(operators: $0.operators.map(named), isAlternative: $0.isAlternative)
+        }
+        return node
+    }
+
+    private func named(_ text: Substring) -> String {
+        let pieces = text.split(separator: "#", omittingEmptySubsequences: false)
+        return pieces.dropFirst().reduce(into: String(pieces[0])) { result, piece in
+            let digits = piece.prefix(while: \.isNumber)
+            result += (Int(digits).flatMap { names[$0] } ?? "#\(digits)") + piece[digits.endIndex...]
+        }
+    }
+}
+
+extension Step {
+    fileprivate var subqueries: [PlanRecorder.Subquery] {
+        switch self {
+        case .filter(let predicate, _): predicate.subqueries
+        case .project(let items): items.flatMap(\.expression.subqueries)
+        case .unwind(let value, _), .nodesByID(_, let value, _), .forEach(let value, _, _): value.subqueries
+        case .aggregate(let keys, let aggregates):
+            (keys.map(\.expression) + aggregates.compactMap(\.argument)).flatMap(\.subqueries)
+        case .aggregateEach(_, let aggregates, _): aggregates.compactMap(\.argument).flatMap(\.subqueries)
+        case .distinctWalk(let walk):
+            (walk.hops.flatMap(\.filters) + (walk.hopTests?.conditions ?? [])).flatMap(\.subqueries)
+        case .expand(let expansion): expansion.hopTests?.conditions.flatMap(\.subqueries) ?? []
+        case .update(let updates):
+            updates.flatMap { update -> [PlanRecorder.Subquery] in
+                if case .property(_, _, let value) = update { value.subqueries } else { [] }
+            }
+        default: []
+        }
     }
 }

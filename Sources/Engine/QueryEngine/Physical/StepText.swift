@@ -125,6 +125,8 @@ extension Step {
         case .entity(let from, let to): return "Convert #\(from.index) to #\(to.index)"
         case .filter(let predicate, let isLenient): return "Filter \(predicate.text)\(isLenient ? " (early)" : "")"
         case .path(let slot, _): return "ProjectPath #\(slot.index)"
+        case .hashJoin(let join): return "NodeHashJoin #\(join.node.index)"
+        case .countMatches(let count): return "CountMatches \(count.isOptional ? "optional " : "")\(count.branch.text)"
         case .optional: return "Optional"
         case .apply: return "Apply"
         case .inTransactions(let call): return "TransactionApply" + (call.rowCount.map { " \($0.text) rows" } ?? "")
@@ -190,6 +192,15 @@ extension Step.Expansion {
         let range = length.map { "*\($0.minimum ?? 1)..\($0.maximum.map(String.init) ?? "")" } ?? ""
         let arrow = direction.arrow("#\(relationship.index)\(typeText(types))\(range)")
         return "\(kind) #\(from.index)\(arrow)#\(to.index)"
+    }
+}
+
+extension Step.MatchCount.Branch {
+    fileprivate var text: String {
+        let conditions = filters.map(\.text) + (mask?.texts ?? [])
+        let own =
+            "#\(expansion.from.index)\(expansion.direction.arrow(typeText(expansion.types)))#\(expansion.to.index)"
+        return ([own + conditions.map { "{\($0)}" }.joined()] + children.map(\.text)).joined(separator: ", ")
     }
 }
 

@@ -12,7 +12,7 @@ extension ExpressionCompiler {
 
     /// The form for the same expression if it has no other one, and reads nothing but one property.
     func vector(ofOneProperty expression: Expression, _ evaluate: @escaping Evaluator) -> VectorExpression? {
-        guard context.rewords, locals.isEmpty, slots.count == 1, let slot = slots.first, slot.isID,
+        guard context.allows(.memoisation), locals.isEmpty, slots.count == 1, let slot = slots.first, slot.isID,
             expression.depth <= 16
         else { return nil }
         var found: String?

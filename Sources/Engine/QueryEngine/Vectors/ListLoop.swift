@@ -159,8 +159,8 @@ extension ExpressionCompiler {
         slots = []
         defer { slots.formUnion(outside) }
         let single = try compileSingle(&self)
-        guard context.rewords, locals.count == boundCount, context.randomCallCount == randomCallCount, body.depth <= 16,
-            !body.isVariable, body.first(where: \.looksAround) == nil
+        guard locals.count == boundCount, context.randomCallCount == randomCallCount, body.depth <= 16,
+            !body.isVariable, body.first(where: \.looksAround) == nil, context.applies(.loopOptimisation)
         else { return (single, nil) }
         let element = context.slot(scope.entities(in: list)?.holding ?? .value)
         var inner = reading(locals[boundCount - 1].name, from: element)

@@ -130,7 +130,9 @@ extension PackStreamWriter {
         list(count: columns.count)
         for column in columns { string(column) }
         string("args" as StaticString)
-        map(count: counts == nil ? 1 : 4)
+        map(count: counts == nil ? 2 : 5)
+        string("EstimatedRows" as StaticString)
+        value(last?.estimatedRowCount ?? 1)
         string("Details" as StaticString)
         string(last?.details ?? "")
         if let counts {

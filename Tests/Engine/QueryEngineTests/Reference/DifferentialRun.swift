@@ -1,3 +1,5 @@
+import Synchronization
+import FileSystem
 import Cypher
 import GraphModel
 import QueryEngine
@@ -7,7 +9,7 @@ import TestSupport
 /// One random graph, in dictionaries and in a store, and the ways to ask it.
 struct DifferentialRun {
     enum Verdict {
-        case agree(rowCount: Int)
+        case agree(rowCount: Int, fired: Set<PlanRule>)
         case bothFail
         /// The answer depends on an order that the language leaves open, or the query is too much for trying everything.
         case notComparable
@@ -16,6 +18,7 @@ struct DifferentialRun {
 
     private let seed: UInt64
     private let before: ReferenceGraph
+    private let namesBefore: ElementNames
     private let store: Graph
     private let engines: [(name: String, engine: QueryEngine, prefix: String)]
     private let parameters: [String: Value] = [
@@ -24,7 +27,7 @@ struct DifferentialRun {
 
     init(seed: UInt64, _ generator: inout QueryGenerator) throws {
         self.seed = seed
-        before = generator.graph()
+        let first = generator.graph()
         store = try Graph()
         if generator.chance(70) {
             let schema = store.committer.begin()
@@ -35,19 +38,69 @@ struct DifferentialRun {
             try store.committer.commitAndWait(schema)
             try store.committer.finishSchemaWork()
         }
-        let transaction = store.committer.begin(nodes: before.nodes.count, relationships: before.relationships.count)
-        try before.create(in: transaction)
+        let transaction = store.committer.begin(nodes: first.nodes.count, relationships: first.relationships.count)
+        try first.create(in: transaction)
         try store.committer.commitAndWait(transaction)
-        if generator.chance(50) { try store.store.checkpoint() }
+        if generator.chance(70) { try store.store.checkpoint() }
+        before = generator.chance(50) ? try Self.change(first, in: store, &generator) : first
+        namesBefore = ElementNames(before, before: before)
         let plain = Self.engine(batchRowCount: 1024, usesIndexes: false, mergesRows: false, nil)
-        engines = [
-            ("plain", plain, ""),
-            ("batch 1, start 0", Self.engine(batchRowCount: 1, usesIndexes: true, mergesRows: true, 0), ""),
-            ("batch 7, no index, start 1", Self.engine(batchRowCount: 7, usesIndexes: false, mergesRows: true, 1), ""),
-            ("no merging, start 2", Self.engine(batchRowCount: 1024, usesIndexes: true, mergesRows: false, 2), ""),
-            ("batch 7, start 3", Self.engine(batchRowCount: 7, usesIndexes: true, mergesRows: true, 3), ""),
-            ("default", QueryEngine(), ""), ("profile", QueryEngine(), "PROFILE "),
-        ]
+        let ways: [(name: String, engine: QueryEngine, prefix: String)] =
+            [
+                ("plain", plain, ""),
+                ("batch 1, start 0", Self.engine(batchRowCount: 1, usesIndexes: true, mergesRows: true, 0), ""),
+                (
+                    "batch 7, no index, start 1",
+                    Self.engine(batchRowCount: 7, usesIndexes: false, mergesRows: true, 1), ""
+                ),
+                ("no merging, start 2", Self.engine(batchRowCount: 1024, usesIndexes: true, mergesRows: false, 2), ""),
+                ("batch 7, start 3", Self.engine(batchRowCount: 7, usesIndexes: true, mergesRows: true, 3), ""),
+                ("default", QueryEngine(), ""), ("profile", Self.lowered(disabling: 0, &generator).engine, "PROFILE "),
+            ] + [0, 0, 10, 40].map { Self.lowered(disabling: $0, &generator) }
+        // One of the usual ways, and one with lowered thresholds.
+        let two = [ways[generator.number(0...6)], ways[generator.number(7...10)]]
+        engines = environment("MARTLET_REFERENCE_TWO_WAYS") == nil ? ways : two
+    }
+
+    /// Makes the same changes to the graph and to the store, on top of its checkpoint.
+    private static func change(_ graph: ReferenceGraph, in store: Graph, _ generator: inout QueryGenerator) throws
+        -> ReferenceGraph
+    {
+        var graph = graph
+        let transaction = store.committer.begin(nodes: 1, relationships: 16)
+        graph.nodes[try transaction.createNode(labels: ["A"]).rawValue] = .init(labels: ["A"])
+        for id in graph.relationshipIDs where generator.chance(20) {
+            _ = try store.lines(in: transaction, "MATCH ()-[r]->() WHERE id(r) = \(id) DELETE r")
+            graph.relationships[id] = nil
+        }
+        for id in graph.nodeIDs where generator.chance(40) {
+            let (x, type, end) = (
+                generator.number(0...3), generator.pick(QueryGenerator.types), generator.pick(graph.nodeIDs)
+            )
+            let (added, removed) = (generator.pick(QueryGenerator.labels), generator.pick(QueryGenerator.labels))
+            _ = try store.lines(
+                in: transaction, "MATCH (n) WHERE id(n) = \(id) REMOVE n:\(removed) SET n:\(added), n.x = \(x)")
+            graph.nodes[id]?.labels.remove(removed)
+            graph.nodes[id]?.labels.insert(added)
+            graph.nodes[id]?.properties["x"] = .integer(Int64(x))
+            let created = try transaction.createRelationship(type: type, from: NodeID(id), to: NodeID(end))
+            graph.relationships[created.rawValue] = .init(type: type, start: id, end: end)
+        }
+        try store.committer.commitAndWait(transaction)
+        return graph
+    }
+
+    /// An engine with all thresholds lowered, random costs, and a random subset of the rules.
+    private static func lowered(disabling percent: Int, _ generator: inout QueryGenerator) -> (
+        name: String, engine: QueryEngine, prefix: String
+    ) {
+        var options = QueryEngine.Options()
+        options.batchRowCount = generator.pick([1, 2, 5, 1024])
+        (options.vectorRowCountMinimum, options.sampledRowCountMinimum, options.helpAfterNanoseconds) = (1, 0, 0)
+        options.costNoiseSeed = generator.chance(70) ? generator.random.next() : nil
+        options.disabledRules = Set(PlanRule.allCases.filter { _ in generator.chance(percent) })
+        options.tracesRules = true
+        return ("lowered, without \(options.disabledRules.map(\.rawValue).sorted())", QueryEngine(options), "")
     }
 
     private static func engine(
@@ -63,7 +116,7 @@ struct DifferentialRun {
     }
 
     /// The graph as a query that makes it, for messages.
-    var graphText: String { ElementNames(before, before: before).text }
+    var graphText: String { namesBefore.text }
 
     // MARK: One query
 
@@ -72,21 +125,25 @@ struct DifferentialRun {
         do { query = try Parser.parse(text, dialect: dialect) } catch { return .disagree("does not parse: \(error)") }
         let expected = answer(query, nil)
         if expected.isExhausted || expected.isOpen { return .notComparable }
-        guard let style = style(of: query, expected, shuffles: 2) else { return .notComparable }
+        var style = ValueText(isLoose: false)
+        var fired: Set<PlanRule> = []
         for way in engines {
-            let found = outcome(way.prefix + text, way.engine, dialect, writes: writes)
+            let found = outcome(way.prefix + text, way.engine, dialect, writes: writes, &fired)
             // The one shape of optional relationships that the manual's language does not have.
             if case .refused(let error) = found, error.message.contains("no more than two optional relationships") {
                 return .notComparable
             }
             guard let difference = difference(expected, found, style, text) else { continue }
+            guard let first = self.style(of: query, expected, shuffles: 2) else { return .notComparable }
+            if first.isLoose { style = first }
+            if self.difference(expected, found, style, text) == nil { continue }
             // Perhaps only a rarer order of rows shows that the answer is open.
             guard let wider = self.style(of: query, expected, shuffles: 60) else { return .notComparable }
             if wider.isLoose, self.difference(expected, found, wider, text) == nil { continue }
             return .disagree("\(way.name): \(difference)")
         }
         switch expected.result {
-        case .success(let answer): return .agree(rowCount: answer.rows.count)
+        case .success(let answer): return .agree(rowCount: answer.rows.count, fired: fired)
         case .failure: return .bothFail
         }
     }
@@ -138,19 +195,25 @@ struct DifferentialRun {
     // MARK: The engine
 
     private enum Outcome {
-        case answer(Graph.Answer, ReferenceGraph)
+        /// With the graph afterwards, if the query writes.
+        case answer(Graph.Answer, ReferenceGraph?)
         case refused(GraphError)
         case failed(any Error)
     }
 
-    private func outcome(_ text: String, _ engine: QueryEngine, _ dialect: Dialect, writes: Bool) -> Outcome {
+    private func outcome(
+        _ text: String, _ engine: QueryEngine, _ dialect: Dialect, writes: Bool, _ fired: inout Set<PlanRule>
+    ) -> Outcome {
         let transaction = writes ? store.committer.begin(nodes: 5000, relationships: 5000) : store.store.beginRead()
         defer { transaction.close() }
         let prepared: PreparedQuery
         do { prepared = try engine.prepare(text, dialect: dialect, over: transaction) } catch { return .refused(error) }
+        fired.formUnion(prepared.firedRules.keys)
+        let helpers = VectorTests.Helpers()
+        defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         do {
-            let answer = try Graph.run(prepared, transaction, parameters)
-            let after = writes ? ReferenceGraph(reading: transaction) : before
+            let answer = try Graph.run(prepared, transaction, parameters, ExecutionControl(surroundings: helpers))
+            let after = writes ? ReferenceGraph(reading: transaction) : nil
             if writes { _ = try transaction.finish() }
             return .answer(answer, after)
         } catch {
@@ -177,9 +240,12 @@ struct DifferentialRun {
 
     private func difference(
         _ expected: ReferenceInterpreter.Answer, _ graph: ReferenceGraph, _ found: Graph.Answer,
-        _ after: ReferenceGraph, _ style: ValueText
+        _ after: ReferenceGraph?, _ style: ValueText
     ) -> String? {
-        let (wantedNames, foundNames) = (ElementNames(graph, before: before), ElementNames(after, before: before))
+        let (wantedNames, foundNames) =
+            after.map { (ElementNames(graph, before: before), ElementNames($0, before: before)) } ?? (
+                namesBefore, namesBefore
+            )
         if wantedNames.text != foundNames.text {
             return "the graph is\n\(foundNames.text)\ninstead of\n\(wantedNames.text)"
         }

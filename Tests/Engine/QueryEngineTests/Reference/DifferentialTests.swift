@@ -1,3 +1,4 @@
+import QueryEngine
 import Cypher
 import Glibc
 import GraphModel
@@ -9,6 +10,7 @@ import Testing
 ///
 /// `MARTLET_REFERENCE_QUERIES` is how many (default 2000), `MARTLET_REFERENCE_SEED` where the seeds begin (default 1),
 /// `MARTLET_REFERENCE_VERBOSE` prints what came of them; when it is `all`, every query before it is asked.
+/// With `MARTLET_REFERENCE_TWO_WAYS`, a long run asks each graph in only two of the ways.
 @Suite struct DifferentialTests {
     private static let queryCount = environment("MARTLET_REFERENCE_QUERIES").flatMap { Int($0) } ?? 2000
     private static let firstSeed = environment("MARTLET_REFERENCE_SEED").flatMap { UInt64($0) } ?? 1
@@ -23,6 +25,8 @@ import Testing
         var failing = 0
         var notComparable = 0
         var disagreeing = 0
+        /// The rules that no query with rows or changes has used.
+        var unfired = Set(PlanRule.allCases)
     }
 
     @Test(arguments: 0..<shareCount)
@@ -40,20 +44,37 @@ import Testing
             }
         }
         if Self.isVerbose { print("share \(share):", tally) }
+        if tally.agreeing >= 20_000 { #expect(tally.unfired == []) }
+    }
+
+    /// A rule that the generator never reaches is not tested.
+    @Test func everyRuleFires() throws {
+        var tally = Tally()
+        for seed in 1_000_000..<1_000_800 as Range<UInt64> where !tally.unfired.isEmpty && tally.disagreeing == 0 {
+            var generator = QueryGenerator(seed: seed)
+            let run = try DifferentialRun(seed: seed, &generator)
+            for number in 0..<Self.queriesPerGraph { try check(number, seed, run, &generator, &tally) }
+        }
+        if Self.isVerbose { print("all rules:", tally) }
+        #expect(tally.unfired == [])
     }
 
     private func check(
         _ number: Int, _ seed: UInt64, _ run: DifferentialRun, _ generator: inout QueryGenerator, _ tally: inout Tally
     ) throws {
-        let dialect: Dialect = number % 5 == 4 ? .cypher18 : .cypher9
-        let writes = number % 3 == 2
-        var clauses = dialect == .cypher18 ? generator.manualQuery(writes: writes) : generator.query(writes: writes)
+        let dialect: Dialect = number % 8 == 4 ? .cypher18 : .cypher9
+        let writes = number % 5 == 2
+        var clauses =
+            dialect == .cypher18
+            ? generator.manualQuery(writes: writes)
+            : number % 2 == 1 ? generator.joinQuery(writes: writes) : generator.query(writes: writes)
         func verdict(_ clauses: [String]) -> DifferentialRun.Verdict {
             if Self.isTraced { print("seed \(seed), query \(number): \(clauses.joined(separator: " "))") }
             return run.check(clauses.joined(separator: " "), dialect: dialect, writes: writes)
         }
         switch verdict(clauses) {
-        case .agree(let rowCount):
+        case .agree(let rowCount, let fired):
+            if rowCount > 0 || writes { tally.unfired.subtract(fired) }
             tally.agreeing += 1
             if rowCount > 0 { tally.withRows += 1 }
         case .bothFail: tally.failing += 1

@@ -3,10 +3,11 @@ extension QueryGenerator {
     mutating func query(writes: Bool) -> [String] {
         scope = []
         mayUseIDs = !writes
+        defer { retired = [] }
         if !writes, chance(8) {
             return [body(returning: "c"), "UNION \(chance(50) ? "ALL " : "")\(body(returning: "c"))"]
         }
-        var clauses = reading(number((writes ? 0 : 1)...2))
+        var clauses = reading(number((writes ? 0 : 1)...(writes ? 2 : 4)))
         if writes {
             clauses += writing(number(1...2))
             if chance(40) { return clauses }
@@ -20,6 +21,7 @@ extension QueryGenerator {
 
     /// A whole query with one column.
     private mutating func body(returning name: String) -> String {
+        retired += scope.map(\.name)
         scope = []
         let clauses = reading(1)
         return clauses.joined(separator: " ") + " RETURN \(chance(30) ? "DISTINCT " : "")\(any(1)) AS \(name)"
@@ -30,12 +32,13 @@ extension QueryGenerator {
     mutating func reading(_ count: Int) -> [String] {
         var clauses: [String] = []
         for index in 0..<count {
-            switch number(0...11) {
+            switch number(0...12) {
             case 0...1 where index > 0: clauses.append(optionalMatch())
             case 2: clauses.append(unwind())
             case 3...4 where index > 0: clauses.append(with(isPlain: false))
             case 5 where index > 0: clauses.append(subquery())
             case 6: clauses += chance(50) ? shortest() : collected()
+            case 7: clauses.append(quantified())
             default: clauses.append(match())
             }
         }
@@ -115,6 +118,27 @@ extension QueryGenerator {
         return clauses
     }
 
+    /// A quantified path pattern or a variable length, with a selector or without.
+    private mutating func quantified() -> String {
+        let known = names(.node)
+        let start = !known.isEmpty && chance(50) ? pick(known) : declare("n", .node)
+        let (a, r, b) = (freshName("g"), freshName("g"), freshName("g"))
+        let hop = pick(["-[\(r)]->", "<-[\(r):T]-", "-[\(r):T|U]-"])
+        let quantifier = pick(["+", "{1,2}", "{0,2}", "{2}", "{,3}", "{2,5}"])
+        var middle = hop + quantifier
+        scope.append((r, .relationships))
+        if chance(70) {
+            let condition = pick(["", "", " WHERE \(r).x > 0", " WHERE \(a).x <= \(b).x", " WHERE \(b):A"])
+            middle = " ((\(a))\(hop)(\(b))\(pick(["", "", "", "-->()"]))\(condition))\(quantifier) "
+            scope += [(a, .any), (b, .any)]
+        }
+        let end = !known.isEmpty && chance(30) ? pick(known) : declare("n", .node)
+        let selector = pick(["", "", "", "ALL SHORTEST ", "SHORTEST 2 GROUPS ", "SHORTEST 2 ", "ANY SHORTEST "])
+        let path = chance(50) ? "\(declare("p", .path)) = " : ""
+        return "MATCH \(path)\(selector)(\(start))\(middle)(\(end)\(pick(["", ":A"])))\(pick(["", "", "-->()"]))"
+            + condition()
+    }
+
     private mutating func subquery() -> String {
         let outer = scope
         let (imports, name) = (scope.map(\.name), freshName("u"))
@@ -133,6 +157,7 @@ extension QueryGenerator {
         if chance(25) {
             clauses.append("UNION \(chance(50) ? "ALL " : "")\(imported)RETURN \(number(0...2)) AS \(name)")
         }
+        retired += scope.map(\.name).filter { !imports.contains($0) }
         scope = outer
         scope.append((name, .any))
         return isOld || imports.isEmpty
@@ -147,6 +172,9 @@ extension QueryGenerator {
         let kept = scope.filter { _ in chance(70) }
         var items = kept.map(\.name)
         var next = kept
+        var dropped = scope.map(\.name).filter { !items.contains($0) }
+        // The WHERE of this clause still sees them.
+        defer { retired += dropped }
         let isGrouped = !isPlain && chance(35)
         for _ in 0..<number((items.isEmpty ? 1 : 0)...2) {
             let (expression, kind): (String, Kind) =
@@ -156,7 +184,7 @@ extension QueryGenerator {
                     (integer(1), .integer), (string(1), .string), (boolean(1), .boolean), (list(1), .list),
                     (any(1), .any),
                 ])
-            let name = freshName("v")
+            let name = !dropped.isEmpty && chance(40) ? dropped.removeLast() : freshName("v")
             items.append("\(expression) AS \(name)")
             next.append((name, kind))
         }

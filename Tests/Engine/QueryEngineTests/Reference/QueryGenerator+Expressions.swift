@@ -110,7 +110,7 @@ extension QueryGenerator {
             { g in "\(g.listAtom())[\(g.number(-2...1))..\(g.number(0...3))]" },
             { g in "\(g.listAtom())[..\(g.number(-2...2))]" },
             { g in
-                let element = g.freshName("e")
+                let element = g.loopName()
                 let list = g.list(depth - 1)
                 g.scope.append((element, .integer))
                 defer { g.scope.removeLast() }
@@ -172,7 +172,7 @@ extension QueryGenerator {
             { g in "\(g.boolean(depth - 1)) \(g.pick(["AND", "OR"])) \(g.boolean(depth - 1))" },
             { g in "NOT (\(g.boolean(depth - 1)))" }, { g in "(\(g.boolean(depth - 1))) IS NULL" },
             { g in
-                let element = g.freshName("e")
+                let element = g.loopName()
                 let list = g.list(depth - 1)
                 g.scope.append((element, .integer))
                 defer { g.scope.removeLast() }

@@ -13,6 +13,8 @@ struct QueryGenerator {
     /// The variables in scope.
     var scope: [(name: String, kind: Kind)] = []
     private var nameCount = 0
+    /// Names whose variables have left the scope. New variables get them again.
+    var retired: [String] = []
     /// Relationships of before that may stand in the pattern: each once, a name twice is an error.
     private var reusable: [String] = []
     private var reusableLists: [String] = []
@@ -30,6 +32,7 @@ struct QueryGenerator {
     mutating func number(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
 
     mutating func freshName(_ prefix: String) -> String {
+        if !retired.isEmpty, chance(60) { return retired.removeLast() }
         nameCount += 1
         return "\(prefix)\(nameCount)"
     }
@@ -41,6 +44,11 @@ struct QueryGenerator {
     }
 
     func names(_ kinds: Kind...) -> [String] { scope.filter { kinds.contains($0.kind) }.map(\.name) }
+
+    /// A name for the variable of a loop over integers. It may hide another integer.
+    mutating func loopName() -> String {
+        !names(.integer).isEmpty && chance(40) ? pick(names(.integer)) : freshName("e")
+    }
 
     // MARK: Graphs
 
@@ -89,7 +97,7 @@ struct QueryGenerator {
         var labels = 20
         var properties = 7
         var lengths = 12
-        var hopMaximum = 3
+        var hopMaximum = 5
         /// Percentage of relationships without a direction.
         var undirected = 25
         /// Relationships of exactly one type and nodes as they are, for CREATE and MERGE.
@@ -115,7 +123,7 @@ struct QueryGenerator {
             generator.scope = before
         }
         var text = ""
-        let hopCount = pick([0, 1, 1, 1, 1, 2, 2, 3].filter { $0 <= options.hopMaximum })
+        let hopCount = pick([0, 0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 4, 5].filter { $0 <= options.hopMaximum })
         var inside: [String] = []
         text += node(options, inside, isAlone: hopCount == 0)
         keep(&self)

@@ -41,7 +41,53 @@ extension ReferenceInterpreter {
         for part in parts {
             attempts = try attempts.flatMap { try part.shortest == .none ? walks(part, $0) : shortest(part, $0) }
         }
-        return try attempts.filter(fits)
+        attempts = try attempts.filter { attempt in
+            try fits(attempt) && parts.flatMap(\.conditions).allSatisfy { try !keep([attempt.row], $0).isEmpty }
+        }
+        return try parts.first?.selector.map { try select($0, attempts) } ?? attempts
+    }
+
+    /// The shortest paths, or groups of them, for each pair of ends.
+    private func select(_ selector: PathSelector, _ attempts: [Attempt]) throws -> [Attempt] {
+        guard case .literal(.integer(let count)) = selector.count.kind else { throw ReferenceFailure("no number") }
+        let groups = Dictionary(grouping: attempts) { [$0.nodes[0].id, $0.nodes[$0.nodes.count - 1].id] }
+        return groups.sorted { $0.key.lexicographicallyPrecedes($1.key) }.flatMap { _, paths in
+            let lengths = paths.map(\.used.count)
+            let longest =
+                (selector.countsGroups ? Set(lengths).sorted() : lengths.sorted()).prefix(Int(count)).last ?? 0
+            let chosen = paths.filter { $0.used.count <= longest }
+            if !selector.countsGroups, chosen.count > count { isOpen = true }
+            return chosen
+        }
+    }
+
+    /// The ways through a quantified path pattern, each with the lists of its variables.
+    private func repetitions(
+        _ pattern: PatternRelationship, of part: PatternPart, from start: UInt64, _ attempt: Attempt
+    ) throws -> [(trail: Trail, lists: Row)] {
+        var level: [(trail: Trail, rows: [Row])] = [(([], []), [])]
+        var results: [(trail: Trail, lists: Row)] = []
+        for count in 0...(pattern.length?.maximum ?? 99) {
+            for (trail, rows) in level where count >= pattern.length?.minimum ?? 0 {
+                results.append(
+                    (
+                        trail,
+                        Row(
+                            uniqueKeysWithValues: part.names.map { name in (name, .list(rows.compactMap { $0[name] })) }
+                        )
+                    ))
+            }
+            level = try level.flatMap { trail, rows in
+                let used = attempt.used + trail.edges.map { ($0, pattern.offset) }
+                return try attempts([part], Attempt(row: attempt.row, used: used))
+                    .filter { $0.nodes[0].id == trail.nodes.last ?? start }
+                    .map { one -> (trail: Trail, rows: [Row]) in
+                        let (nodes, edges) = (one.nodes.dropFirst().map(\.id), one.relationships.map(\.id))
+                        return ((trail.nodes + nodes, trail.edges + edges), rows + [one.row])
+                    }
+            }
+        }
+        return results
     }
 
     /// The paths of a pattern in an expression.
@@ -112,8 +158,10 @@ extension ReferenceInterpreter {
         }
         let pattern = part.relationships[index]
         var results: [Attempt] = []
-        for trail in try trails(pattern, from: node, attempt) {
+        let repeated = try pattern.repeated.map { try repetitions(pattern, of: $0, from: node, attempt) }
+        for (trail, lists) in try repeated ?? trails(pattern, from: node, attempt).map({ ($0, [:]) }) {
             var next = attempt
+            next.row.merge(lists) { $1 }
             next.used += trail.edges.map { ($0, pattern.offset) }
             next.relationships += trail.edges.map { (pattern, $0) }
             if let name = pattern.variable ?? (attempt.namesAll ? Self.name(of: pattern) : nil) {

@@ -26,7 +26,7 @@ final class ReferenceInterpreter {
     /// Set where an error of one row depends on the order in which conditions are tested.
     private(set) var mayFail = false
     /// Set where SKIP or LIMIT on the way cut between rows that differ and that nothing orders.
-    private(set) var isOpen = false
+    var isOpen = false
     /// When set, rows whose order is open come in a random one.
     private var shuffler: SeededGenerator?
     private var workLeft: Int

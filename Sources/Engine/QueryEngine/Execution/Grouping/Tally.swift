@@ -20,13 +20,15 @@ struct RowTotal {
     var weight = 1
     private(set) var count = 0
 
+    static let overflow = GraphError(
+        .arithmeticError, "the number of matches does not fit a 64-bit integer: use a shorter pattern")
+
     mutating func add(_ batch: Batch) throws(GraphError) { try add(batch.rowCount, times: weight) }
 
     /// Throws `.arithmeticError` when the count does not fit.
     mutating func add(_ more: Int, times: Int = 1) throws(GraphError) {
         guard let sum = Int(exactly: Int128(count) &+ Int128(more) &* Int128(times)) else {
-            throw GraphError(
-                .arithmeticError, "the number of matches does not fit a 64-bit integer: use a shorter pattern")
+            throw Self.overflow
         }
         count = sum
     }
@@ -41,6 +43,8 @@ private final class TallyOperator: BatchingOperator {
     private var rowCount = 0
     /// Set once the values have turned out to differ too much.
     private var passesAll = false
+    /// The ids of the nodes whose rows are counted; nil for the first rows. Rows at other nodes stay apart.
+    private var nodeIDs: Range<UInt64>?
     private var values: RowNumbering
     private var vectors = VectorEvaluator()
     /// For each combination of values and each node, how many rows have come since the last groups were passed on.
@@ -82,8 +86,9 @@ private final class TallyOperator: BatchingOperator {
     /// Numbers the values of the rows. Returns false when these are to go on as they are.
     private func makeRoom(for batch: Batch) throws(GraphError) -> Bool {
         // Fewer rows seldom meet in a group.
-        let (nodeCount, share) = (Int(frame.transaction.nodeIDEnd), step.savesLittle ? 1 : 16)
-        guard rowCount > nodeCount / share else { return false }
+        let share = step.savesLittle ? 1 : 16
+        if nodeIDs == nil { nodeIDs = findNodeIDs() }
+        guard let nodeCount = nodeIDs?.count, rowCount > nodeCount / share else { return false }
         var valueCount = 1
         if !step.values.isEmpty {
             frame.batch = batch
@@ -99,6 +104,13 @@ private final class TallyOperator: BatchingOperator {
         try frame.hold((valueCount * nodeCount - weights.count) * 8)
         weights += repeatElement(0, count: valueCount * nodeCount - weights.count)
         return true
+    }
+
+    private func findNodeIDs() -> Range<UInt64>? {
+        guard let label = step.label.map(frame.token) else { return 0..<frame.transaction.nodeIDEnd }
+        guard rowCount > frame.transaction.estimatedCount(.label, label) / 16 else { return nil }
+        let ranges = frame.transaction.nodeRanges(label: label)
+        return (ranges.first?.lowerBound ?? 0)..<(ranges.last?.upperBound ?? 0)
     }
 
     /// Takes the rows out of the batch, but for those that must stay apart.
@@ -126,10 +138,12 @@ private final class TallyOperator: BatchingOperator {
     }
 
     private func findPlaces(_ batch: Batch) {
-        let (nodes, end) = (batch.columns[step.node.index].ids, frame.transaction.nodeIDEnd)
+        let (nodes, first, end) = (
+            batch.columns[step.node.index].ids, nodeIDs?.lowerBound ?? 0, UInt64(nodeIDs?.count ?? 0)
+        )
         places.overwrite(count: batch.rowCount) { places in
             for (row, node) in nodes.prefix(places.count).enumerated() {
-                places[row] = node < end ? Int(truncatingIfNeeded: node) : -1
+                places[row] = node &- first < end ? Int(truncatingIfNeeded: node &- first) : -1
             }
             if !step.values.isEmpty {
                 for (row, number) in values.numbers.enumerated() where places[row] >= 0 {
@@ -171,7 +185,7 @@ private final class TallyOperator: BatchingOperator {
 
     override func reset() {
         (total, sentWeight, rowCount, passesAll) = (RowTotal(), 1, 0, false)
-        (weights, places, selection) = ([], [], [])
+        (weights, places, selection, nodeIDs) = ([], [], [], nil)
         values.removeAll()
         vectors.reset()
         super.reset()

@@ -15,7 +15,9 @@ extension MatchPlanner {
             let stretch = try stretch(edge, repeating: part, isReversed: near != edge.from)
             var repetition = Step.Repetition(
                 from: graph.vertices[near].slot, stretch: stretch, unique: uniqueness(index, near).map(\.slot))
-            if repetition.isOfOneRelationship { repetition.hops = makeHopColumns(index) }
+            if repetition.isOfOneRelationship, planner.context.allows(.repetitionSimplification) {
+                repetition.hops = makeHopColumns(index)
+            }
             planner.steps.append(.repetition(repetition))
         } else if isBound(edge: index) {
             planner.steps.append(
@@ -35,6 +37,10 @@ extension MatchPlanner {
                 direction: fromStart ? edge.pattern.direction : edge.pattern.direction.reversed, types: types,
                 isInto: bound.contains(far), unique: uniqueness(index, near), length: edge.pattern.length)
             expansion.isReversed = !fromStart
+            let estimator = planner.context.estimator
+            if estimator.origins[expansion.to] == nil, !expansion.isInto {
+                estimator.origins[expansion.to] = .reached(from: expansion.from, expansion.hop)
+            }
             if edge.pattern.length != nil {
                 let context = planner.context
                 var tests = Step.HopTests(
@@ -62,10 +68,12 @@ extension MatchPlanner {
             let named = function == "length" ? paths : function == "size" ? [graph.edges[index].name] : []
             return named.contains { codeUnitsEqual($0, name) }
         }
-        for condition in conditions where planner.context.rewords {
+        for condition in conditions {
             guard case .compare(let written, let a, let b) = condition.expression.kind else { continue }
             let (comparison, length, bound) = isLength(b) ? (written.turned, b, a) : (written, a, b)
-            guard isLength(length), bound.isConstant, [.equal, .lessOrEqual, .less].contains(comparison) else {
+            guard isLength(length), bound.isConstant, [.equal, .lessOrEqual, .less].contains(comparison),
+                planner.context.applies(.pathPredicatePushdown)
+            else {
                 continue
             }
             let limit = try planner.compile(bound)
@@ -93,7 +101,9 @@ extension MatchPlanner {
         let path = graph.paths.first { $0.edges.contains { graph.edges[$0].slot == edge.slot } }
         let foundLater = graph.names.subtracting(available)
         for (index, condition) in conditions.enumerated()
-        where !condition.isSettled && (condition.isOfPattern || start != nil && planner.options.mergesRows) {
+        where !condition.isSettled
+            && (condition.isOfPattern || start != nil && planner.context.allows(.pathPredicatePushdown))
+        {
             let (whole, leftOut) =
                 start != nil && path?.edges.count == 1
                 ? condition.expression.overAllNodes : (condition.expression, (false, false))
@@ -120,6 +130,7 @@ extension MatchPlanner {
                 test.slots.insert(previous)
             }
             tests.conditions.append(test)
+            if !condition.isOfPattern { planner.context.record(.pathPredicatePushdown) }
             if each.isNode, !skipsStart, !skipsEnd {
                 guard let start else { continue }
                 planner.steps.append(.filter(try compile(start), isLenient: false))
@@ -182,7 +193,15 @@ extension MatchPlanner {
                 let farCounterpart = other.other(than: counterpart)
                 if farCounterpart != edge.other(than: near) { farCondition = graph.vertices[farCounterpart].slot }
             }
-            result.append(.init(slot: other.slot, onlyWhereFromIs: condition, onlyWhereToIs: farCondition))
+            // Without a direction, they must still connect the same two nodes.
+            let closesCycle =
+                bound.contains(edge.other(than: near)) && [edge, other].contains { $0.pattern.direction == .both }
+            let ends =
+                closesCycle && edge.pattern.length == nil && other.pattern.length == nil ? [other.from, other.to] : []
+            result.append(
+                .init(
+                    slot: other.slot, onlyWhereFromIs: condition, onlyWhereToIs: farCondition,
+                    ends: ends.map { graph.vertices[$0].slot }))
         }
         return result
     }

@@ -18,7 +18,9 @@ extension MatchPlanner {
     func idSeek(of name: String) -> IDSeekCandidate? {
         let element = Expression(.variable(name), at: 0)
         func modes(_ side: Expression) -> (one: Step.IDSeekMode, list: Step.IDSeekMode)? {
-            if side.isSame(as: element) { return planner.context.rewords ? (.equalEntity, .entityList) : nil }
+            if side.isSame(as: element) {
+                return planner.context.allows(.entitySeek) ? (.equalEntity, .entityList) : nil
+            }
             guard case .function(let function, _, let arguments) = side.kind, arguments.count == 1,
                 arguments[0].isSame(as: element)
             else { return nil }
@@ -31,7 +33,8 @@ extension MatchPlanner {
                 guard let mode, !ids.variables.contains(name) else { return }
                 found.append(IDSeekCandidate(condition: index, ids: ids, mode: mode))
             }
-            switch (planner.context.rewords ? condition.expression.asMembership : condition.expression).kind {
+            switch (planner.context.allows(.entitySeek) ? condition.expression.asMembership : condition.expression).kind
+            {
             case .compare(.equal, let left, let right):
                 add(right, modes(left)?.one)
                 add(left, modes(right)?.one)
@@ -45,7 +48,8 @@ extension MatchPlanner {
     /// The same for an edge that stands for one relationship.
     func idSeek(edge index: Int) -> IDSeekCandidate? {
         let edge = graph.edges[index]
-        guard planner.context.rewords, edge.pattern.length == nil, edge.pattern.repeated == nil, edge.shortest == .none,
+        guard planner.context.allows(.entitySeek), edge.pattern.length == nil, edge.pattern.repeated == nil,
+            edge.shortest == .none,
             !isBound(edge: index)
         else { return nil }
         return idSeek(of: edge.name)
@@ -55,7 +59,7 @@ extension MatchPlanner {
     /// other end must be known, or have a label and properties.
     func neighbours(_ vertex: Int) -> Compiled? {
         let name = graph.vertices[vertex].name
-        for condition in conditions where planner.context.rewords && !condition.isSettled {
+        for condition in conditions where planner.context.allows(.entitySeek) && !condition.isSettled {
             if case .subquery(let kind, _) = condition.expression.kind, kind != .exists { continue }
             guard let part = condition.expression.barePattern, part.relationships.count == 1, part.selector == nil,
                 part.shortest == .none, part.relationships[0].length == nil, part.relationships[0].repeated == nil,
@@ -79,6 +83,7 @@ extension MatchPlanner {
 
     mutating func add(_ seek: IDSeekCandidate, vertex: Int) throws(GraphError) {
         conditions[seek.condition].isSettled = true
+        if seek.mode.takesEntities { planner.context.record(.entitySeek) }
         planner.steps.append(.nodesByID(graph.vertices[vertex].slot, try planner.compile(seek.ids), seek.mode))
         try bind(vertex)
     }

@@ -36,13 +36,14 @@ extension MatchPlanner {
     mutating func joinPart(around vertex: Int, _ edges: Set<Int>) throws(GraphError) -> Bool {
         let vertices = graph.connected(with: [vertex])
         let own = edges.filter { vertices.contains(graph.edges[$0].from) }
-        guard planner.context.rewords, scannedCount > 4, !own.isEmpty, vertices.isDisjoint(with: bound),
+        guard planner.context.allows(.valueHashJoin), scannedCount > 4, !own.isEmpty, vertices.isDisjoint(with: bound),
             !equalities(of: vertex).isEmpty, !own.contains(where: { isBound(edge: $0) }),
             graph.edges.allSatisfy({ $0.pattern.length == nil && $0.shortest == .none })
         else { return false }
-        let most = 2 * population(vertex).count
+        // About the cost of a table of all its nodes.
+        let most = 4000 + 50 * population(vertex).count
         return try joinPart(vertices, own, by: graph.vertices[vertex].name, graph.vertices[vertex].slot) {
-            $0.leastWork(vertices.sorted(), own) < most
+            $0.costs(of: own).values.contains { $0 < most }
         }
     }
 
@@ -51,7 +52,8 @@ extension MatchPlanner {
     mutating func joinRelationship(at vertex: Int, _ edges: Set<Int>) throws(GraphError) -> Bool {
         let vertices = graph.connected(with: [vertex])
         let own = edges.filter { vertices.contains(graph.edges[$0].from) }
-        guard planner.context.rewords, own.count == 1, let edge = own.first.map({ graph.edges[$0] }), !edge.isBound,
+        guard planner.context.allows(.valueHashJoin), own.count == 1, let edge = own.first.map({ graph.edges[$0] }),
+            !edge.isBound,
             vertices.count <= 2, vertices.isDisjoint(with: bound), vertices.allSatisfy({ equalities(of: $0).isEmpty }),
             !equalities(reading: edge.name).isEmpty,
             graph.edges.allSatisfy({ $0.pattern.length == nil && $0.shortest == .none }),
@@ -71,7 +73,7 @@ extension MatchPlanner {
         }
         var part = self
         (part.conditions, part.bound, part.available, part.done) = (moved.map { conditions[$0] }, [], [], [])
-        (part.sampledShares, part.scannedCount, part.followsRows) = ([:], 0, false)
+        (part.mayHashJoin, part.scannedCount, part.followsRows) = (false, 0, false)
         guard isWorthIt(&part) else { return false }
         var join = try join(by: name, slot, label: nil)
         guard !join.nodeKeys.isEmpty else { return false }
@@ -79,17 +81,29 @@ extension MatchPlanner {
         planner.steps = []
         try part.follow(own)
         join.part = planner.steps
+        planner.context.record(.valueHashJoin)
         planner.steps = outside + [.join(join)]
+        try markJoined(own, settling: moved)
+        return true
+    }
+
+    /// Notes that a join has matched some edges, and tests that their relationships differ from earlier ones.
+    mutating func markJoined(_ own: Set<Int>, settling moved: [Int]) throws(GraphError) {
         for index in moved { conditions[index].isSettled = true }
         for index in own.sorted() {
             for other in done.sorted() where !own.contains(other) && mayBeSame(index, other) {
                 let sides = [index, other].map { Expression(.variable(graph.edges[$0].name), at: 0) }
-                try planner.add(filter: Expression(.compare(.notEqual, sides[0], sides[1]), at: 0))
+                let differs: Expression.Kind =
+                    graph.edges[other].slot.isID
+                    ? .compare(.notEqual, sides[0], sides[1]) : .not(Expression(.in(sides[0], sides[1]), at: 0))
+                try add(
+                    Condition(
+                        expression: Expression(differs, at: 0), names: [], mayFail: false, isOfPattern: true,
+                        asksForNull: false, selectivity: 1), isLenient: false)
             }
             markFollowed(index)
         }
         try test(isEnd: false)
-        return true
     }
 
     /// A join with the equalities of a vertex or an edge as its keys.

@@ -7,7 +7,7 @@ extension MatchPlanner {
     ///
     /// - Parameter isReversed: whether the walk begins at the end of the pattern.
     mutating func settlePairs(_ tests: inout Step.HopTests, of edge: Int, isReversed: Bool) {
-        guard planner.context.dialect == .cypher9, planner.options.mergesRows else { return }
+        guard planner.context.allows(.pathPredicatePushdown) else { return }
         let lists = WalkLists(
             path: graph.paths.first { $0.edges == [edge] }?.name, relationships: graph.edges[edge].name)
         for (index, condition) in conditions.enumerated() where !condition.isSettled {
@@ -24,6 +24,7 @@ extension MatchPlanner {
                 test.slots.isSuperset(of: slots)
             else { continue }
             tests.conditions.append(test)
+            planner.context.record(.pathPredicatePushdown)
             if !pair.isOfNodes { tests.previous = previous }
             conditions[index].isSettled = true
         }

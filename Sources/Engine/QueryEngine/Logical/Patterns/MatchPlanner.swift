@@ -37,8 +37,15 @@ struct MatchPlanner {
     }
     /// Whether the MATCH may run for many rows of earlier clauses.
     var followsRows = false
-    /// For vertices and edges by name, the share of their entities that meets their conditions. Empty without samples.
-    var sampledShares: [String: Double] = [:]
+    /// The vertex with the cheapest scan or seek, while other starts are considered.
+    var usualStart: Int?
+    /// The slots of the rows that the build side of a hash join may read.
+    var constantSlots: Set<Slot> = []
+    var mayHashJoin: Bool
+    /// The variables that later clauses read, if these only count the rows otherwise.
+    var namesBesideCounts: Set<String>?
+    /// The WITH or RETURN directly behind the MATCH.
+    var nextProjection: Projection?
 
     struct Condition {
         let expression: Expression
@@ -57,12 +64,20 @@ struct MatchPlanner {
         var isSettled = false
         /// Set when a hash join finds the nodes of this slot by the condition.
         var joinedSlot: Slot?
+        /// The share of the rows that pass, and whether that is more than a guess.
+        var selectivity = 0.4
+        var isMeasured = false
+
+        /// Labels are part of the statistics on relationships, so these have no selectivity of their own.
+        var isLabelTest: Bool { if case .hasLabels = expression.kind { true } else { false } }
     }
 
     /// - Parameter conditions: first those of the pattern, then those of WHERE.
     init(_ planner: Planner, _ graph: PatternGraph, outer: Scope, _ conditions: [Expression]) {
         self.planner = planner
         self.graph = graph
+        // A subquery may start anew for each outer row.
+        mayHashJoin = !planner.isCorrelated
         runs = planner.context.dialect == .cypher18 && graph.edges.count > 1 ? PatternRuns(graph) : nil
         let names = graph.names
         bound = Set(graph.vertices.indices.filter { graph.vertices[$0].isBound })
@@ -72,7 +87,14 @@ struct MatchPlanner {
             Condition(
                 expression: expression, names: expression.variables.intersection(names),
                 mayFail: isStrict && expression.first { $0.readsStrictly } != nil,
-                isOfPattern: index < graph.conditions.count, asksForNull: expression.first { $0.isNullTest } != nil)
+                isOfPattern: index < graph.conditions.count, asksForNull: expression.first { $0.isNullTest } != nil,
+                selectivity: expression.guessedSelectivity)
+        }
+        setSelectivity(1, of: self.conditions.indices.filter { self.conditions[$0].isLabelTest }, isMeasured: true)
+        for vertex in graph.vertices.indices {
+            if let label = population(vertex).label {
+                planner.context.estimator.origins[graph.vertices[vertex].slot] = .label(label)
+            }
         }
     }
 
@@ -146,7 +168,7 @@ struct MatchPlanner {
     mutating func add(_ condition: Condition, isLenient: Bool) throws(GraphError) {
         var compiler = planner.compiler()
         var predicate = try compiler.compilePredicate(condition.expression)
-        predicate.joinedSlot = condition.joinedSlot
+        (predicate.joinedSlot, predicate.selectivity) = (condition.joinedSlot, condition.selectivity)
         guard predicate.isRandom, namesOutside == nil || !condition.isOfPattern else {
             return planner.steps.append(.filter(predicate, isLenient: isLenient))
         }
@@ -155,30 +177,6 @@ struct MatchPlanner {
     }
 
     // MARK: Order
-
-    /// Follows all of these edges, the cheapest one first.
-    mutating func follow(_ edges: Set<Int>) throws(GraphError) {
-        var left = edges.subtracting(done)
-        while !left.isEmpty {
-            let vertices = Set(left.flatMap { [graph.edges[$0].from, graph.edges[$0].to] })
-            if let index = left.sorted().filter({ isReachable($0) || isBound(edge: $0) }).min(by: {
-                cost($0) < cost($1)
-            }) {
-                // Looking up one more element in an index costs less than following everything and comparing
-                // afterwards.
-                if cost(index) > 1.5, let (vertex, seek) = cheapSeek(among: vertices) {
-                    try add(seek, graph.vertices[vertex].slot, of: graph.vertices[vertex].name)
-                    try bind(vertex)
-                    continue
-                }
-                left.remove(index)
-                try follow(index)
-            } else {
-                try start(among: vertices, or: left)
-                left.subtract(done)
-            }
-        }
-    }
 
     func isBound(edge: Int) -> Bool { graph.edges[edge].isBound || soughtEdges.contains(edge) }
 
@@ -205,42 +203,22 @@ struct MatchPlanner {
         idSeek(of: graph.vertices[vertex].name)?.isPreferred == true || cheapSeek(among: [vertex]) != nil
     }
 
-    private func cost(_ index: Int) -> Double {
-        let edge = graph.edges[index]
-        if isBound(edge: index) { return -2 }
-        if edge.shortest != .none { return 1e7 }
-        if bound.contains(edge.from) && bound.contains(edge.to) { return edge.pattern.length == nil ? -1 : 1e6 }
-        var cost = relationshipCount(edge.pattern) / Double(max(planner.transaction.nodeCount(), 1))
-        let end = bound.contains(edge.from) ? edge.to : edge.from
-        cost *= selectivity(end) * (sampledShares[edge.name] ?? 1)
-        // In doubt, joined clauses keep their order.
-        cost *= Double(1 + edge.matchNumber)
-        return edge.pattern.length == nil ? cost : cost * 1000 + 1000
-    }
-
-    /// The number of relationships with one of the pattern's types. Without a direction each counts twice.
-    func relationshipCount(_ pattern: PatternRelationship) -> Double {
-        Double(planner.relationshipCount(pattern.types) * (pattern.direction == .both ? 2 : 1))
-    }
-
     /// Roughly the share of all nodes that satisfy the labels and property conditions of a vertex.
     private func selectivity(_ vertex: Int) -> Double {
         let nodes = Double(max(planner.transaction.nodeCount(), 1))
-        let sampled = sampledShares[graph.vertices[vertex].name]
+
         var share = 1.0
         for condition in conditions where condition.names == [graph.vertices[vertex].name] {
             if case .hasLabels(_, let labels) = condition.expression.kind {
                 for label in labels { share = min(share, Double(count(label)) / nodes) }
-            } else if sampled == nil, case .compare(.equal, _, _) = condition.expression.kind {
+            } else if case .compare(.equal, _, _) = condition.expression.kind {
                 share *= 0.1
             }
         }
-        return share * (sampled ?? 1)
+        return share
     }
 
-    func count(_ label: String) -> Int {
-        planner.transaction.token(.label, label).map { planner.transaction.nodeCount(label: $0) } ?? 0
-    }
+    func count(_ label: String) -> Int { Int(planner.context.estimator.nodeCount(label: label)) }
 
     /// Starts at the cheapest of these vertices, or at one of these relationships when an index finds fewer of it.
     mutating func start(among vertices: Set<Int>, or edges: Set<Int> = []) throws(GraphError) {
@@ -319,10 +297,9 @@ struct MatchPlanner {
         }
         if bestSeek?.seek.rowCount ?? 0 > best.cost { bestSeek = nil }
         if bestSeek == nil, try joinRelationship(at: best.vertex, edges) { return }
-        if bestSeek?.seek.isGuessed != true,
-            let other = betterStart(than: bestSeek?.vertex ?? best.vertex, finding: limit, among: candidates, edges)
-        {
-            return try start(among: [other])
+        // A range between parameters may be far shorter than its guess.
+        if limit > 1.5, bestSeek?.seek.isGuessed != true, try reorder(around: bestSeek?.vertex ?? best.vertex, edges) {
+            return
         }
         if let bestSeek {
             try add(bestSeek.seek, graph.vertices[bestSeek.vertex].slot, of: graph.vertices[bestSeek.vertex].name)
@@ -378,16 +355,6 @@ struct MatchPlanner {
 }
 
 extension Expression {
-    /// Whether it may fail with an error in Cypher 1.8: because a property is missing, or because values have the wrong
-    /// types.
-    var readsStrictly: Bool {
-        switch kind {
-        case .property(_, _, let missing): missing == .byDialect
-        case .function, .arithmetic: true
-        case .compare(let comparison, _, _): comparison != .equal && comparison != .notEqual
-        default: false
-        }
-    }
 
     fileprivate var isNullTest: Bool { if case .isNull = kind { true } else { false } }
 }

@@ -135,6 +135,7 @@ extension Planner {
             case .any where isBound && known.types.contains(.node):
                 slot = context.slot(.node)
                 steps.append(.entity(from: known.slot, to: slot))
+                context.estimator.origins[slot] = .copy(of: known.slot)
                 scope.add(Variable(name: name, slot: slot, type: .node))
             default: throw fail("`\(name)` is \(known.type.text) already, it cannot be a node", at: node.offset)
             }

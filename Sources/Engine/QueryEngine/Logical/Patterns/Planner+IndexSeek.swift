@@ -137,8 +137,7 @@ extension MatchPlanner {
         switch candidate.probe {
         case .equal: return perKey
         case .list(let list):
-            if case .list(let elements) = list.kind { return perKey * Double(elements.count) }
-            return perKey * 10
+            return min(entries, perKey * (length(of: list) ?? 10))
         case .range(let lower, let upper):
             let share = lower != nil && upper != nil ? 0.1 : 0.3
             return max(entries * share * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
@@ -166,7 +165,7 @@ extension MatchPlanner {
             if case .string(let prefix) = value(text) { range = .prefix(prefix.text, after: leading) }
         }
         candidate.isGuessed = !isKnown
-        guard let range, isKnown, planner.context.rewords, candidate.rowCount >= Double(limit) else { return }
+        guard let range, isKnown, candidate.rowCount >= Double(limit) else { return }
         var (cursor, found) = (IndexCursor(), ContiguousArray<UInt64>())
         let hasMore = try? planner.transaction.scan(
             index, range, order: .ascending, cursor: &cursor, limit: limit, into: &found)
@@ -249,7 +248,7 @@ extension MatchPlanner {
             .indexSeek(
                 .init(
                     slot: slot, name: candidate.name, keys: candidate.keys, leading: leading, probe: probe,
-                    test: try compiler.compilePredicate(all))))
+                    test: try compiler.compilePredicate(all), estimatedRowCount: candidate.rowCount)))
     }
 
     private func bound(_ bound: (Expression, isIncluded: Bool)?) throws(GraphError) -> Step.IndexSeek.Bound? {

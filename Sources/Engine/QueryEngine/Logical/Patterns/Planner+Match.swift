@@ -8,22 +8,27 @@ extension Planner {
     /// - Parameter mustConnect: whether Cypher 1.8 refuses parts of the pattern that are not connected to a known
     ///   element.
     func match(
-        _ parts: [PatternPart], _ filter: Expression?, isOptional: Bool, _ offset: Int, mustConnect: Bool = true
+        _ parts: [PatternPart], _ filter: Expression?, isOptional: Bool, _ offset: Int, mustConnect: Bool = true,
+        before later: ArraySlice<Clause> = []
     ) throws(GraphError) {
         let outer = scope
         var planner = try matchPlanner(parts, filter, connectedAt: mustConnect ? offset : nil)
+        if !isOptional { planner.nextProjection = later.first?.projection }
         let graph = planner.graph
-        // Conversions of earlier values are steps of their own and stay outside of an optional part.
-        let outside = steps
-        if isOptional { steps = [] }
+        if !isOptional, context.allows(.factorisedCounting) { planner.namesBesideCounts = later.namesBesideCounts }
         if let selected = parts.first(where: { $0.selector != nil }), parts.count > 1 {
             throw fail("a path with a selector is the only one of its MATCH: write another MATCH", at: selected.offset)
         }
-        if let selector = parts[0].selector, !graph.edges.isEmpty {
-            try planner.plan(selector)
-        } else {
-            try planner.plan()
+        func plan() throws(GraphError) {
+            if let selector = parts[0].selector, !graph.edges.isEmpty {
+                try planner.plan(selector)
+            } else {
+                try planner.plan()
+            }
         }
+        // Conversions of earlier values are steps of their own and stay outside of an optional part.
+        let (first, inner) = (steps.count, isOptional ? try nested(plan) : [])
+        if !isOptional { try plan() }
         // Who writes a MATCH for each part asks for their product.
         let hasComma = zip(parts, parts.dropFirst()).contains { $0.matchNumber == $1.matchNumber }
         if planner.hasCartesianProduct, hasComma { context.notify(.cartesianProduct, at: offset) }
@@ -31,10 +36,10 @@ extension Planner {
             let own = scope.variables.filter { outer.find($0.name) == nil }
             for variable in own { scope.describe(variable.name) { $0.columns = nil } }
             let nulls = own.map(\.slot)
-            steps = outside + [.optional(steps, nulls: nulls, row: context.slot(.node))]
+            steps.append(.optional(inner, nulls: nulls, row: context.slot(.node)))
         } else if context.dialect == .cypher9 {
             for path in graph.paths {
-                for case .path(path.slot, let shape) in steps[outside.count...] {
+                for case .path(path.slot, let shape) in steps[first...] {
                     scope.describe(path.name) { $0.path = shape }
                 }
             }
@@ -48,6 +53,7 @@ extension Planner {
         for edge in graph.edges { found.add(Variable(name: edge.name, slot: edge.slot, type: .any)) }
         for path in graph.paths { found.add(Variable(name: path.name, slot: path.slot, type: .path)) }
         scope.removeHidden()
+        context.recorder?.name(scope)
     }
 
     /// Checks a MATCH and declares its variables. The planner that it returns adds the steps.
@@ -58,24 +64,20 @@ extension Planner {
     ) throws(GraphError) -> MatchPlanner {
         let outer = scope
         var parts = parts
-        let conjuncts = (filter?.conjuncts ?? []).filter { !context.rewords || !parts.takeTypes(from: $0) }
+        let conjuncts = (filter?.conjuncts ?? []).filter { condition in
+            !(context.allows(.predicateSimplification) && parts.takeTypes(from: condition)
+                && context.applies(.predicateSimplification))
+        }
         let graph = try patternGraph(parts)
         if context.dialect == .cypher18, let offset, !outer.visible.isEmpty { try requireConnected(graph, offset) }
         var conditions = graph.conditions
         for conjunct in conjuncts {
             try refuseAggregates(in: conjunct)
             try compiler().require(conjunct, .boolean, "WHERE takes a condition")
-            guard context.rewords else {
-                conditions.append(conjunct)
-                continue
-            }
-            for part in context.simplified(conjunct.namingEnds(of: graph)) {
-                if let prefix = part.impliedPrefix { conditions.append(prefix) }
-                conditions.append(part.asLabelTest(scope))
-            }
+            for part in simplified(conjunct, in: graph) { conditions += inferred(from: part, in: graph) + [part] }
         }
         var planner = MatchPlanner(self, graph, outer: outer, conditions)
-        planner.followsRows = context.rewords && !outer.variables.isEmpty && !(isOutermost && hasOneRow)
+        planner.followsRows = context.allows(.memoisation) && !outer.variables.isEmpty && !(isOutermost && hasOneRow)
         return planner
     }
 

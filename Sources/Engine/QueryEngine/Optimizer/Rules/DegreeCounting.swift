@@ -2,96 +2,12 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-extension Planner {
-    /// Uses the numbers that the store keeps for a `count(*)` over all nodes, the nodes with a label, or the
-    /// relationships of a type. Then no entity has to be read.
-    func answerCountsFromStore() {
-        for index in steps.indices {
-            guard case .aggregate(let keys, let aggregates) = steps[index], keys.isEmpty,
-                let found = countableSource(before: index)
-            else { continue }
-            guard
-                aggregates.allSatisfy({ aggregate in
-                    aggregate.function == .count
-                        && (aggregate.argument == nil
-                            || aggregate.argumentSlot.map { found.slots.contains($0) } ?? false)
-                })
-            else { return }
-            steps.replaceSubrange(found.range, with: [.count(found.count, aggregates.map(\.slot))])
-            return
-        }
-    }
+extension Optimizer {
 
-    /// The stored number of the plan's rows; nil unless it only lists entities.
-    var storedRowCount: Step.StoredCount? { countableSource(before: steps.count)?.count }
-
-    /// The stored number of the rows before an aggregation. nil unless these steps are the beginning of the plan and
-    /// only list entities.
-    private func countableSource(before end: Int) -> (range: ClosedRange<Int>, count: Step.StoredCount, slots: [Slot])?
-    {
-        switch end {
-        case 1:
-            switch steps[0] {
-            case .allNodes(let slot): return (0...1, .nodes(label: nil), [slot])
-            case .nodesByLabel(let slot, let label): return (0...1, .nodes(label: label), [slot])
-            case .allRelationships(let slot): return (0...1, .relationships(type: nil), [slot])
-            case .relationshipsByType(let slot, let type): return (0...1, .relationships(type: type), [slot])
-            default: return nil
-            }
-        case 2:
-            guard case .allNodes(let slot) = steps[0], case .expand(let expansion) = steps[1], expansion.length == nil,
-                expansion.from == slot, expansion.unique.isEmpty,
-                !expansion.isInto, expansion.direction != .both, expansion.types.count <= 1
-            else { return nil }
-            return (0...2, .relationships(type: expansion.types.first), [expansion.relationship])
-        default: return nil
-        }
-    }
-
-    /// Counts relationships by the degrees of nodes, where an expansion makes rows only to be counted. There is then a
-    /// row for each node, not one for each relationship.
+    /// Counts relationships by the degrees of nodes, where an expansion makes rows only to be counted.
     ///
-    /// - Parameter asPart: whether the steps are those of a subquery or of a branch of a UNION.
-    func countDegrees(asPart: Bool = false) {
-        guard options.mergesRows else { return }
-        testAbsenceByDegrees()
-        testPresenceByDegrees()
-        if replaceCountedExpansions(mayDropGrouping: !asPart), context.rewords, !asPart { filterBeforeProjecting() }
-    }
-
-    /// Keeps the nodes with relationships in place of an expansion of which nothing is read, before DISTINCT or the like.
-    private func testPresenceByDegrees() {
-        guard context.rewords, let end = steps.firstIndex(where: { $0.ignoresEqualRows != nil }),
-            steps[end].ignoresEqualRows == true
-        else { return }
-        let projections = steps[..<end].reversed().prefix { if case .project = $0 { $0.isRowByRow } else { false } }
-        let behind = end - projections.count
-        guard let found = LabelledExpansion(endOf: steps[..<behind]), found.isPlain,
-            let used = usedRelationships(of: found),
-            steps.liveSlots(after: Set(columns.map(\.slot)))[behind].isDisjoint(with: steps[found.start].writes)
-        else { return }
-        let count = degree(found, less: used)
-        steps[found.start..<behind] = [.filter(count.test(isConnected: true), isLenient: false)]
-    }
-
-    /// Leaves out the nodes with relationships before `OPTIONAL MATCH (a)-[r]->() WITH … WHERE r IS NULL`.
-    private func testAbsenceByDegrees() {
-        for index in steps.indices.dropLast().reversed() where context.dialect == .cypher9 {
-            guard case .optional(let inner, let nulls, _) = steps[index],
-                case .filter(let predicate, false) = steps[index + 1],
-                case .isNull(.column(let slot))? = predicate.vector,
-                nulls.contains(slot), let found = LabelledExpansion(endOf: inner[...]), found.start == 0,
-                found.isPlain, found.expansion.unique.isEmpty
-            else { continue }
-            steps.insert(.filter(degree(found).test(isConnected: false), isLenient: false), at: index)
-        }
-    }
-
-    /// Goes from the first step on: where one grouping is gone, the rows of the next may be groups of their own too.
-    ///
-    /// - Returns: whether it has replaced any.
-    @discardableResult
-    private func replaceCountedExpansions(mayDropGrouping: Bool) -> Bool {
+    /// It goes from the first step on: where one grouping is gone, the rows of the next may be groups of their own too.
+    func countDegrees(mayDropGrouping: Bool) {
         for index in steps.indices.dropFirst() {
             guard case .aggregate(let keys, let aggregates) = steps[index] else { continue }
             let counted: [Step]?
@@ -119,14 +35,12 @@ extension Planner {
                 end += 1
             }
             steps.replaceSubrange(start...end, with: counted)
-            replaceCountedExpansions(mayDropGrouping: mayDropGrouping)
-            return true
+            return countDegrees(mayDropGrouping: mayDropGrouping)
         }
-        return false
     }
 
     /// An expansion, and nothing behind it but tests of the labels at its end.
-    private struct LabelledExpansion {
+    struct LabelledExpansion {
         let expansion: Step.Expansion
         let labels: [Int]
         /// The index of its step.
@@ -157,7 +71,7 @@ extension Planner {
         let found = [expansion.to, expansion.relationship]
         // These see each row that has a relationship once, which is enough for them.
         let others = aggregates.filter { aggregate in
-            !isOptional && context.rewords && aggregate.ignoresEqualRows && aggregate.parameter == nil
+            !isOptional && context.dialect == .cypher9 && aggregate.ignoresEqualRows && aggregate.parameter == nil
                 && aggregate.argument?.slots.isDisjoint(with: found) == true
         }
         let aggregates = aggregates.filter { aggregate in !others.contains { $0.slot == aggregate.slot } }
@@ -189,13 +103,13 @@ extension Planner {
         return filter + [.aggregate(keys: keys, aggregates: sums + others)]
     }
 
-    private func usedRelationships(of counted: LabelledExpansion) -> [UsedRelationship]? {
+    func usedRelationships(of counted: LabelledExpansion) -> [UsedRelationship]? {
         context.dialect == .cypher9 || counted.expansion.unique.isEmpty
             ? steps.usedRelationships(of: counted.expansion) : nil
     }
 
     /// The number of rows that an expansion would make for each node.
-    private func degree(_ counted: LabelledExpansion, less used: [UsedRelationship] = []) -> Compiled {
+    func degree(_ counted: LabelledExpansion, less used: [UsedRelationship] = []) -> Compiled {
         let (expansion, labels, node) = (counted.expansion, counted.labels, counted.expansion.from)
         let number = context.connection(
             expansion.direction, expansion.types.map { context.references.name(.relationshipType, $0) })
@@ -249,27 +163,10 @@ extension Planner {
 
 extension Compiled {
     /// Whether a degree is above 0, or the opposite.
-    fileprivate func test(isConnected: Bool) -> CompiledPredicate {
+    func test(isConnected: Bool) -> CompiledPredicate {
         CompiledPredicate(
             test: { frame, row throws(GraphError) in Truth(try (evaluate(frame, row) == .integer(0)) != isConnected) },
             slots: slots, text: "\(text) \(isConnected ? ">" : "=") 0",
             vector: vector.map { .compare(isConnected ? .greater : .equal, $0, .literal(.integer(0))) })
-    }
-}
-
-extension Clause {
-    /// Whether it is a RETURN that only counts rows or variables. Earlier writes need not have ended for that.
-    var onlyReturnsCounts: Bool {
-        guard case .return(let projection) = kind, !projection.includesAll, projection.limit == nil else {
-            return false
-        }
-        return projection.items.allSatisfy { item in
-            switch item.expression.kind {
-            case .countAll: true
-            case .function("count", _, let arguments):
-                if case .variable? = arguments.first?.kind { true } else { false }
-            default: false
-            }
-        }
     }
 }

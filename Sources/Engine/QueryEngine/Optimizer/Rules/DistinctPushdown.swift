@@ -151,7 +151,7 @@ struct RowMerging {
         while index < steps.count {
             if case .filter(let predicate, let isLenient) = steps[index] {
                 guard !isLenient, let last = hops.indices.last, predicate.slots == [hops[last].slot],
-                    predicate.isRepeatable
+                    !predicate.isRandom
                 else { break }
                 hops[last].filters.append(predicate)
             } else if case .expand(let expansion) = steps[index], expansion.from == from, !expansion.isInto,
@@ -254,22 +254,6 @@ struct RowMerging {
     }
 }
 
-extension [Step] {
-    /// Steps that return the same rows with less work. Plans inside a step stay as they are.
-    func rewritten(needed: Set<Slot>, _ options: QueryEngine.Options) -> [Step] {
-        let steps = inliningProjections().withoutUnreadPaths(needed: needed).simplifyingRepetitions(needed: needed)
-        return options.mergesRows ? RowMerging.rewrite(steps, needed: needed) : steps
-    }
-
-    /// A path may have a name only for conditions that the walk tests itself.
-    private func withoutUnreadPaths(needed: Set<Slot>) -> [Step] {
-        guard contains(where: { if case .path = $0 { true } else { false } }) else { return self }
-        return zip(self, liveSlots(after: needed).dropFirst()).compactMap { step, after in
-            if case .path(let slot, _) = step, !after.contains(slot) { nil } else { step }
-        }
-    }
-}
-
 extension Step.Expansion {
     fileprivate var hasSeveralLengths: Bool { length.map { ($0.minimum ?? 1) != ($0.maximum ?? Int.max) } ?? false }
 }
@@ -297,41 +281,6 @@ extension Step.DistinctWalk {
     }
 }
 
-extension Step {
-    /// Whether the number of equal rows makes no difference to the step; nil when that depends on the following steps.
-    var ignoresEqualRows: Bool? {
-        switch self {
-        case .distinct: true
-        case .aggregate(let keys, let aggregates):
-            aggregates.allSatisfy(\.ignoresEqualRows) && !keys.contains(where: \.expression.isRandom)
-        default: nil
-        }
-    }
-
-    /// Whether the step handles each row on its own, turns equal rows into equal rows, and has no side effects.
-    var isRowByRow: Bool {
-        switch self {
-        case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .indexSeek, .join, .endpoints, .entity,
-            .path:
-            true
-        case .unwind(let value, _), .nodesByID(_, let value, _), .relationshipsByID(_, let value, _): !value.isRandom
-        case .unwindRange(let bounds, _): !bounds.contains(where: \.isRandom)
-        case .expand(let expansion): expansion.hopTests?.conditions.allSatisfy(\.isRepeatable) ?? true
-        case .shortestPath(let step): step.tests?.isRepeatable ?? true
-        case .filter(let predicate, _): predicate.isRepeatable
-        case .project(let items): items.allSatisfy { !$0.expression.isRandom }
-        case .optional(let inner, _, _), .aggregateEach(let inner, _, _): inner.allSatisfy(\.isRowByRow)
-        case .sort(_, _, let limit): limit == nil
-        default: false
-        }
-    }
-
-    var hasVariableLength: Bool { if case .expand(let own) = self { own.length != nil } else { false } }
-
-    /// Whether the step makes the same of each row, in the same order, whatever other rows come with it.
-    var keepsRowsApart: Bool { if case .sort = self { false } else { isRowByRow } }
-}
-
 extension Step.Aggregate {
     /// Whether the number of equal rows makes no difference to it.
     var ignoresEqualRows: Bool { (isDistinct || function == .min || function == .max) && argument?.isRandom != true }
@@ -340,8 +289,4 @@ extension Step.Aggregate {
     fileprivate var leastLength: Slot? {
         if function == .min, case .length(let list)? = argument?.shape { list } else { nil }
     }
-}
-
-extension CompiledPredicate {
-    fileprivate var isRepeatable: Bool { !isRandom }
 }

@@ -11,13 +11,14 @@ extension Step {
         var apartWhereEqual: [(Slot, Slot)] = []
         /// Whether only a degree follows, which takes far less time than an expansion.
         var savesLittle = false
+        /// The likely label of the nodes, as a number in the plan's ``References``.
+        var label: Int?
     }
 }
 
-extension Planner {
+extension Optimizer {
     /// Puts a tally before expansions whose rows end in counts, sums or averages, if several rows may be at the same node.
     func tallyRows() {
-        guard context.rewordsReading else { return }
         for end in steps.indices.reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[end], steps[end].ignoresEqualRows == false,
                 aggregates.allSatisfy(\.takesWeights), !keys.contains(where: \.expression.isRandom)
@@ -26,7 +27,8 @@ extension Planner {
             var (start, last) = (end, end)
             while start > 0, steps[start - 1].passesWeightsOn {
                 start -= 1
-                guard let (place, tally) = tally(behind: start, upTo: last) else { continue }
+                guard case (let place, var tally)? = tally(behind: start, upTo: last) else { continue }
+                tally.label = estimator.label(of: tally.node).map { context.references.name(.label, $0) }
                 steps.insert(.tally(tally), at: place)
                 last += 1
             }
@@ -50,7 +52,8 @@ extension Planner {
 
     /// Whether the average node has several relationships of an expansion's types.
     private func areMany(_ expansion: Step.Expansion) -> Bool {
-        relationshipCount(expansion.types) >= max(options.sampledRowCountMinimum, 2 * transaction.nodeCount())
+        estimator.relationshipCount(expansion.types) >= Double(options.sampledRowCountMinimum)
+            && estimator.fanOut(of: expansion) >= 2
     }
 }
 
@@ -118,7 +121,7 @@ extension Step {
     fileprivate var passesWeightsOn: Bool {
         switch self {
         case .expand(let expansion): expansion.length == nil && !expansion.isInto
-        case .filter, .project, .entity: isRowByRow
+        case .filter, .project, .entity, .countMatches: isRowByRow
         default: false
         }
     }

@@ -2,12 +2,12 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-extension Planner {
+extension Optimizer {
     /// Lets the index that a query begins with find its nodes in the order of ORDER BY. Then LIMIT can end the search.
     ///
     /// The rows are sorted all the same: an index has another order than openCypher for some strings and large numbers.
     func takeOrderFromIndex() {
-        if context.rewords, options.usesIndexes, !context.isWrite, !context.commitsParts {
+        if options.usesIndexes, context.isGraphSteady {
             sortForExtreme()
             let written = steps
             let isTurned = beginAtSortedEnd()
@@ -99,7 +99,7 @@ extension Planner {
                 isDistinct = true
                 continue
             // Most nodes are likely to give a row.
-            case .expand(let expansion) where expansion.keepsOrder && relationshipCount(expansion.types) >= nodeCount:
+            case .expand(let expansion) where expansion.keepsOrder && estimator.fanOut(of: expansion) >= 1:
                 continue
             case .filter(let test, false):
                 guard case .label(let end, _)? = test.vector, end != slot else { return }
@@ -117,11 +117,12 @@ extension Planner {
                 guard required.name == name else { return }
             } else {
                 let assumption = Plan.Assumption.allAreIndexed(key: key, label: label)
-                guard options.makesAssumptions, assumption.holds(in: transaction) else { return }
+                guard mayAssume([assumption]) else { return }
                 context.assumptions.append(assumption)
             }
             let seek = Step.IndexSeek(
-                slot: slot, name: label, keys: [key], leading: [], probe: .range(nil, nil), test: required?.test)
+                slot: slot, name: label, keys: [key], leading: [], probe: .range(nil, nil), test: required?.test,
+                estimatedRowCount: Double(nodeCount))
             return steps[..<start] = [.indexSeek(seek)]
         }
     }

@@ -1,10 +1,9 @@
 internal import GraphModel
 
-extension Planner {
+extension Optimizer {
     /// Lets `collect` keep only ids where a condition or a limit drops groups before anything reads their lists. A projection
     /// makes the lists of the groups that stay.
     func makeListsLate() {
-        guard context.rewordsReading else { return }
         for index in steps.indices.reversed() {
             guard case .aggregate(let keys, var aggregates) = steps[index], !keys.isEmpty else { continue }
             for (place, list) in aggregates.enumerated()

@@ -5,7 +5,8 @@ internal import GraphModel
 
 extension [Clause] {
     /// - Parameter hasVariables: whether the clauses see variables from outside.
-    func joiningMatches(hasVariables: Bool) -> [Clause] {
+    func joiningMatches(hasVariables: Bool, _ context: PlanContext) -> [Clause] {
+        guard context.allows(.matchMerging) else { return self }
         var result: [Clause] = []
         var index = 0
         while index < count {
@@ -31,6 +32,7 @@ extension [Clause] {
                     passing = Clause(passing: kept.union(next.names), at: self[index].offset)
                 }
                 (match, index) = (joined, next.end)
+                context.record(.matchMerging)
             }
             result += match.clauses + [passing].compactMap { $0 }
         }

@@ -1,11 +1,10 @@
 internal import GraphModel
 
-extension Planner {
+extension Optimizer {
     /// In `MATCH (a) OPTIONAL MATCH (a)-->(b) OPTIONAL MATCH (a)<--(c) RETURN a, count(DISTINCT b), collect(DISTINCT c.name)`
     /// it looks for `c` only with the first `b` of each row. The others get null, which the aggregates leave out. So the rows
     /// are as many as `b` and `c` together, not their product.
     func avoidProductsOfOptionalMatches() {
-        guard context.rewordsReading else { return }
         for end in steps.indices.reversed() {
             guard case .aggregate(let keys, let aggregates) = steps[end], steps[end].ignoresEqualRows == true,
                 !keys.contains(where: \.expression.isRandom)

@@ -16,6 +16,7 @@ struct PartSlots: Sendable {
         _ composite: Composite, _ context: PlanContext, calculates: Bool,
         adding items: inout [(expression: Compiled, slot: Slot)]
     ) {
+        context.record(.scalarReplacement)
         keys = composite.keys
         for var part in composite.parts {
             // Where its subject is null, a map projection is null with all its parts.

@@ -20,7 +20,7 @@ struct PathColumns: Sendable {
         { frame, row in .list(frame.batch.entities(in: columns, row)) }
     }
 
-    fileprivate var relationshipList: Compiled {
+    var relationshipList: Compiled {
         Compiled(evaluate: Self.list(of: relationships), slots: Set(relationships), text: "relationships")
     }
 
@@ -35,7 +35,7 @@ struct PathColumns: Sendable {
         return Compiled(evaluate: evaluate, slots: Set(columns), text: "nodes")
     }
 
-    fileprivate var path: Compiled {
+    var path: Compiled {
         let evaluate: Evaluator = { [nodes, relationships] frame, row in
             func entities<ID>(_ columns: [Slot], _ make: (UInt64) -> ID) -> [ID] {
                 var entities: [ID] = []
@@ -92,9 +92,9 @@ extension MatchPlanner {
     /// Gives a variable length, or a repetition of one relationship, its ``Step/Expansion/hops``; nil where the query cannot read them, or they may be many.
     mutating func makeHopColumns(_ index: Int) -> PathColumns? {
         let (edge, context) = (graph.edges[index], planner.context)
-        guard context.rewords, let count = edge.pattern.length?.maximum, 1...PathColumns.hopCountMaximum ~= count,
+        guard let count = edge.pattern.length?.maximum, 1...PathColumns.hopCountMaximum ~= count,
             edge.pattern.variable != nil || edge.groups.contains(where: { !$0.isHidden })
-                || graph.paths.contains(where: { $0.edges.contains(index) })
+                || graph.paths.contains(where: { $0.edges.contains(index) }), context.applies(.pathColumns)
         else { return nil }
         let hops = PathColumns(
             nodes: (0..<count).map { _ in context.slot(.node) },
@@ -110,7 +110,7 @@ extension MatchPlanner {
 
     /// nil when a part of the path has no columns.
     private func columns(of path: PatternGraph.NamedPath) -> PathColumns? {
-        guard planner.context.rewords else { return nil }
+        guard planner.context.allows(.pathColumns) else { return nil }
         let first = graph.vertices[path.vertices[0]].slot
         var all = PathColumns(nodes: [first], certain: [first])
         for (index, vertex) in zip(path.edges, path.vertices.dropFirst()) {
@@ -121,33 +121,6 @@ extension MatchPlanner {
             all.relationships += part.relationships
         }
         return all
-    }
-}
-
-extension [Step] {
-    /// Lets projections make paths, and the lists of variable lengths, from their columns. They come behind the conditions
-    /// that do not read them, and a top k runs them only for the rows that it keeps.
-    func makingPathsLate(needed: Set<Slot>) -> [Step] {
-        // Backwards, with the slots that are needed before the last of these steps.
-        var (result, live) = ([Step](), needed)
-        func make(_ expression: Compiled, in slot: Slot) {
-            guard live.remove(slot) != nil else { return }
-            let passed = result.reversed().prefix { $0.isFilter && !$0.reads.contains(slot) }
-            result.insert(.project([(expression, slot)]), at: result.count - passed.count)
-            live.formUnion(expression.slots)
-        }
-        for step in reversed() {
-            if case .path(let slot, let shape) = step, let columns = shape.columns {
-                make(columns.path, in: slot)
-                continue
-            }
-            if case .expand(let own) = step, let hops = own.hops, !own.tellsOnlyLength, !own.wantsOnePath {
-                make(hops.relationshipList, in: own.relationship)
-            }
-            result.append(step)
-            live = [step].liveSlots(after: live)[0]
-        }
-        return result.reversed()
     }
 }
 

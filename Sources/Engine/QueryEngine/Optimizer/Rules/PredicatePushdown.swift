@@ -7,27 +7,45 @@ extension [Clause] {
     /// So many clauses back a condition may move.
     private static let distanceMaximum = 16
 
+    func pushingDownPredicates(hasVariables: Bool, _ context: PlanContext) -> [Clause] {
+        reduce(into: []) { result, clause in
+            guard case .filter(let condition) = clause.kind else { return result.append(clause) }
+            let left = result.moveToEarlierMatches(condition.conjuncts, hasVariables: hasVariables, context)
+            let rest = left.count == condition.conjuncts.count ? condition : Expression.all(of: left)
+            if let rest { result.append(Clause(kind: .filter(rest), offset: clause.offset)) }
+        }
+    }
+
     /// Moves the parts of the last clause's WHERE that can move, and returns the others.
     ///
     /// - Parameter hasVariables: whether the clauses see variables from outside.
-    mutating func moveToEarlierMatches(_ conditions: [Expression], hasVariables: Bool) -> [Expression] {
+    private mutating func moveToEarlierMatches(_ conditions: [Expression], hasVariables: Bool, _ context: PlanContext)
+        -> [Expression]
+    {
         // The WHERE of an OPTIONAL MATCH decides about nulls, not about rows.
         if case .match(_, optional: true)? = last?.kind { return conditions }
         var left: [Expression] = []
         for condition in conditions {
-            if !hasVariables { requireMatches(for: condition) }
-            let place = earliestPlace(of: condition, isBehindOthers: !left.isEmpty)
-            if !(place.map { add($0.condition, toMatchAt: $0.index) } ?? false) { left.append(condition) }
+            if !hasVariables { requireMatches(for: condition, context) }
+            if context.allows(.predicatePushdown),
+                let place = earliestPlace(of: condition, isBehindOthers: !left.isEmpty),
+                add(place.condition, toMatchAt: place.index)
+            {
+                context.record(.predicatePushdown)
+            } else {
+                left.append(condition)
+            }
         }
         return left
     }
 
     /// Makes a plain MATCH of each OPTIONAL MATCH whose row of nulls does not pass a condition of the last clause's WHERE.
-    private mutating func requireMatches(for written: Expression) {
+    private mutating func requireMatches(for written: Expression, _ context: PlanContext) {
         guard written.isPlainCondition, var condition = last?.reading(written, isOwner: true) else { return }
         for index in indices.dropLast().suffix(Self.distanceMaximum).reversed() {
             if case .match(let parts, optional: true) = self[index].kind,
-                parts.flatMap(\.names).contains(where: { condition.rejectsNull(in: $0) && isNew($0, at: index) })
+                parts.flatMap(\.names).contains(where: { condition.rejectsNull(in: $0) && isNew($0, at: index) }),
+                context.applies(.outerJoinSimplification)
             {
                 self[index] = Clause(kind: .match(parts, optional: false), offset: self[index].offset)
             }
@@ -146,38 +164,6 @@ extension Projection {
 }
 
 extension Expression {
-    /// Whether it only compares variables, their properties and constants. For entities such a condition gives no error for
-    /// some rows only, so it does not matter when it is tested.
-    var isPlainCondition: Bool {
-        switch kind {
-        case .and, .or, .xor, .not: children.allSatisfy(\.isPlainCondition)
-        case .stringMatch(.regularExpression, let text, let pattern): text.isStoredValue && pattern.isConstant
-        case .in(let element, let list): element.isPlainValue && (list.isConstant || list.isVariable)
-        case .compare, .stringMatch, .isNull: children.allSatisfy(\.isPlainValue)
-        case .hasLabels(let subject, _): subject.isVariable
-        default: false
-        }
-    }
-
-    /// Whether a plain condition cannot be true while a variable is null.
-    fileprivate func rejectsNull(in name: String) -> Bool {
-        func isNull(_ value: Expression) -> Bool { value.variables.contains { codeUnitsEqual($0, name) } }
-        switch kind {
-        case .and(let a, let b): return a.rejectsNull(in: name) || b.rejectsNull(in: name)
-        case .or(let a, let b): return a.rejectsNull(in: name) && b.rejectsNull(in: name)
-        case .compare, .stringMatch, .in, .hasLabels: return isNull(self)
-        case .not(let inner):
-            // `null IN []` is false, so IN is not among these.
-            switch inner.kind {
-            case .isNull, .compare, .stringMatch, .hasLabels: return isNull(inner)
-            default: return false
-            }
-        default: return false
-        }
-    }
-
-    /// Whether it is a variable, a property of one, or a constant.
-    var isPlainValue: Bool { isStoredValue || isConstant || isVariable }
 
     /// A plain condition with other expressions in place of its variables; nil when one of them has none.
     fileprivate func replacingVariables(_ replacement: (String, Expression) -> Expression?) -> Expression? {

@@ -1,12 +1,22 @@
 internal import Cypher
 internal import GraphModel
 
+extension Planner {
+    /// Conditions that keep the same rows as one of a MATCH's WHERE.
+    func simplified(_ condition: Expression, in graph: PatternGraph) -> [Expression] {
+        guard context.allows(.predicateSimplification) else { return [condition] }
+        let parts = context.simplified(condition.namingEnds(of: graph)).map { $0.asLabelTest(scope) }
+        if context.tracesRules, parts.first?.isSame(as: condition) != true { context.record(.predicateSimplification) }
+        return parts
+    }
+}
+
 extension PlanContext {
     /// The conditions of a MATCH's WHERE in words that an index can serve.
     ///
     /// A plan for any parameters leaves nothing out, so that all of the query is checked. It notes the parameters that
     /// are tested for null: see ``PlanVariants``.
-    func simplified(_ condition: Expression) -> [Expression] {
+    fileprivate func simplified(_ condition: Expression) -> [Expression] {
         switch reduced(condition) {
         case .always(true): []
         case let other: other.expression(at: condition.offset).conjuncts

@@ -10,7 +10,7 @@ extension CompiledPredicate {
             test: { [test] frame, row throws(GraphError) in
                 try inputs.compute(frame, row)
                 return try test(frame, row)
-            }, slots: inputs.slots, text: text, vector: inputs.vector)
+            }, slots: inputs.slots, text: text, vector: inputs.vector, subqueries: subqueries, selectivity: selectivity)
     }
 }
 

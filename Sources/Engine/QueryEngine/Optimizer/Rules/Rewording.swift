@@ -1,29 +1,7 @@
-internal import MartletText
 internal import Cypher
 internal import GraphModel
 
 // Other words for the same question in openCypher, in the form that the planner has a fast way for.
-
-extension [Clause] {
-    /// The same clauses, with each MATCH knowing as much as possible about where to begin.
-    ///
-    /// - Parameter hasVariables: whether the clauses see variables from outside.
-    func reworded(hasVariables: Bool) -> [Clause] {
-        var result: [Clause] = []
-        let written = (hasVariables ? self : writingOutHops()).selectingShortestPaths(hasVariables: hasVariables)
-        for clause in written.joiningMatches(hasVariables: hasVariables) {
-            if case .filter(let condition) = clause.kind {
-                let left = result.moveToEarlierMatches(condition.conjuncts, hasVariables: hasVariables)
-                let rest = left.count == condition.conjuncts.count ? condition : Expression.all(of: left)
-                if let rest { result.append(Clause(kind: .filter(rest), offset: clause.offset)) }
-            } else {
-                result.append(clause)
-            }
-        }
-        // A WITH that has lost its WHERE may no longer be in the way.
-        return result.joiningMatches(hasVariables: hasVariables)
-    }
-}
 
 extension PatternPart {
     func hasNode(_ name: String) -> Bool { nodes.contains { codeUnitsEqual($0.variable ?? "", name) } }
@@ -44,24 +22,6 @@ extension Expression {
     var disjuncts: [Expression] {
         if case .or(let left, let right) = kind { return left.disjuncts + right.disjuncts }
         return [self]
-    }
-
-    /// Whether it is a property or the id of a variable.
-    var isStoredValue: Bool {
-        switch kind {
-        case .property(let entity, _, _): entity.isVariable
-        case .function("id", false, let arguments), .function("elementid", false, let arguments):
-            arguments.count == 1 && arguments[0].isVariable
-        default: false
-        }
-    }
-
-    var isConstant: Bool {
-        switch kind {
-        case .literal, .parameter: true
-        case .list(let elements): elements.allSatisfy(\.isConstant)
-        default: false
-        }
     }
 
     /// `x IN list` for `x = a OR x = b`, and for `any(e IN list WHERE x = e)`; else the condition itself.
@@ -95,35 +55,6 @@ extension Expression {
             case .variable(let node) = arguments[0].kind, scope.find(node)?.type == .node
         else { return self }
         return Expression(.hasLabels(arguments[0], [name.text]), at: offset)
-    }
-
-    /// `x STARTS WITH 'ab'` for `x =~ 'ab.*'` and for `left(x, 2) = 'ab'`; nil for other conditions. It is true wherever
-    /// this one is.
-    var impliedPrefix: Expression? {
-        if case .compare(.equal, let a, let b) = kind {
-            guard let (text, start) = b.isConstant ? a.cutText.map({ ($0, b) }) : b.cutText.map({ ($0, a) })
-            else { return nil }
-            // A literal of another type is an error behind STARTS WITH.
-            switch start.kind {
-            case .literal(.string), .parameter: return Expression(.stringMatch(.startsWith, text, start), at: offset)
-            default: return nil
-            }
-        }
-        guard case .stringMatch(.regularExpression, let text, let pattern) = kind, text.isStoredValue,
-            case .literal(.string(let source)) = pattern.kind,
-            let prefix = try? RegularExpression(source.text).requiredTexts.prefix, !prefix.isEmpty
-        else { return nil }
-        let start = Expression(.literal(.string(String(decoding: prefix, as: UTF8.self))), at: pattern.offset)
-        return Expression(.stringMatch(.startsWith, text, start), at: offset)
-    }
-
-    /// The property of which it takes the first characters, if it does that.
-    private var cutText: Expression? {
-        guard case .function(let name, false, let arguments) = kind, let text = arguments.first,
-            case .property = text.kind, text.isStoredValue
-        else { return nil }
-        if name == "substring", arguments.count == 3, case .literal(.integer(0)) = arguments[1].kind { return text }
-        return name == "left" ? text : nil
     }
 
     /// `COUNT { pattern }` for `size([pattern | x])`, and `NOT EXISTS { pattern }` for `isEmpty` of it; nil for other

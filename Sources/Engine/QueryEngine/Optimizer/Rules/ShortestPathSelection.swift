@@ -6,7 +6,7 @@ extension [Clause] {
     /// The rows are still sorted, since there may be several pairs of ends.
     ///
     /// - Parameter hasVariables: whether the clauses see variables from outside.
-    func selectingShortestPaths(hasVariables: Bool) -> [Clause] {
+    func selectingShortestPaths(hasVariables: Bool, _ context: PlanContext) -> [Clause] {
         var result = self
         for index in indices {
             guard case .match(var parts, optional: false) = self[index].kind, parts.count == 1 else { continue }
@@ -19,7 +19,9 @@ extension [Clause] {
                 !hasVariables || parts[0].relationships.first?.variable == nil
             else { continue }
             let others = conditions.filter { !parts[0].isTestOfEachElement($0) }
-            guard parts[0].isLongWayBetweenFewNodes(others, after: self[..<index]) else { continue }
+            guard parts[0].isLongWayBetweenFewNodes(others, after: self[..<index]),
+                context.applies(.shortestPathSelection)
+            else { continue }
             // The selector must see these, or it would choose paths that they drop.
             let ofEach = conditions.filter(parts[0].isTestOfEachElement)
             parts[0].conditions = ofEach

@@ -8,7 +8,7 @@ extension Planner {
     ///
     /// - Returns: the updates of the clause; nil, and no steps, when there is nothing to compute.
     func searchBeforeSetting(_ clause: Clause, afterWriting: Bool) throws(GraphError) -> [Step.Update]? {
-        guard context.rewords, case .set(let items) = clause.kind else { return nil }
+        guard case .set(let items) = clause.kind else { return nil }
         var assignments: [(target: Expression, key: String, value: Expression)] = []
         for item in items {
             guard case .property(let target, let key, let value) = item.kind else { return nil }
@@ -16,7 +16,7 @@ extension Planner {
         }
         let keys = Set(assignments.map(\.key))
         let isEarly = assignments.map { $0.value.first(where: \.looksAround) != nil && !$0.value.mayRead(keys) }
-        guard isEarly.contains(true) else { return nil }
+        guard isEarly.contains(true), context.applies(.subqueryHoisting) else { return nil }
         if afterWriting { steps.append(.eager) }
         var updates: [Step.Update] = []
         for (assignment, isEarly) in zip(assignments, isEarly) {
@@ -32,28 +32,6 @@ extension Planner {
         return updates
     }
 
-    /// Where a statement ends by deleting the ends of paths, or by changing their labels, it needs each end only once. So
-    /// it need not follow every path.
-    func changeEachEntityOnce() {
-        guard context.rewords, columns.isEmpty, steps.contains(where: \.hasVariableLength),
-            case .eager? = steps.dropLast().last, let last = steps.last, last.reads.allSatisfy(\.isID),
-            last.isIdempotent
-        else { return }
-        steps.insert(.distinct(last.reads.sorted { $0.index < $1.index }), at: steps.count - 2)
-    }
-}
-
-extension Step {
-    /// Whether a step that writes does nothing, and counts nothing, when it gets a row again.
-    fileprivate var isIdempotent: Bool {
-        func isVariable(_ target: Compiled) -> Bool { if case .slot = target.shape { true } else { false } }
-        switch self {
-        case .delete(let targets, _): return targets.allSatisfy(isVariable)
-        case .update(let updates):
-            return updates.allSatisfy { if case .labels(let target, _, _) = $0 { isVariable(target) } else { false } }
-        default: return false
-        }
-    }
 }
 
 extension Expression {

@@ -43,7 +43,7 @@ extension Planner {
             aggregates.contains(where: { $0.function == .collect })
         else { return }
         let count = max(1, clause.readElementCount(projection, later))
-        guard count <= Step.GroupLeaders.countMaximum else { return }
+        guard count <= Step.GroupLeaders.countMaximum, context.applies(.topNPerGroup) else { return }
         for (place, own) in aggregates.enumerated()
         where own.function == .collect && !own.isDistinct && own.argument?.mayFail == false {
             aggregates[place].keptCount = count

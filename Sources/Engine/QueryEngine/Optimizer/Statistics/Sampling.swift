@@ -15,8 +15,15 @@ struct Sample {
 
     /// - Parameter token: the label or type; nil for all nodes or relationships.
     init(of type: VariableType, _ token: TokenID?, _ context: PlanContext) {
-        let transaction = context.transaction
-        var range = 0..<(type == .node ? transaction.nodeIDEnd : transaction.relationshipIDEnd)
+        (self.context, self.type) = (context, type)
+        ids =
+            type == .node
+            ? context.transaction.sampleNodes(label: token, count: Int(Self.wantedCount))
+            : Self.relationships(token, context.transaction)
+    }
+
+    private static func relationships(_ token: TokenID?, _ transaction: Transaction) -> ContiguousArray<UInt64> {
+        var range = 0..<transaction.relationshipIDEnd
         var ids: ContiguousArray<UInt64> = []
         // The entities may fill only a small part of the ids. Then a second round looks only there.
         for _ in 0..<2 where ids.count < Self.wantedCount / 2 {
@@ -26,27 +33,25 @@ struct Sample {
                 // At equal distances the ids could follow a period in the data.
                 var cursor = start + ((start &* 0x9E37_79B9_7F4A_7C15) >> 32) % length
                 let end = min(start + length, cursor + 1024)
-                _ =
-                    type == .node
-                    ? transaction.scanNodes(label: token, cursor: &cursor, below: end, limit: 1, into: &ids)
-                    : transaction.scanRelationships(type: token, cursor: &cursor, below: end, limit: 1, into: &ids)
+                _ = transaction.scanRelationships(type: token, cursor: &cursor, below: end, limit: 1, into: &ids)
             }
             guard let first = ids.first, let last = ids.last else { break }
             range = first - min(first, length)..<last + length
         }
-        (self.context, self.type, self.ids) = (context, type, ids)
+        return ids
     }
 
     /// The share of the entities that meet all conditions, above 0. nil when the sample is too small, or a condition fails.
     ///
     /// - Parameter conditions: read only the variable with this name, and have ``Expression/canBeSampled``.
     func share(of name: String, meeting conditions: [Expression]) -> Double? {
-        guard ids.count >= 16, let count = try? count(name, conditions) else { return nil }
+        guard ids.count > min(15, context.options.sampledRowCountMinimum), let count = try? count(name, conditions)
+        else { return nil }
         return max(Double(count), 0.5) / Double(ids.count)
     }
 
     private func count(_ name: String, _ conditions: [Expression]) throws(GraphError) -> Int {
-        let own = PlanContext(context.query, context.transaction, context.options)
+        let own = PlanContext(context.query, context.transaction, context.options, mode: .run)
         let planner = Planner(own)
         let slot = try planner.declare(name, type, at: 0)
         let list = Value.list(ids.map { .integer(Int64($0)) })
@@ -58,7 +63,7 @@ struct Sample {
         let control = ExecutionControl(
             deadlineNanoseconds: monotonicNanoseconds() + 100_000_000, byteCountMaximum: 8 << 20)
         var count = 0
-        let execution = Execution(Plan(logical, context.options, mode: .run), RunningQueries())
+        let execution = Execution(try Plan(logical), RunningQueries())
         _ = try execution.run(in: context.transaction, parameters: [:], control: control) { batch, _ in
             count += batch.rowCount
         }

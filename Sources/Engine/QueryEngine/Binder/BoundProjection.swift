@@ -1,0 +1,105 @@
+internal import Cypher
+internal import GraphModel
+
+/// A WITH or RETURN with symbols in place of names.
+struct BoundProjection {
+    let projection: Projection
+    /// With those of `*`.
+    let columns: Binder.Names
+    /// For ORDER BY and WHERE. These see the columns, and the earlier variables that no column hides.
+    let binder: ExpressionBinder
+
+    init(_ written: Projection, isReturn: Bool, _ outer: ExpressionBinder, imports: Binder.Names) throws(GraphError) {
+        let context = outer.context
+        // A subquery does not return what it has imported.
+        var columns = written.includesAll ? outer.names.filter { !isReturn || imports[$0.key] == nil } : [:]
+        if columns.isEmpty, written.items.isEmpty { columns = outer.names }
+        var items: [Projection.Item] = []
+        for item in written.items {
+            let (key, expression) = (CodeUnitKey(item.name), try outer.bind(item.expression))
+            if columns[key] != nil, context.dialect == .cypher9 {
+                throw context.fail(
+                    "Multiple result columns with the same name are not supported: `\(item.name)`",
+                    at: expression.offset)
+            }
+            if !isReturn, imports[key] != nil, !item.passesOn {
+                throw context.fail(
+                    "Variable `\(item.name)` already declared in outer scope: choose another name",
+                    at: expression.offset)
+            }
+            let symbol =
+                columns[key] ?? (item.passesOn ? outer.names[key] : nil) ?? context.symbols.makeSymbol(for: item.name)
+            columns[key] = symbol
+            items.append(.init(expression: expression, name: symbol, hasAlias: item.hasAlias))
+        }
+        let binder = Self.binder(behind: written, items, isReturn: isReturn, outer)
+        let order = try written.order.map { key throws(GraphError) in
+            // As in Neo4j, a sort key that repeats a whole grouping key means that column.
+            let repeated = written.items.firstIndex {
+                !$0.expression.isVariable && $0.expression.isSame(as: key.expression)
+            }
+            if let repeated, written.aggregates { return key.with(items[repeated].expression) }
+            return key.with(try binder.bind(key.expression))
+        }
+        let constant = ExpressionBinder(
+            context: context, names: [:],
+            undefinedMessage: "SKIP and LIMIT take a number or a parameter, not a variable")
+        (self.columns, self.binder) = (columns, binder)
+        projection = Projection(
+            isDistinct: written.isDistinct, includesAll: written.includesAll, items: items, order: order,
+            skip: try written.skip.map(constant.bind), limit: try written.limit.map(constant.bind))
+    }
+
+    private static func binder(
+        behind written: Projection, _ items: [Projection.Item], isReturn: Bool, _ outer: ExpressionBinder
+    )
+        -> ExpressionBinder
+    {
+        var (binder, hidden) = (outer, Set<String>())
+        let unhidden = isReturn && !written.aggregates && !written.isDistinct ? written.subjectsReadByOrder : []
+        for (item, bound) in zip(written.items, items) where !item.passesOn {
+            if outer.names[CodeUnitKey(item.name)] != nil { hidden.insert(item.name) }
+            if !unhidden.contains(item.name) { binder.names[CodeUnitKey(item.name)] = bound.name }
+        }
+        for (item, bound) in zip(written.items.map(\.expression), items.map(\.expression)) {
+            if hidden.isEmpty || item.containsAggregate || item.variables.isDisjoint(with: hidden) {
+                binder.projected += [(item, bound)] + zip(item.aggregates, bound.aggregates).map { ($0, $1) }
+            }
+        }
+        if written.aggregates { binder.aggregatedNames = outer.names }
+        return binder
+    }
+}
+
+extension Expression {
+    fileprivate var aggregates: [Expression] { isAggregate ? [self] : children.flatMap(\.aggregates) }
+}
+
+extension Projection.Item {
+    /// Whether it is a variable under its own name.
+    fileprivate var passesOn: Bool {
+        if case .variable(let variable) = expression.kind { codeUnitsEqual(variable, name) } else { false }
+    }
+}
+
+extension Projection {
+    fileprivate var aggregates: Bool { items.contains(where: \.expression.containsAggregate) }
+
+    /// The variables of items such as `n {.name}` that ORDER BY reads as they were before. It reads the map only where it
+    /// names a computed entry or the whole map, so that `ORDER BY n.age` still finds the age.
+    fileprivate var subjectsReadByOrder: [String] {
+        items.filter { item in
+            guard !item.hasAlias, case .mapProjection(let subject, let entries) = item.expression.kind else {
+                return false
+            }
+            let computed = entries.compactMap { if case .entry(let key, _) = $0 { key } else { nil } }
+            func readsEntry(_ part: Expression) -> Bool {
+                guard case .property(let map, let key, _) = part.kind else { return false }
+                return map.isSame(as: subject) && computed.contains(key)
+            }
+            return !order.contains {
+                $0.expression.isSame(as: subject) || $0.expression.first(where: readsEntry) != nil
+            }
+        }.map(\.name)
+    }
+}

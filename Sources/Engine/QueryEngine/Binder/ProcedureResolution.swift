@@ -1,0 +1,38 @@
+internal import Cypher
+internal import GraphModel
+
+extension PlanContext {
+    func procedure(for call: ProcedureCall) throws(GraphError) -> Procedure {
+        try call.command.isEmpty ? procedure(call) : command(call)
+    }
+
+    private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
+        if let procedure = Procedure.find(call.name) { return procedure }
+        throw GraphError.syntax(
+            "There is no procedure with the name `\(call.name)` registered for this database instance: SHOW PROCEDURES lists them",
+            at: call.offset, in: source, code: .procedureNotFound)
+    }
+
+    private func command(_ call: ProcedureCall) throws(GraphError) -> Procedure {
+        guard let request = TableCommand.find(call.command) else {
+            let verb = call.command[0].uppercased()
+            let known = TableCommand.all.filter { $0.verb == verb }.map(\.noun).joined(separator: ", ")
+            let wrong = call.command.dropFirst().joined(separator: " ")
+            throw fail("\(verb) takes \(known), not \(wrong)", at: call.offset)
+        }
+        if request.command.ending != .names, let argument = call.arguments?.first {
+            throw fail("\(request.command.verb) \(request.command.noun) takes no names", at: argument.offset)
+        }
+        return TableCommand.procedure(for: request)
+    }
+
+}
+
+extension Procedure {
+    /// The fields of a call without YIELD, or with `YIELD *`.
+    func fields(yieldingAll: Bool) -> [(index: Int, name: String)] {
+        fields.enumerated().filter { $1.visibility == .always || yieldingAll && $1.visibility == .yielded }.map {
+            ($0, $1.name)
+        }
+    }
+}
