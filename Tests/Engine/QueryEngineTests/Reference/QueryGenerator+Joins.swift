@@ -5,6 +5,7 @@ extension QueryGenerator {
         defer { retired = [] }
         if !writes, chance(4) { return shortestFirst() }
         if !writes, chance(8) { return countWithExclusions() }
+        if !writes, chance(20) { return scanOfALabel() }
         var clauses = [joinedMatch(hopCount: pick([0, 0, 1, 1, 1, 2, 2, 3, 3, 4, 5]))]
         for _ in 0..<pick([0, 0, 0, 1, 1, 2]) { clauses += continuation() }
         guard writes else { return clauses + result() }
@@ -108,6 +109,27 @@ extension QueryGenerator {
         case 11: return ["WITH {node: \(a), x: \(b).x} AS m", "RETURN m.node.s AS k, count(m.x) AS c"]
         default: return [returning()]
         }
+    }
+
+    /// Several rules apply only to plans that do little else.
+    private mutating func scanOfALabel() -> [String] {
+        let hop = pick(["-[r]->", "<-[r]-", "-[r]-", "<-[r:T]-"])
+        let (a, b, order) = (
+            pick(["a", "a:A"]), pick(["b", "b:A"]), "ORDER BY k\(pick(["", " DESC"])) LIMIT \(number(1...3))"
+        )
+        let range = pick(["", " WHERE a.x > 0", " WHERE a.x IS NOT NULL"])
+        return pick([
+            ["MATCH (a:A)\(pick(["", "\(hop)(\(b))"]))\(range)", "RETURN a, a.x AS k \(order)"],
+            ["MATCH (\(a))\(range)", "OPTIONAL MATCH (a)\(hop)(\(b))", "RETURN a.x AS k, b \(order)"],
+            [
+                "MATCH (\(a))\(hop)(\(b))",
+                "RETURN " + pick(["b, count(*)", "a.s, sum(r.x)", "count(r)", "max(r.x)"]) + " AS c",
+            ],
+            ["MATCH (\(a))-->(\(b))", "MATCH (b)\(hop)(c)", "RETURN a.s, sum(c.x) AS n"],
+            ["MATCH (\(a)) WHERE EXISTS { (a)\(hop)(\(b)) WHERE b.x = \(number(0...3)) }", "RETURN a"],
+            ["MATCH (a:B)", "WITH collect(a) AS l", "MATCH (\(b))\(hop)(c) WHERE b IN l", "RETURN c"],
+            ["MATCH (\(a))\(hop)(\(b))", "WITH a, collect(b.x) AS l WHERE size(l) > 1", "RETURN a, l"],
+        ])
     }
 
     private mutating func countWithExclusions() -> [String] {
