@@ -24,7 +24,7 @@ import Testing
     func aRefreshedTransactionEqualsOneThatBeganLater(readSetSize: Int) throws {
         var (refreshedCount, refusedCount) = (0, 0)
         let limit = RunLimit()
-        for seed in 1...1500 where limit.allowsMore(after: seed, atLeast: 30) {
+        for seed in 1...1500 where limit.allowsMore(after: seed, atLeast: 60) {
             var generator = QueryGenerator(seed: UInt64(seed + readSetSize))
             let graph = try makeGraph(&generator)
             var options = QueryEngine.Options()
@@ -33,6 +33,8 @@ import Testing
             var random = SeededGenerator(seed: UInt64(seed))
             for number in 0..<20 {
                 let text = generator.query(writes: number % 2 == 0).joined(separator: " ")
+                // Some random patterns have more matches than can be listed.
+                guard isFeasible(text, graph) else { continue }
                 let early = begin(graph, readSetSize)
                 guard let plan = try? engine.prepare(text, dialect: .cypher9, over: early),
                     let rows = try? Graph.run(plan, early, Self.parameters).sorted
@@ -55,6 +57,13 @@ import Testing
             }
         }
         #expect(refreshedCount > 100 && refusedCount > 100)
+    }
+
+    private func isFeasible(_ text: String, _ graph: Graph) -> Bool {
+        let reference = ReferenceGraph(reading: graph.store.beginRead())
+        let interpreter = ReferenceInterpreter(
+            reference, dialect: .cypher9, parameters: Self.parameters, workMaximum: 5000)
+        return (try? interpreter.run(Parser.parse(text, dialect: .cypher9))) != nil
     }
 
     private func makeGraph(_ generator: inout QueryGenerator) throws -> Graph {

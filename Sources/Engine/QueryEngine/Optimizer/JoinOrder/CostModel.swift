@@ -77,14 +77,17 @@ extension JoinGraph {
         }
     }
 
+    /// nil unless the nested loop drops most of the rows that it makes. Where rows only multiply, eager aggregation gains far
+    /// more, and it does not see into a join.
+    ///
     /// - Parameter build: matches the component on its own.
-    func joining(_ component: Elements, on vertex: Vertex, build: JoinOrder, after order: JoinOrder) -> JoinOrder {
+    func joining(_ component: Elements, on vertex: Vertex, build: JoinOrder, after order: JoinOrder) -> JoinOrder? {
         let tableCost = Cost.scanStart + build.cost + build.rowCount * Cost.tableEntry
         let loopCost = greedy(from: order, within: component).cost - order.cost
         let move = JoinOrder.Move.hashJoin(
             vertex: vertex.index, edges: edges.filter { $0.bit & component != 0 }.map(\.index), build: build.moves,
             breakEvenRowCount: Int(min(1e9, order.rowCount * min(1, tableCost / max(1, loopCost)))))
-        // Rules that merge or count the rows of expansions do not see into a join, so it has to win clearly.
+
         var next = adding(
             component, by: move, to: order, cost: 2 * tableCost + order.rowCount * Cost.tableProbe, testedCount: 0)
         let later = filters.filter {
@@ -93,7 +96,8 @@ extension JoinGraph {
         }
         let joinedCount = later.reduce(next.rowCount) { $0 / $1.selectivity }
         next.cost += joinedCount * later.reduce(4 * Cost.row) { $0 + $1.cost }
-        return next
+        let isSelective = joinedCount < CardinalityEstimator.rowCountMaximum && loopCost > 16 * Cost.row * joinedCount
+        return isSelective || noiseSeed != nil ? next : nil
     }
 
     /// The cost of counting the matches of all other edges without making their rows; nil unless these are countable trees.
