@@ -106,6 +106,19 @@ public struct POSIXFileSystem: FileSystem {
         }
     }
 
+    package func createSymbolicLink(_ path: String, to target: String) throws(FileError) {
+        guard symlink(target, path) == 0 else {
+            throw FileError(errno: errno, operation: "link \(target) as", path: path)
+        }
+    }
+
+    /// The absolute path without symbolic links.
+    package func resolve(_ path: String) throws(FileError) -> String {
+        guard let resolved = realpath(path, nil) else { throw FileError(errno: errno, operation: "find", path: path) }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+
     public func syncDirectory(_ path: String) throws(FileError) {
         let descriptor = Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { throw FileError(errno: errno, operation: "sync directory", path: path) }

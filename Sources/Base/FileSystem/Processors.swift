@@ -43,35 +43,16 @@ package enum ProcessorLimits {
     ///   - read: returns the content of a file, empty when there is none. A container does not see the groups above its
     ///     own.
     package static func quota(cgroups: String, _ read: (String) -> String) -> Int? {
-        var least: Int?
-        for line in cgroups.split(separator: "\n") {
-            let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-            guard fields.count == 3 else { continue }
-            let isSecond = fields[1].isEmpty
-            guard isSecond || fields[1].split(separator: ",").contains("cpu") else { continue }
-            let roots =
-                isSecond
-                ? ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"] : ["/sys/fs/cgroup/cpu", "/sys/fs/cgroup/cpu,cpuacct"]
-            var names = fields[2].split(separator: "/")
-            while true {
-                for root in roots {
-                    let group = ([root] + names.map(String.init)).joined(separator: "/")
-                    let numbers =
-                        isSecond
-                        ? read(group + "/cpu.max").split(whereSeparator: \.isWhitespace).map { Int($0) }
-                        : [read(group + "/cpu.cfs_quota_us"), read(group + "/cpu.cfs_period_us")].map {
-                            Int($0.prefix { !$0.isWhitespace })
-                        }
-                    // "max" and -1 mean that there is no quota.
-                    guard numbers.count == 2, let quota = numbers[0], let period = numbers[1], quota > 0, period > 0
-                    else {
-                        continue
-                    }
-                    least = min(least ?? .max, (quota - 1) / period + 1)
-                }
-                if names.popLast() == nil { break }
+        ControlGroup.all(cgroups, controller: "cpu", mounts: ["cpu", "cpu,cpuacct"]).compactMap { group -> Int? in
+            let files = group.isVersion2 ? ["cpu.max"] : ["cpu.cfs_quota_us", "cpu.cfs_period_us"]
+            let numbers = files.flatMap { read(group.path + "/" + $0).split(whereSeparator: \.isWhitespace) }.map {
+                Int($0)
             }
-        }
-        return least
+            // "max" and -1 mean that there is no quota.
+            guard numbers.count == 2, let quota = numbers[0], let period = numbers[1], quota > 0, period > 0 else {
+                return nil
+            }
+            return (quota - 1) / period + 1
+        }.min()
     }
 }

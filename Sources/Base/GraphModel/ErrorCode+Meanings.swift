@@ -60,6 +60,7 @@ extension ErrorCode {
         (.masterChanged, "Another member became master meanwhile. Nothing was applied: retry"),
         (.bookmarkTimeout, "This member has not reached the transaction in `X-HA-Tx` in time. Ask another one"),
         (.unavailable, "The server starts, stops, or copies a store. Ask another member"),
+        (.memoryBudget, "The memory budget or the space for spilled rows is used up. Nothing was applied: retry later"),
         (.overloaded, "Too many requests wait. Nothing was applied: retry later"),
         (.outcomeUnknown, "**The write may or may not be committed.** Send it again with its request id"),
         (.requestCommitted, "Not an error: a request with this id was committed before, and was not carried out again"),

@@ -184,6 +184,10 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
         legacyException: "DatabaseUnavailableException")
     public static let overloaded = ErrorCode(
         "Neo.TransientError.General.Overloaded", httpStatus: 503, legacyException: "OverloadedException")
+    /// The server's memory budget has no room now. Nothing was applied.
+    public static let memoryBudget = ErrorCode(
+        "Neo.TransientError.General.MemoryPoolOutOfMemoryError", httpStatus: 503,
+        legacyException: "MemoryLimitExceededException")
     /// The server cannot know whether the write was committed. Read the data before you repeat it.
     public static let outcomeUnknown = ErrorCode(
         "Neo.DatabaseError.Transaction.OutcomeUnknown", httpStatus: 504, legacyException: "OutcomeUnknownException")
