@@ -10,6 +10,7 @@ extension LogContent {
         case .graph: 2
         case .users: 3
         case .capturedChanges: 4
+        case .segmentFormat3: 5
         }
     }
 }
@@ -48,5 +49,19 @@ extension MemberCore {
         return GraphError(
             .unavailable,
             "the cluster is about to speak version \(version) of the protocol: nothing was applied, try again")
+    }
+}
+
+extension MemberEngine {
+    /// Lets checkpoints write format 3 once every member reads it. A master asks for that when its store has grown.
+    func negotiateSegmentFormat(_ now: Instant) {
+        guard let store, let register = core.register else { return }
+        let version = LogContent.segmentFormat3.protocolVersion
+        store.allowsFormat3 = register.clusterVersion >= version
+        if core.isMaster, core.wantedVersion < version, core.possibleVersion(register, upTo: version) == version,
+            store.gainsFromFormat3
+        {
+            step(.versionWanted(version), now)
+        }
     }
 }

@@ -118,6 +118,7 @@ public final class MemberEngine {
             if !hasFailed {
                 capabilities.tick(now)
                 bulk.tick(now)
+                negotiateSegmentFormat(now)
             }
             expire(now)
             expireLocks(now)

@@ -1,3 +1,4 @@
+import TestSupport
 import Backup
 import FileSystem
 import GraphModel
@@ -60,6 +61,7 @@ final class TestMember: Sendable {
     init(_ directory: String, _ setup: Setup = Setup()) async throws {
         var options = Store.Options()
         options.nodeRangeBits = 6
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 6
         options.logRotationByteCount = 256 << 10
         options.logPreallocationByteCount = 64 << 10

@@ -11,6 +11,7 @@ import Testing
     ) throws -> (Store, LocalCommitter) {
         var options = Store.Options()
         (options.usesLogThread, options.nodeRangeBits) = (false, rangeBits)
+        options.compaction = .forTinyRanges
         let store = try Store.open("store", fileSystem: CrashableFileSystem(), options: options)
         let committer = try LocalCommitter(store)
         let transaction = committer.begin(nodes: count)
@@ -78,6 +79,19 @@ import Testing
         try committer.commitAndWait(changing)
         try verify(before)
         try verify(store.beginRead())
+        // The same through deltas, sparse and dense ones.
+        for count in [4000, 500, 20] {
+            try store.checkpoint()
+            let more = committer.begin()
+            for _ in 0..<count {
+                let key = keys[chance(keys.count)]
+                try more.setProperty(
+                    key, to: chance(4) == 0 ? .null : value(key, 0),
+                    ofNode: NodeID(UInt64(chance(count > 500 ? 900 : 3000))))
+            }
+            try committer.commitAndWait(more)
+            try verify(store.beginRead())
+        }
     }
 
     /// So many reads that the decoded column gets the values of the snapshot. Then the transaction changes some itself.

@@ -16,6 +16,7 @@ import Testing
         let directory = temporary.path + "/store"
         var options = Store.Options()
         options.nodeRangeBits = 4
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 6
         options.logRotationByteCount = 64 << 10
         options.logPreallocationByteCount = 16 << 10

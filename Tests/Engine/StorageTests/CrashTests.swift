@@ -15,6 +15,7 @@ import Testing
         var options = Store.Options()
         options.usesLogThread = false
         options.nodeRangeBits = 4
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 4
         options.logRotationByteCount = 2048
         options.logPreallocationByteCount = 1024

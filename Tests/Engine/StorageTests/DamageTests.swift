@@ -9,6 +9,7 @@ import Testing
     static var options: Store.Options {
         var options = Store.Options()
         options.nodeRangeBits = 5
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 6
         options.logRotationByteCount = 6_000
         options.logPreallocationByteCount = 4096
@@ -17,7 +18,7 @@ import Testing
         return options
     }
 
-    /// A store with every kind of column, several types, gaps, a checkpoint, and log files before and after it.
+    /// A store with every kind of column, several types, gaps, deltas, a checkpoint, and log files before and after it.
     static func makeStore(_ disk: CrashableFileSystem, after checkpointed: Int = 6) throws -> ModelGraph {
         let store = try Store.open("store", fileSystem: disk, options: options)
         let committer = try LocalCommitter(store)
@@ -51,6 +52,15 @@ import Testing
         try committer.commitAndWait(schema)
         try committer.finishSchemaWork()
         try store.checkpoint()
+        let delta = committer.begin()
+        let instant = TemporalValue(.dateTime(seconds: 5, nanoseconds: 1, offsetSeconds: 3600, zone: "Europe/Berlin"))
+        try delta.setProperty("at", to: .temporal(try #require(instant)), ofNode: nodes[4])
+        try delta.setProperty("name", to: .null, ofNode: nodes[4])
+        try delta.setProperty("floats", to: .list([.float(0.5)]), ofRelationship: RelationshipID(1))
+        try delta.deleteRelationship(RelationshipID(2))
+        try committer.commitAndWait(delta)
+        try store.checkpoint()
+        #expect(store.beginCopy().files.count { $0.name.hasPrefix("nodes.0.") } == 2)
         for _ in 0..<checkpointed { try write(5) }
         let model = ModelGraph(reading: store.beginRead())
         store.close()

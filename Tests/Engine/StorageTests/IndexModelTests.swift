@@ -9,6 +9,7 @@ import Testing
         var options = Store.Options()
         options.usesLogThread = false
         options.nodeRangeBits = 4
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 5
         options.logRotationByteCount = 4096
         options.logPreallocationByteCount = 1024

@@ -60,6 +60,7 @@ import Testing
             switch self {
             case .small:
                 options.nodeRangeBits = 4
+                options.compaction = .forTinyRanges
                 options.relationshipRangeBits = 5
                 options.logRotationByteCount = 4096
                 options.logPreallocationByteCount = 1024
@@ -68,6 +69,7 @@ import Testing
                 options.populationByteCount = 1024
             case .medium:
                 options.nodeRangeBits = 7
+                options.compaction = .forTinyRanges
                 options.relationshipRangeBits = 9
                 options.logRotationByteCount = 64 << 10
                 options.logPreallocationByteCount = 16 << 10

@@ -6,12 +6,13 @@ import Testing
 
 @Suite struct ModelBasedTests {
     /// Random transactions, some given up, over checkpoints and reopenings, with snapshots held across all of it.
-    @Test(arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
+    @Test(arguments: 1...16 as ClosedRange<UInt64>)
     func storeAgreesWithAPlainModelAtEveryStep(seed: UInt64) throws {
         let disk = CrashableFileSystem()
         var options = Store.Options()
         options.usesLogThread = false
         options.nodeRangeBits = 4
+        if seed > 6 { options.compaction = .forTinyRanges }
         options.relationshipRangeBits = 5
         options.logRotationByteCount = 4096
         options.logPreallocationByteCount = 1024

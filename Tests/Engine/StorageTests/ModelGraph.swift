@@ -107,7 +107,7 @@ struct RandomWorkload {
         case 6: .bytes(BytesValue([0, 255, 7]))
         case 7: SampleValues.value(using: &generator)
         case 8: .list([.point(SampleValues.point(using: &generator))])
-        default: .list([])
+        default: .list([0.5, -0.0, 0.1].prefix(Int.random(in: 0...3, using: &generator)).map(Value.float))
         }
     }
 

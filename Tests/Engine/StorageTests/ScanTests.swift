@@ -41,6 +41,7 @@ import Testing
         var options = Store.Options()
         options.usesLogThread = false
         options.nodeRangeBits = 8
+        options.compaction = .forTinyRanges
         options.relationshipRangeBits = 8
         let store = try Store.open("store", fileSystem: CrashableFileSystem(), options: options)
         defer { store.close() }

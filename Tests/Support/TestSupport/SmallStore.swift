@@ -8,7 +8,18 @@ public func makeSmallStore(nodeRangeBits: UInt8 = 6) throws(GraphError) -> Store
     options.usesLogThread = false
     options.createsReferenceNode = false
     options.nodeRangeBits = nodeRangeBits
+    options.compaction = .forTinyRanges
     options.relationshipRangeBits = nodeRangeBits + 2
     options.logPreallocationByteCount = 4096
     return try Store.open("store", fileSystem: CrashableFileSystem(), options: options)
+}
+
+extension CompactionPolicy {
+    /// Gives even tiny ranges deltas, tiers and typed columns.
+    package static var forTinyRanges: CompactionPolicy {
+        var policy = CompactionPolicy()
+        (policy.storeByteCountMinimum, policy.rangeByteCountMinimum) = (0, 0)
+        (policy.sizeRatio, policy.fileCountMaximum, policy.columnByteCountPerChange) = (0.7, 4, 8)
+        return policy
+    }
 }

@@ -104,7 +104,7 @@ struct ChangeRecorder {
     /// Notes the uniqueness constraints of a label or type, unless the note has them.
     private mutating func useRules(of token: TokenID, ofNodes: Bool) {
         guard !note.rules.contains(where: { $0.token == token && $0.isOfNodes == ofNodes }) else { return }
-        for rule in view.schema.schema.rules where rule.token == token && (rule.entity == .node) == ofNodes {
+        for rule in view.schema.indexes(ofNodes ? .node : .relationship, token).lazy.map(\.rule) {
             guard rule.kind == .uniqueness, rule.state == .online else { continue }
             note.rules.append(KeyRule(isOfNodes: ofNodes, token: token, keys: rule.keys))
         }

@@ -140,9 +140,11 @@ public final class StoreCopyTarget {
         guard let (file, name) = finished else { return }
         finished = nil
         try translatingErrors(of: file.sync())
-        // An incomplete segment is reported by `finish`.
-        if received[name] == sizes[name] {
-            try Base.verify(SegmentFile(directory: directory, name: name, fileSystem), of: manifest)
+        // An incomplete segment is reported by `finish`, which also verifies deltas.
+        if received[name] == sizes[name],
+            case let segment = try SegmentFile(directory: directory, name: name, fileSystem), !segment.isDelta
+        {
+            try Base.verify(segment, of: manifest)
             verified.insert(name)
             if !keepsCached { file.releaseCache() }
         }

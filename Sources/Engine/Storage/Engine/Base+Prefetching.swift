@@ -9,7 +9,9 @@ extension Base {
         withUnsafeTemporaryAllocation(of: Cell.self, capacity: ids.count) { memory in
             var count = 0
             for id in ids {
-                guard let (range, slot) = place(ofNode: id), let column = denseColumn(key, range: range) else {
+                guard let (range, slot) = place(ofNode: id), let column = denseColumn(key, range: range),
+                    slot < column.pointee.slotCount
+                else {
                     continue
                 }
                 martlet_prefetch(column.pointee.presence + slot >> 3)

@@ -1,11 +1,10 @@
 internal import CMartlet
-internal import FileSystem
 internal import GraphModel
 internal import Synchronization
 
 /// The immutable part of a store's graph: the segment files of one manifest, mapped into memory.
 ///
-/// The ids of nodes are divided into ranges of `1 << nodeRangeBits`. Each range with nodes in it has a segment file,
+/// The ids of nodes are divided into ranges of `1 << nodeRangeBits`. Each range with nodes in it has a ``Segment``,
 /// where the lower bits of an id are its slot. Relationships are stored likewise.
 ///
 /// A checkpoint makes a new base, which shares all segments that did not change. Files that the new one no longer needs
@@ -21,6 +20,8 @@ final class Base: @unchecked Sendable {
     // into segments that this object keeps. What `verified` points to is atomic.
     let manifest: Manifest
     let damage: StoreDamage
+    /// The size of all files.
+    let byteCount: Int
     /// Tells the bases of this store apart. A place in a run of one base means nothing in another.
     let generation: UInt32
     let nodeSegments: [NodeSegment?]
@@ -29,15 +30,17 @@ final class Base: @unchecked Sendable {
     let indexRuns: [SchemaRuleID: IndexRun]
     /// For each range of nodes its outgoing and its incoming adjacency.
     private let adjacencies: UnsafeMutablePointer<Adjacency>
-    /// For each range of nodes the label set of each slot; 0 means that there is no node. nil where the range has no
-    /// segment.
-    private let labelSets: UnsafeMutablePointer<UnsafePointer<UInt16>?>
+    /// For each range of nodes the label set of each slot; 0 means that there is no node. Empty where the range has
+    /// no segment.
+    private let labelSets: UnsafeMutablePointer<UnsafeBufferPointer<UInt16>>
     /// The property columns of all ranges of nodes, then of all ranges of relationships. The `n`th range's begin at
     /// `columnStarts[n]` and end before `columnStarts[n + 1]`.
     private let columns: UnsafeMutablePointer<ColumnSet.Column>
     private let columnStarts: UnsafeMutablePointer<Int>
     /// How many codes the repeated strings of each key have: see ``codeCount(_:ofNodes:)``.
     private let codeCounts: IDMap<Int>
+    /// The keys for which some range has several columns, or an encoded one.
+    private let irregularKeys: IDMap<Void>
     /// For each range of nodes whether its segment was verified.
     private let verified: UnsafeMutablePointer<Atomic<Bool>>
     private let rangeCount: UInt64
@@ -53,6 +56,7 @@ final class Base: @unchecked Sendable {
         self.indexRuns = indexRuns
         self.manifest = manifest
         self.damage = damage
+        byteCount = manifest.allSegments.reduce(0) { $0 + Int($1.byteCount) }
         generation = UInt32(truncatingIfNeeded: manifest.generation)
         self.nodeSegments = nodeSegments
         self.relationshipSegments = relationshipSegments
@@ -71,17 +75,20 @@ final class Base: @unchecked Sendable {
         columnStarts.initialize(to: 0)
         verified = .allocate(capacity: nodeSegments.count)
         for (range, segment) in nodeSegments.enumerated() {
-            (adjacencies + range * 2).initialize(to: segment?.outgoing ?? Adjacency())
-            (adjacencies + range * 2 + 1).initialize(to: segment?.incoming ?? Adjacency())
-            (labelSets + range).initialize(to: segment?.labelSetOfNode)
+            (adjacencies + range * 2).initialize(to: segment?.adjacency(isIncoming: false).pointee ?? Adjacency())
+            (adjacencies + range * 2 + 1).initialize(to: segment?.adjacency(isIncoming: true).pointee ?? Adjacency())
+            (labelSets + range).initialize(
+                to: UnsafeBufferPointer(start: segment?.labelSetOfNode, count: segment?.slotCount ?? 0))
             (verified + range).initialize(to: Atomic(segment?.file.isVerified ?? true))
         }
-        var codeCounts = IDMap<Int>()
+        var (codeCounts, irregularKeys) = (IDMap<Int>(), IDMap<Void>())
         for range in allColumns.indices {
             var end = columnStarts[range]
             for var column in allColumns[range] {
+                let key = Self.codeKey(column.key, ofNodes: range < nodeSegments.count)
+                let lastKey = end > columnStarts[range] ? columns[end - 1].key : nil
+                if column.kind == .encoded || column.key == lastKey { irregularKeys.set(key, ()) }
                 if column.kind == .repeatedString {
-                    let key = Self.codeKey(column.key, ofNodes: range < nodeSegments.count)
                     column.firstCode = codeCounts[key, default: 0] + 1
                     codeCounts[key, default: 0] += column.repeated.count - 1
                 }
@@ -90,13 +97,18 @@ final class Base: @unchecked Sendable {
             }
             (columnStarts + range + 1).initialize(to: end)
         }
-        self.codeCounts = codeCounts
+        (self.codeCounts, self.irregularKeys) = (codeCounts, irregularKeys)
     }
 
     private static func codeKey(_ key: TokenID, ofNodes: Bool) -> UInt64 { UInt64(key) << 1 | (ofNodes ? 1 : 0) }
 
     /// The number of repeated strings of a key, summed over all segments.
     func codeCount(_ key: TokenID, ofNodes: Bool) -> Int { codeCounts[Self.codeKey(key, ofNodes: ofNodes)] ?? 0 }
+
+    /// Whether each range has all values of a key in one typed column.
+    func isRegular(_ key: TokenID, ofNodes: Bool) -> Bool {
+        !irregularKeys.contains(Self.codeKey(key, ofNodes: ofNodes))
+    }
 
     deinit {
         adjacencies.deallocate()
@@ -106,125 +118,13 @@ final class Base: @unchecked Sendable {
         verified.deallocate()
     }
 
-    /// Maps every segment of a manifest. Segments that `previous` has mapped are shared with it.
-    static func open(
-        _ manifest: Manifest, directory: String, _ fileSystem: any FileSystem, damage: StoreDamage,
-        reusing previous: Base? = nil
-    ) throws(GraphError) -> Base {
-        var known: [String: NodeSegment] = [:]
-        var knownRelationships: [String: RelationshipSegment] = [:]
-        if let previous {
-            for segment in previous.nodeSegments { if let segment { known[segment.file.name] = segment } }
-            for segment in previous.relationshipSegments {
-                if let segment { knownRelationships[segment.file.name] = segment }
-            }
-        }
-        var nodes: [NodeSegment?] = []
-        for reference in manifest.nodeSegments {
-            try checkRange(
-                reference, after: nodes.count, manifest.nextNodeID >> UInt64(manifest.nodeRangeBits), directory)
-            while nodes.count < Int(reference.range) { nodes.append(nil) }
-            let segment =
-                if let segment = known[reference.name] { segment } else {
-                    try NodeSegment(SegmentFile(directory: directory, name: reference.name, fileSystem))
-                }
-            try check(segment.file, reference, bits: manifest.nodeRangeBits)
-            nodes.append(segment)
-        }
-        var relationships: [RelationshipSegment?] = []
-        for reference in manifest.relationshipSegments {
-            try checkRange(
-                reference, after: relationships.count,
-                manifest.nextRelationshipID >> UInt64(manifest.relationshipRangeBits), directory)
-            while relationships.count < Int(reference.range) { relationships.append(nil) }
-            let segment =
-                if let segment = knownRelationships[reference.name] { segment } else {
-                    try RelationshipSegment(SegmentFile(directory: directory, name: reference.name, fileSystem))
-                }
-            try check(segment.file, reference, bits: manifest.relationshipRangeBits)
-            relationships.append(segment)
-        }
-        return Base(
-            manifest: manifest, nodeSegments: nodes, relationshipSegments: relationships,
-            indexRuns: try openIndexRuns(manifest, directory: directory, fileSystem, damage: damage, reusing: previous),
-            damage: damage)
-    }
-
-    private static func checkRange(
-        _ reference: Manifest.SegmentReference, after count: Int, _ last: UInt64, _ directory: String
-    ) throws(GraphError) {
-        guard reference.range >= UInt64(count), reference.range <= last, reference.range < 1 << 24 else {
-            throw GraphError(.corrupt, "\(directory)/\(Manifest.fileName): segment \(reference.name) is out of order")
-        }
-    }
-
-    private static func check(
-        _ file: SegmentFile, _ reference: Manifest.SegmentReference, bits: UInt8
-    ) throws(GraphError) {
-        guard UInt64(file.byteCount) == reference.byteCount, file.slotCount <= 1 << Int(bits),
-            file.firstID == reference.range << UInt64(bits)
-        else {
-            throw GraphError(.corrupt, "\(file.path): is not the segment that the manifest means")
-        }
-    }
-
-    var files: [SegmentFile] {
-        nodeSegments.compactMap { $0?.file } + relationshipSegments.compactMap { $0?.file } + indexFiles
-    }
-
-    /// The segments of nodes or of relationships: all, or the one of a range if there is one.
-    func files(of entity: SchemaRule.EntityKind, range: UInt64? = nil) -> [SegmentFile] {
-        let (first, count) = range.map { (Int($0), 1) } ?? (0, .max)
-        return switch entity {
-        case .node: nodeSegments.dropFirst(first).prefix(count).compactMap { $0?.file }
-        case .relationship: relationshipSegments.dropFirst(first).prefix(count).compactMap { $0?.file }
-        }
-    }
-
     // MARK: Verifying
-
-    /// Compares every segment with its checksums, whether it was verified before or not, and calls `onProblem` for each
-    /// fault.
-    func verifyAll(_ onProblem: (GraphError) -> Void) {
-        for segment in nodeSegments {
-            guard let segment else { continue }
-            do throws(GraphError) { try segment.verify(nodeLimit: manifest.nextNodeID) } catch { onProblem(error) }
-        }
-        for segment in relationshipSegments {
-            guard let segment else { continue }
-            do throws(GraphError) { try segment.verify() } catch { onProblem(error) }
-        }
-        for run in indexRuns.values.sorted(by: { $0.rule < $1.rule }) { run.verifyAll(onProblem) }
-    }
-
-    /// Compares the segments that are not verified yet with their checksums. Throws the first fault.
-    ///
-    /// - Parameter known: names of segments to leave out.
-    func verifyNew(except known: Set<String> = []) throws(GraphError) {
-        func isNew(_ file: SegmentFile) -> Bool { !file.isVerified && !known.contains(file.name) }
-        for segment in nodeSegments {
-            if let segment, isNew(segment.file) { try segment.verify(nodeLimit: manifest.nextNodeID) }
-        }
-        for segment in relationshipSegments {
-            if let segment, isNew(segment.file) { try segment.verify() }
-        }
-        for run in indexRuns.values.sorted(by: { $0.rule < $1.rule }) { try run.verify(where: isNew) }
-    }
-
-    /// Verifies a single segment file before a base is opened.
-    static func verify(_ file: SegmentFile, of manifest: Manifest) throws(GraphError) {
-        switch file.kind {
-        case .nodes: try NodeSegment(file).verify(nodeLimit: manifest.nextNodeID)
-        case .relationships: try RelationshipSegment(file).verify()
-        case .index: try IndexChunk(file).verify(file)
-        }
-    }
 
     @inline(never)
     private func verify(nodes range: Int) -> Bool {
         guard let segment = nodeSegments[range] else { return false }
         do throws(GraphError) {
-            if !segment.file.isVerified { try segment.verify(nodeLimit: manifest.nextNodeID) }
+            if !segment.file.isVerified { try segment.verify(.eagerSections, nodeLimit: manifest.nextNodeID) }
             verified[range].store(true, ordering: .releasing)
             return true
         } catch {
@@ -236,7 +136,7 @@ final class Base: @unchecked Sendable {
     @inline(never)
     private func verify(_ segment: RelationshipSegment) -> Bool {
         do throws(GraphError) {
-            try segment.verify()
+            try segment.verify(.eagerSections, nodeLimit: manifest.nextNodeID)
             return true
         } catch {
             damage.record(error)
@@ -257,36 +157,27 @@ final class Base: @unchecked Sendable {
 
     /// Whether the base has this node.
     @inline(__always)
-    func hasNode(_ id: UInt64) -> Bool {
-        let range = id >> nodeShift
-        guard range < rangeCount, let labelSets = labelSets[Int(range)] else { return false }
-        let slot = Int(id & nodeMask)
-        guard slot < adjacencies[Int(range) * 2].slotCount else { return false }
-        guard verified[Int(range)].load(ordering: .acquiring) || verify(nodes: Int(range)) else { return false }
-        return labelSets[slot] != 0
-    }
+    func hasNode(_ id: UInt64) -> Bool { labelSet(ofNode: id) != nil }
 
     /// The range of a node and the number of its label set there; nil when the base does not have the node.
     @inline(__always)
     func labelSet(ofNode id: UInt64) -> (range: Int, labelSet: UInt16)? {
-        guard let (range, slot) = place(ofNode: id), let labelSets = labelSets[range], labelSets[slot] != 0 else {
-            return nil
-        }
-        return (range, labelSets[slot])
+        guard let (range, slot) = place(ofNode: id), labelSets[range][slot] != 0 else { return nil }
+        return (range, labelSets[range][slot])
     }
 
     @inline(__always)
     func prefetchLabelSet(ofNode id: UInt64) {
         let range = id &>> nodeShift
-        if range < rangeCount, let sets = labelSets[Int(truncatingIfNeeded: range)] {
+        if range < rangeCount, let sets = labelSets[Int(truncatingIfNeeded: range)].baseAddress {
             martlet_prefetch(sets + Int(truncatingIfNeeded: id & nodeMask))
         }
     }
 
     /// The same numbers for all nodes of the range that has this node, and the id of the first of them. 0 stands for no node.
     func labelSets(aroundNode id: UInt64) -> (range: Int, firstID: UInt64, sets: UnsafeBufferPointer<UInt16>)? {
-        guard let (range, slot) = place(ofNode: id), let sets = labelSets[range] else { return nil }
-        return (range, id - UInt64(slot), UnsafeBufferPointer(start: sets, count: adjacencies[range * 2].slotCount))
+        guard let (range, slot) = place(ofNode: id) else { return nil }
+        return (range, id - UInt64(slot), labelSets[range])
     }
 
     func labelSet(_ labelSet: UInt16, range: Int, contains label: TokenID) -> Bool {
@@ -309,18 +200,24 @@ final class Base: @unchecked Sendable {
     /// - Parameter range: those of relationships follow those of nodes.
     @inline(__always)
     private func value(_ key: TokenID, range: Int, slot: Int) -> Value? {
-        for number in columnStarts[range]..<columnStarts[range + 1] where columns[number].key == key {
-            let column = columns + number
-            if let index = column.pointee.index(of: slot) { return column.pointee.value(at: index) }
+        guard let (column, index) = columns(key, range: range).cell(slot), column.pointee.kind != .tombstone else {
+            return nil
         }
-        return nil
+        return column.pointee.value(at: index)
+    }
+
+    @inline(__always)
+    private func columns(_ key: TokenID, range: Int) -> UnsafeBufferPointer<ColumnSet.Column> {
+        UnsafeBufferPointer(
+            start: columns + columnStarts[range], count: columnStarts[range &+ 1] &- columnStarts[range]
+        ).having(key)
     }
 
     /// The column that has a property for most nodes of a range. Valid while this object exists.
     @inline(__always)
     func denseColumn(_ key: TokenID, range: Int) -> UnsafePointer<ColumnSet.Column>? {
-        (columnStarts[range]..<columnStarts[range + 1]).first { columns[$0].key == key && columns[$0].isDense }
-            .map { UnsafePointer(columns + $0) }
+        let found = columns(key, range: range)
+        return found.last?.isDense == true ? found.baseAddress?.advanced(by: found.count - 1) : nil
     }
 
     /// Where the properties of a node are stored: its range, and its slot there.
@@ -329,27 +226,25 @@ final class Base: @unchecked Sendable {
         let range = id >> nodeShift
         guard range < rangeCount else { return nil }
         let slot = Int(id & nodeMask)
-        guard slot < adjacencies[Int(range) * 2].slotCount else { return nil }
+        guard slot < labelSets[Int(range)].count else { return nil }
         guard verified[Int(range)].load(ordering: .acquiring) || verify(nodes: Int(range)) else { return nil }
         return (Int(range), slot)
     }
 
-    /// The property columns of a range of nodes or of relationships. Valid while this object exists.
-    func columns(range: UInt64, ofNodes: Bool) -> UnsafeBufferPointer<ColumnSet.Column> {
+    /// The columns of a key in a range of nodes or of relationships. Valid while this object exists.
+    func columns(_ key: TokenID, range: UInt64, ofNodes: Bool) -> UnsafeBufferPointer<ColumnSet.Column> {
         guard ofNodes ? place(ofNode: range << nodeShift) != nil : relationship(range << relationshipShift) != nil
         else {
             return UnsafeBufferPointer(start: nil, count: 0)
         }
-        let index = Int(ofNodes ? range : rangeCount + range)
-        return UnsafeBufferPointer(
-            start: columns + columnStarts[index], count: columnStarts[index + 1] - columnStarts[index])
+        return columns(key, range: Int(ofNodes ? range : rangeCount + range))
     }
 
     /// Starts loading the memory that ``hasNode(_:)`` will read, without waiting for it.
     @inline(__always)
     func prefetchNode(_ id: UInt64) {
         let range = id >> nodeShift
-        guard range < rangeCount, let labelSets = labelSets[Int(range)] else { return }
+        guard range < rangeCount, let labelSets = labelSets[Int(range)].baseAddress else { return }
         martlet_prefetch(labelSets + Int(id & nodeMask))
     }
 
@@ -370,8 +265,7 @@ final class Base: @unchecked Sendable {
         let range = id >> nodeShift
         if range >= rangeCount { return }
         let adjacency = adjacencies + (Int(range) * 2 + (isIncoming ? 1 : 0))
-        let slot = Int(id & nodeMask)
-        if slot < adjacency.pointee.slotCount { adjacency.pointee.prefetch(slot) }
+        if let (found, slot) = UnsafePointer(adjacency).locate(Int(id & nodeMask)) { found.pointee.prefetch(slot) }
     }
 
     /// The place of a relationship in the run of one of its two nodes; nil when the base does not have it.
@@ -396,16 +290,19 @@ final class Base: @unchecked Sendable {
         id >> relationshipShift < UInt64(relationshipSegments.count) ? min(end, (id | relationshipMask) + 1) : end
     }
 
-    /// The adjacency of a node's range in one direction, and the node's slot in it. Valid while this object exists.
+    /// Whether a delta has some runs of a node's range.
+    func hasDeltaRuns(around id: UInt64, isIncoming: Bool) -> Bool {
+        id >> nodeShift < rangeCount && adjacencies[Int(id >> nodeShift) * 2 + (isIncoming ? 1 : 0)].delta != nil
+    }
+
+    /// The adjacency that has a node's run in one direction, and the node's slot in it. Valid while this object exists.
     @inline(__always)
     func adjacency(_ id: UInt64, isIncoming: Bool) -> (UnsafePointer<Adjacency>, slot: Int)? {
         let range = id >> nodeShift
         guard range < rangeCount else { return nil }
         let index = Int(range) * 2 + (isIncoming ? 1 : 0)
         let adjacency = UnsafePointer<Adjacency>(adjacencies + index)
-        let slot = Int(id & nodeMask)
-        guard slot < adjacency.pointee.slotCount else { return nil }
         guard verified[Int(range)].load(ordering: .acquiring) || verify(nodes: Int(range)) else { return nil }
-        return (adjacency, slot)
+        return adjacency.locate(Int(id & nodeMask))
     }
 }

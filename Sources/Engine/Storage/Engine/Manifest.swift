@@ -11,13 +11,14 @@ internal import Security
 struct Manifest: Sendable {
     static let fileName = "manifest"
     static let magic: [UInt8] = Array("MMAN".utf8)
-    static let formatVersion: UInt16 = 6
+    static let formatVersion: UInt16 = 7
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
-    /// requests, version 4 no users, version 5 no capture of changes.
+    /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
+        if hasFormat3 { return 7 }
         if schema.capture != ChangeCapture() { return 6 }
         return schema.accounts.isEmpty ? (requests.isEmpty ? 3 : 4) : 5
     }
@@ -32,6 +33,8 @@ struct Manifest: Sendable {
         let range: UInt64
         let name: String
         let byteCount: UInt64
+        /// Known only to whoever wrote the file.
+        var isFormat3 = false
     }
 
     var storeID: StoreID
@@ -49,6 +52,7 @@ struct Manifest: Sendable {
     var generation: UInt64
     var counts: Counts
     var tokens: TokenTable
+    /// Ascending by range. The deltas of a range follow its full file, the oldest first.
     var nodeSegments: [SegmentReference]
     var relationshipSegments: [SegmentReference]
     var schema: Schema
@@ -57,6 +61,14 @@ struct Manifest: Sendable {
     var indexRuns: [IndexRunReference]
     /// The latest requests that were committed, in the order of the log.
     var requests: [RequestLedger.Entry] = []
+
+    /// Whether it may name segments of format 3. That never ends.
+    private(set) var hasFormat3 = false
+
+    /// Call it after adding segments.
+    mutating func noteFormats() {
+        hasFormat3 = hasFormat3 || (nodeSegments + relationshipSegments).contains(where: \.isFormat3)
+    }
 
     struct IndexRunReference: Sendable, Equatable {
         let rule: SchemaRuleID
@@ -130,6 +142,7 @@ struct Manifest: Sendable {
             guard try tail.read(UInt32.self) == CRC32C.checksum(Array(bytes[..<(bytes.count - 4)])) else {
                 throw MalformedBytes(offset: bytes.count - 4, detail: "the checksum does not match")
             }
+            hasFormat3 = version >= 7
             storeID = StoreID(try reader.read())
             nodeRangeBits = try reader.read()
             relationshipRangeBits = try reader.read()
@@ -237,6 +250,14 @@ struct Manifest: Sendable {
     }
 
     static func isSegmentName(_ name: String) -> Bool { name.hasSuffix(".seg") && !name.contains("/") }
+}
+
+extension Manifest.SegmentReference {
+    init(range: UInt64, name: String, content: [UInt8]) {
+        self.init(
+            range: range, name: name, byteCount: UInt64(content.count), isFormat3: content[SegmentFile.magic.count] == 3
+        )
+    }
 }
 
 extension Store {

@@ -92,8 +92,8 @@ struct Application {
     private(set) var tags: [(CommitTag, TransactionID)] = []
     private(set) var asksForComparison = false
     var gathered = GatheredAdditions()
-    /// The indexes that a command concerns, by their places in the schema, each with the entity's key before it.
-    private var oldKeys: [(index: Int, bytes: Range<Int>)] = []
+    /// The indexes that a command concerns, each with the entity's key before it.
+    private var oldKeys: [(index: IndexView, bytes: Range<Int>)] = []
     private var keyBytes: [UInt8] = []
 
     init(_ state: AppliedState, _ overlay: Overlay) {
@@ -149,26 +149,29 @@ struct Application {
         else {
             return try apply(command, transaction)
         }
-        let indexes = view.schema.indexes
         oldKeys.removeAll(keepingCapacity: true)
         keyBytes.removeAll(keepingCapacity: true)
-        for (place, index) in indexes.enumerated() where change.concerns(index.entity, index.token, index.keys) {
-            let start = keyBytes.count
-            if !change.isCreation { view.appendKey(of: change.id, in: index, at: transaction, to: &keyBytes) }
-            oldKeys.append((place, start..<keyBytes.count))
+        view.forEachToken(of: command, change, at: transaction) { token in
+            for index in view.schema.indexes(change.entity, token)
+            where change.concerns(index.entity, index.token, index.keys) {
+                let start = keyBytes.count
+                if !change.isCreation { view.appendKey(of: change.id, in: index, at: transaction, to: &keyBytes) }
+                oldKeys.append((index, start..<keyBytes.count))
+            }
         }
         try apply(command, transaction)
-        for (place, old) in oldKeys {
-            let (index, start) = (indexes[place], keyBytes.count)
-            if case .createNode(_, let labels, let properties) = command {
-                guard labels.contains(index.token) else { continue }
+        for (index, old) in oldKeys {
+            let (layer, start) = (index.layers[0], keyBytes.count)
+            let byteCount = layer.byteCount
+            defer { overlay.indexByteCount += layer.byteCount - byteCount }
+            if case .createNode(_, _, let properties) = command {
                 let settled = properties.settled()
                 index.appendKey(to: &keyBytes, property: settled.value)
             } else {
                 view.appendKey(of: change.id, in: index, at: transaction, to: &keyBytes)
             }
             keyBytes.withUnsafeBytes { bytes in
-                index.layers[0].move(
+                layer.move(
                     change.id, from: UnsafeRawBufferPointer(rebasing: bytes[old]),
                     to: UnsafeRawBufferPointer(rebasing: bytes[start...]), transaction: transaction)
             }

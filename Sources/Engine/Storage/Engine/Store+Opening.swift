@@ -37,6 +37,8 @@ extension Store {
         logOptions.preallocationByteCount = options.logPreallocationByteCount
         logOptions.syncs = options.syncsLog
         logOptions.retention = options.logRetention
+        let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount)
+        if options.usesLogThread { logOptions.beforeWrite = backPressure.stall }
         let (log, recovery) = try TransactionLog.open(
             directory: directory, fileSystem: fileSystem, storeID: manifest.storeID, checkpoint: manifest.position,
             options: logOptions, tailMayBeCut: options.isClustered,
@@ -51,7 +53,7 @@ extension Store {
                 counts: manifest.counts, tokens: manifest.tokens, nextNodeID: manifest.nextNodeID,
                 nextRelationshipID: manifest.nextRelationshipID,
                 wallClockMilliseconds: manifest.wallClockMilliseconds),
-            unapplied: recovery.records, recoveryNote: recovery.note, hooks: hooks)
+            unapplied: recovery.records, recoveryNote: recovery.note, hooks: hooks, backPressure: backPressure)
         if options.appliesWholeLog {
             try store.apply(upTo: store.last.transactionID)
         } else if let record = recovery.records.last {

@@ -56,6 +56,11 @@ public final class Store: Sendable {
         public var populationByteCount = 64 << 20
         /// A checkpoint is due when the overlay takes more than this many bytes.
         public var checkpointByteCount = 64 << 20
+        /// The longest time between a change and its checkpoint; 0 makes checkpoints only by size.
+        package var checkpointInterval: Milliseconds = 900_000
+        /// The pause between two passes of the scrubber; 0 is never.
+        package var scrubInterval: Milliseconds = 86_400_000
+        package var compaction = CompactionPolicy()
         /// The longest delay of a single commit, in ms. Commits are delayed when the overlay is larger than twice
         /// ``checkpointByteCount``, at first a little. At four times that size the delay reaches this maximum.
         public var commitDelayMaximum: Milliseconds = 50
@@ -100,7 +105,8 @@ public final class Store: Sendable {
     let current: BriefMutex<AppliedState>
     /// Held while entries are applied, and while a checkpoint changes the overlays or the base.
     let applying = Mutex<Void>(())
-    private let overlaySize = Atomic<Int>(0)
+    let backPressure: BackPressure
+    let clusterReadsFormat3 = Atomic(false)
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
     /// wait while other entries are applied.
     let unapplied: BriefMutex<ReleasingQueue<LogRecord>>
@@ -152,8 +158,9 @@ public final class Store: Sendable {
 
     init(
         directory: String, fileSystem: any FileSystem, options: Options, log: TransactionLog, lock: any FileLock,
-        state: AppliedState, unapplied: [LogRecord], recoveryNote: String?, hooks: Hooks
+        state: AppliedState, unapplied: [LogRecord], recoveryNote: String?, hooks: Hooks, backPressure: BackPressure
     ) {
+        self.backPressure = backPressure
         self.directory = directory
         self.fileSystem = fileSystem
         self.options = options
@@ -220,7 +227,9 @@ public final class Store: Sendable {
         Dictionary(requests.entries.map { ($0.id, $0.transaction) }, uniquingKeysWith: max)
     }
     /// Memory of the overlays, in bytes: changes that no checkpoint has merged yet.
-    public var overlayByteCount: Int { overlaySize.load(ordering: .relaxed) }
+    public var overlayByteCount: Int { backPressure.byteCount }
+    /// Whether writers have to wait for a checkpoint.
+    package var isSaturated: Bool { backPressure.isSaturated }
 
     /// How long the next commit should wait, in ns, so that checkpoints keep up with the writers. It is 0 until the
     /// overlay has twice the size at which a checkpoint is due. Beyond that it grows with the square of the excess, up
@@ -237,8 +246,7 @@ public final class Store: Sendable {
     /// the overlays.
     func measureOverlay() {
         let view = state.view
-        overlaySize.store(
-            view.layers.reduce(view.schema.overlayByteCount) { $0 + $1.byteCount }, ordering: .relaxed)
+        backPressure.byteCount = view.layers.reduce(view.schema.manualOverlayByteCount) { $0 + $1.byteCount }
     }
     /// How often the log has been synced.
     public var logSyncCount: UInt64 { log.syncCount }

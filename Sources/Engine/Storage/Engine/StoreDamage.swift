@@ -21,9 +21,9 @@ final class StoreDamage: Sendable {
     var error: GraphError? { isDamaged.load(ordering: .acquiring) ? first.withLock { $0 } : nil }
 
     /// Compares files with their checksums again, and records a fault. Throws also when one was known before.
-    func verify(_ files: [SegmentFile]) throws(GraphError) {
+    func verify(_ files: [SegmentFile], _ extent: SegmentFile.Extent = .whole) throws(GraphError) {
         try requireNone()
-        do throws(GraphError) { for file in files { try file.verifyBytes() } } catch {
+        do throws(GraphError) { for file in files { try file.verifyBytes(extent) } } catch {
             record(error)
             throw error
         }
@@ -31,9 +31,11 @@ final class StoreDamage: Sendable {
 
     /// Runs `copy`, which reads these files into new ones with new checksums. They are verified before, so that it follows
     /// no damaged offset, and afterwards, because a page may have been read from the disk in between.
-    func verifying<R>(_ files: [SegmentFile], copy: () throws(FileError) -> R) throws(FileError) -> R {
+    func verifying<R>(_ files: [SegmentFile], _ extent: SegmentFile.Extent = .whole, copy: () throws(FileError) -> R)
+        throws(FileError) -> R
+    {
         func check() throws(FileError) {
-            do throws(GraphError) { try verify(files) } catch {
+            do throws(GraphError) { try verify(files, extent) } catch {
                 throw FileError(.other, operation: "copy", path: files.first?.path ?? "", detail: error.message)
             }
         }

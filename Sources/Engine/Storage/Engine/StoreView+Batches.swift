@@ -96,6 +96,11 @@ extension Base {
                 (target[row], row) = (0, row + 1)
                 continue
             }
+            if hasDeltaRuns(around: nodes[row], isIncoming: isIncoming) {
+                let run = type.map { pointer.pointee.run(slot, type: $0) } ?? pointer.pointee.run(slot)
+                (target[row], row) = (Int64(run.count), row + 1)
+                continue
+            }
             let (first, slotCount) = (nodes[row] - UInt64(slot), UInt64(pointer.pointee.slotCount))
             // The next nodes are often in the same segment.
             if let type, type != pointer.pointee.onlyType {

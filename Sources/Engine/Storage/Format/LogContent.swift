@@ -6,6 +6,8 @@ package enum LogContent: Comparable, Sendable {
     case graph
     case users
     case capturedChanges
+    /// No entry needs it, but a copy of the store does.
+    case segmentFormat3
 }
 
 extension Command {
@@ -20,5 +22,8 @@ extension Command {
 
 extension Store {
     /// What a program must know to be a member with this store.
-    package var content: LogContent { state.capture.isOn ? .capturedChanges : accounts.isEmpty ? .graph : .users }
+    package var content: LogContent {
+        if state.view.base.manifest.hasFormat3 { return .segmentFormat3 }
+        return state.capture.isOn ? .capturedChanges : accounts.isEmpty ? .graph : .users
+    }
 }

@@ -70,6 +70,7 @@ extension BulkImporter {
         if let failure { throw GraphError(failure) }
         manifest.nodeSegments = references.sorted { $0.range < $1.range }
         manifest.relationshipSegments.sort { $0.range < $1.range }
+        manifest.noteFormats()
     }
 
     private static func work(_ plan: Plan, _ state: Monitor<State>) {
@@ -131,7 +132,7 @@ extension BulkImporter {
             let range = UInt64((firstNode + first) >> plan.rangeBits)
             let name = Manifest.segmentName(.nodes, range: range, generation: 1)
             try Store.writeNewFile(plan.directory + "/" + name, bytes, plan.fileSystem)
-            done(count, .init(range: range, name: name, byteCount: UInt64(bytes.count)))
+            done(count, .init(range: range, name: name, content: bytes))
         }
     }
 }

@@ -115,7 +115,7 @@ final class RelationshipSegmentWriter: Sendable {
                 do throws(FileError) {
                     try Store.writeNewFile(directory + "/" + name, bytes, fileSystem)
                     state.withLock {
-                        $0.references.append(.init(range: range, name: name, byteCount: UInt64(bytes.count)))
+                        $0.references.append(.init(range: range, name: name, content: bytes))
                     }
                 } catch {
                     state.withLock { $0.failure = error }

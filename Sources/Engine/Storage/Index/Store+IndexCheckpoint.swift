@@ -16,18 +16,19 @@ extension Store {
         _ frozen: AppliedState, installing populated: PopulatedIndex?, generation: UInt64
     ) throws(FileError) -> [Manifest.IndexRunReference] {
         let manifest = frozen.view.base.manifest
+        let oldChunks = Dictionary(uniqueKeysWithValues: manifest.indexRuns.map { ($0.rule, $0.chunks) })
         var result: [Manifest.IndexRunReference] = []
         for index in frozen.view.schema.indexes {
             let id = index.rule.id
             let isNew = populated?.rule == id && index.run == nil
             guard let run = isNew ? populated?.run : index.run else { continue }
-            let old = isNew ? populated?.chunks : manifest.indexRuns.first { $0.rule == id }?.chunks
+            let old = isNew ? populated?.chunks : oldChunks[id]
             var writer = IndexChunkWriter(self, id, frozen.position.transactionID, name: "\(generation)")
             let chunks = try merge(run, old ?? [], index, frozen.position.transactionID, &writer)
             result.append(.init(rule: id, chunks: chunks))
         }
         for index in frozen.view.schema.manualIndexes {
-            let old = manifest.indexRuns.first { $0.rule == index.id }?.chunks
+            let old = oldChunks[index.id]
             var writer = IndexChunkWriter(self, index.id, frozen.position.transactionID, name: "\(generation)")
             let chunks = try merge(index.run, old ?? [], index, frozen.position.transactionID, &writer)
             result.append(.init(rule: index.id, chunks: chunks))

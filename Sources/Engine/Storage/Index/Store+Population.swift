@@ -26,7 +26,10 @@ final class Populations: Sendable {
 
 extension Store {
     /// Whether an index on this member waits to be populated.
-    public var isPopulationDue: Bool { state.view.schema.indexes.contains { !$0.isComplete } }
+    public var isPopulationDue: Bool {
+        let schema = state.view.schema
+        return schema.hasPendingRules && schema.indexes.contains { !$0.isComplete }
+    }
 
     /// Populates all new indexes, one after the other, on the calling thread. Call it on a background thread.
     ///
@@ -75,7 +78,7 @@ extension Store {
         var sorter = EntrySorter(
             fileSystem, path: "\(directory)/index.\(rule.id.rawValue)",
             byteCountMaximum: max(options.populationByteCount, 1024))
-        let isComplete = try damage.verifying(read.base.files(of: rule.entity)) { () throws(FileError) in
+        let isComplete = try damage.verifying(read.base.files(for: rule)) { () throws(FileError) in
             try collect(rule, read, &sorter, isCancelled)
         }
         guard isComplete else {
@@ -105,20 +108,21 @@ extension Store {
     ) throws(FileError) -> Bool {
         let total =
             rule.entity == .node ? read.nodeCount(label: rule.token) : read.relationshipCount(type: rule.token)
+        let index = IndexView(rule: rule, run: nil, layers: [])
         var done = 0
         var cursor: UInt64 = 0
         var ids: ContiguousArray<UInt64> = []
         var key: [UInt8] = []
-        var more = true
+        var more = total > 0
         while more {
             if isCancelled() || populations.isStopped { return false }
             populations.set(rule.id, 0.8 * Double(done) / Double(max(total, 1)))
             ids.removeAll(keepingCapacity: true)
             more = read.scan(rule, &cursor, limit: 4096, into: &ids)
             for id in ids {
-                guard let content = read.content(rule.entity, id) else { continue }
                 key.removeAll(keepingCapacity: true)
-                if content.appendKey(of: rule, to: &key) { try sorter.add(key, id) }
+                read.appendKey(of: id, in: index, to: &key)
+                if !key.isEmpty { try sorter.add(key, id) }
             }
             done += ids.count
         }

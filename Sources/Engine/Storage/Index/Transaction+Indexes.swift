@@ -36,8 +36,7 @@ extension Transaction {
     public func indexedKeys(relationshipType: TokenID) -> [[TokenID]] { indexedKeys(.relationship, relationshipType) }
 
     private func indexedKeys(_ entity: SchemaRule.EntityKind, _ token: TokenID) -> [[TokenID]] {
-        view.schema.indexes.filter { $0.isComplete && $0.rule.entity == entity && $0.rule.token == token }.map(
-            \.rule.keys)
+        view.schema.indexes(entity, token).filter(\.isComplete).map(\.keys)
     }
 
     /// The index over exactly these properties of nodes with this label; nil when there is none that can be read.
@@ -49,11 +48,7 @@ extension Transaction {
     }
 
     private func index(_ entity: SchemaRule.EntityKind, _ token: TokenID, _ keys: [TokenID]) -> SchemaRuleID? {
-        for index in view.schema.indexes
-        where index.isComplete && index.rule.entity == entity && index.rule.token == token && index.rule.keys == keys {
-            return index.rule.id
-        }
-        return nil
+        view.schema.indexes(entity, token).first { $0.isComplete && $0.keys == keys }?.id
     }
 
     /// The index with this id. Throws `.schemaRuleNotFound` when it does not exist, and `.unavailable` while it is

@@ -1,6 +1,6 @@
+internal import Synchronization
 internal import FileSystem
 public import GraphModel
-internal import Synchronization
 
 /// Holds the locks of one transaction. When the transaction runs again after a conflict, it keeps them.
 ///
@@ -22,6 +22,10 @@ public final class LockSession: Sendable {
             if case .standingIn(let run) = self { run(body) } else { body() }
         }
     }
+
+    /// The estimated memory of its transaction's changes, for other threads.
+    package var changesByteCount: Int { transactionByteCount.load(ordering: .relaxed) }
+    let transactionByteCount = Atomic(0)
 
     private enum Suspension {
         case none

@@ -115,6 +115,10 @@ extension TransactionLog {
         var files: [LogFile] = []
         for (index, name) in names.enumerated() {
             let path = directory + "/" + name
+            guard fileSystem.exists(path) else {
+                throw GraphError(
+                    .storageIO, "\(path) is a link to a file that is missing: mount the disk of the transaction log")
+            }
             if index >= reached { try fileSystem.open(path, .readWrite).settle() }
             switch try LogFile.open(path, fileSystem) {
             case .neverWritten:

@@ -22,6 +22,8 @@ package final class TransactionLog: Sendable {
         package var retention = LogRetention.bytes(512 << 20)
         /// Whether entries are synced before they are reported as durable.
         package var syncs = true
+        /// Called before each write, which it may delay.
+        var beforeWrite: (@Sendable () -> Void)?
         package init() {}
     }
 
@@ -176,6 +178,7 @@ package final class TransactionLog: Sendable {
 
     private func write(_ batch: [LogRecord]) {
         guard let end = batch.last?.position else { return }
+        options.beforeWrite?()
         do throws(FileError) {
             var current = state.withLock { $0.files[$0.files.count - 1] }
             if current.endOffset >= options.rotationByteCount, let first = batch.first {

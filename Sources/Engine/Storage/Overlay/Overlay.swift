@@ -48,6 +48,8 @@ final class Overlay: @unchecked Sendable {
     private var arena = Arena()
     private var versions: [EntityVersion] = []
     private var valueByteCount = 0
+    /// By how much its transactions have grown the layers of indexes.
+    var indexByteCount = 0
     private var shared = SharedChange()
     private let deletedNodes = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
@@ -60,7 +62,7 @@ final class Overlay: @unchecked Sendable {
     /// Memory of the overlay in bytes, roughly.
     var byteCount: Int {
         arena.byteCount + nodes.byteCount + relationships.byteCount + nodeMarks.byteCount + relationshipMarks.byteCount
-            + versions.count * 96 + valueByteCount
+            + versions.count * 96 + valueByteCount + indexByteCount
     }
     var isEmpty: Bool { nodes.count == 0 && relationships.count == 0 }
 

@@ -69,6 +69,18 @@ struct IndexedChange {
 }
 
 extension StoreView {
+    /// Calls `body` with each label or type whose indexes a command may change. It must not be applied yet.
+    @inline(__always)
+    func forEachToken(of command: Command, _ change: IndexedChange, at transaction: UInt64, _ body: (TokenID) -> Void) {
+        switch command {
+        case .createNode(_, let labels, _): labels.forEach(body)
+        case .addLabel(_, let token), .removeLabel(_, let token), .createRelationship(_, let token, _, _, _):
+            body(token)
+        case _ where change.entity == .node: labels(ofNode: change.id, at: transaction).forEach(body)
+        default: if let record = relationship(change.id, at: transaction) { body(record.type) }
+        }
+    }
+
     /// Appends the key of an entity in an index; nothing when the index does not have the entity.
     func appendKey(of id: UInt64, in index: IndexView, at transaction: UInt64, to bytes: inout [UInt8]) {
         switch index.entity {

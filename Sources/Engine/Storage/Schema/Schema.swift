@@ -50,7 +50,7 @@ struct Schema: Sendable, Equatable {
     /// Whether any automatic index is on.
     var hasAutoIndexing: Bool { nodeAutoIndexing.isEnabled || relationshipAutoIndexing.isEnabled }
 
-    func rule(_ id: SchemaRuleID) -> SchemaRule? { rules.first { $0.id == id } }
+    func rule(_ id: SchemaRuleID) -> SchemaRule? { rules.place(of: id, by: \.id).map { rules[$0] } }
     func rule(named name: String) -> SchemaRule? { rules.first { codeUnitsEqual($0.name, name) } }
     /// The existing rule that prevents a new one, because it is about the same properties. Rules that have failed do
     /// not count.
@@ -152,5 +152,18 @@ struct Schema: Sendable, Equatable {
         }
         nodeAutoIndexing = try AutoIndexing(&reader)
         relationshipAutoIndexing = try AutoIndexing(&reader)
+    }
+}
+
+extension Array {
+    /// Binary search in elements that are sorted by id.
+    @inline(__always)
+    func place(of wanted: SchemaRuleID, by id: (Element) -> SchemaRuleID) -> Int? {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if id(self[middle]) < wanted { low = middle + 1 } else { high = middle }
+        }
+        return low < count && id(self[low]) == wanted ? low : nil
     }
 }

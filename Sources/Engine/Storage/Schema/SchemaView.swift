@@ -28,6 +28,8 @@ final class IndexView: Sendable {
     /// Whether the index is populated and can be read.
     var isComplete: Bool { run != nil }
 
+    var enforcesUniqueness: Bool { rule.kind == .uniqueness && rule.isEnforced }
+
     /// The number of entries, roughly.
     var entryCount: Int { max(0, layers.reduce(run?.entryCount ?? 0) { $0 + $1.netCount }) }
 
@@ -54,6 +56,19 @@ final class IndexView: Sendable {
 
     /// The same index with an empty layer on top, for changes after a checkpoint has frozen the others.
     func withFreshLayer() -> IndexView { IndexView(rule: rule, run: run, layers: [IndexLayer()] + layers) }
+
+    /// Whether a checkpoint has nothing to do for it.
+    var isUnchanged: Bool { isComplete && layers.count == 1 && isMerged }
+}
+
+/// A label or a relationship type.
+struct SchemaToken: Hashable {
+    let entity: SchemaRule.EntityKind
+    let token: TokenID
+
+    init(_ entity: SchemaRule.EntityKind, _ token: TokenID) { (self.entity, self.token) = (entity, token) }
+
+    var rawValue: UInt64 { UInt64(token) << 1 | (entity == .node ? 1 : 0) }
 }
 
 /// The schema together with its indexes, as a part of a ``StoreView``. Immutable; replaced as a whole.
@@ -69,12 +84,28 @@ final class SchemaView: Sendable {
     let readableIndexesVersion: UInt64
     /// A bit for each property key of an index. Keys that are 64 apart share theirs.
     let indexedKeys: UInt64
+    /// Whether an index waits to be populated, or a constraint for its next state.
+    let hasPendingRules: Bool
+    let hasUniqueness: Bool
+    /// By label or type, so that an operation pays only for the rules of its entities.
+    private let indexesByToken: IDMap<[IndexView]>
+    let existenceRules: [SchemaToken: [SchemaRule]]
 
     init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView]) {
         self.schema = schema
         self.indexes = indexes
         manualIndexes = manual
         hasAutoIndexing = schema.hasAutoIndexing
+        indexesByToken = indexes.reduce(into: IDMap()) {
+            $0[SchemaToken($1.entity, $1.token).rawValue, default: []].append($1)
+        }
+        existenceRules = Dictionary(grouping: schema.rules.filter { $0.kind == .existence && $0.isEnforced }) {
+            SchemaToken($0.entity, $0.token)
+        }
+        hasUniqueness = indexes.contains(where: \.enforcesUniqueness)
+        hasPendingRules =
+            indexes.contains { !$0.isComplete }
+            || schema.rules.contains { $0.kind != .index && $0.state != .online && $0.state != .failed }
         indexedKeys = indexes.lazy.flatMap(\.keys).reduce(0) { $0 | 1 &<< UInt64($1) }
         readableIndexesVersion = indexes.reduce(indexes.count == 0 ? 0 : 1) { version, index in
             index.isComplete ? (version &+ UInt64(index.id.rawValue)) &* 0x9E37_79B9_7F4A_7C15 : version
@@ -91,18 +122,21 @@ final class SchemaView: Sendable {
 
     /// The entries of a named index; nil when it does not exist.
     func manualEntries(_ id: SchemaRuleID) -> IndexView? {
-        for index in manualIndexes where index.id == id { return index }
-        return nil
+        manualIndexes.place(of: id, by: \.id).map { manualIndexes[$0] }
     }
 
     func index(_ id: SchemaRuleID) -> IndexView? {
-        for index in indexes where index.id == id { return index }
-        return nil
+        indexes.place(of: id, by: \.id).map { indexes[$0] }
     }
 
-    /// Memory of the changes that a checkpoint would merge, in bytes.
-    var overlayByteCount: Int {
-        (indexes.filter(\.isComplete) + manualIndexes).reduce(0) { sum, index in
+    /// The indexes of a label or type, sorted by id.
+    func indexes(_ entity: SchemaRule.EntityKind, _ token: TokenID) -> [IndexView] {
+        indexesByToken[SchemaToken(entity, token).rawValue] ?? []
+    }
+
+    /// Memory of the changes to named indexes, in bytes. Overlays count those to other indexes.
+    var manualOverlayByteCount: Int {
+        manualIndexes.reduce(0) { sum, index in
             index.layers.reduce(sum) { $0 + ($1.count == 0 ? 0 : $1.byteCount) }
         }
     }
@@ -113,6 +147,7 @@ final class SchemaView: Sendable {
             schema,
             schema.rules.filter(\.hasIndex).map { rule in
                 let known = index(rule.id)
+                if let known, known.rule.state == rule.state { return known }
                 return IndexView(rule: rule, run: known?.run, layers: known?.layers ?? [IndexLayer()])
             },
             manual: schema.manualIndexes.map { index in
@@ -126,7 +161,7 @@ final class SchemaView: Sendable {
         SchemaView(
             schema,
             indexes.map { index in
-                guard index.isComplete || index.rule.id == populated else { return index }
+                guard index.isComplete || index.id == populated, !index.isUnchanged else { return index }
                 return index.withFreshLayer()
             }, manual: manualIndexes.map { $0.withFreshLayer() })
     }
@@ -135,7 +170,8 @@ final class SchemaView: Sendable {
     /// being populated keeps all its layers.
     func merged(_ frozen: SchemaView, runs: [SchemaRuleID: IndexRun]) -> SchemaView {
         func merged(_ index: IndexView, _ below: IndexView?) -> IndexView {
-            guard let run = runs[index.id], let below else { return index }
+            // An unchanged index has kept its layer.
+            guard let run = runs[index.id], let below, index.layers[0] !== below.layers[0] else { return index }
             let merged = below.layers.map(ObjectIdentifier.init)
             return IndexView(
                 rule: index.rule, run: run, layers: index.layers.filter { !merged.contains(ObjectIdentifier($0)) })

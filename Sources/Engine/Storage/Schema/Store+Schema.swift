@@ -30,7 +30,7 @@ extension Store {
     public var isSchemaStepDue: Bool {
         if damage.error != nil { return false }
         let schema = state.view.schema
-        return schema.schema.rules.contains { nextState($0, schema) != nil }
+        return schema.hasPendingRules && schema.schema.rules.contains { nextState($0, schema) != nil }
     }
 
     private func nextState(_ rule: SchemaRule, _ schema: SchemaView) -> SchemaRule.State? {

@@ -4,7 +4,8 @@ extension Transaction {
     /// Throws `.constraintViolation` when an entity that this transaction has changed lacks a property that it must
     /// have.
     func checkExistence() throws(GraphError) {
-        let rules = view.schema.schema.rules.filter { $0.kind == .existence && $0.isEnforced }
+        guard !view.schema.existenceRules.isEmpty else { return }
+        let rules = changedTokens(since: 0).flatMap { view.schema.existenceRules[$0] ?? [] }.sorted { $0.id < $1.id }
         guard !rules.isEmpty, let writes else { return }
         // In the order of ids, so that the same transaction always gives the same message.
         for (entity, ids) in [
@@ -54,7 +55,7 @@ extension Transaction {
         guard changeCount > first else { return }
         var key: [UInt8] = []
         untracked {
-            for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
+            for index in uniqueIndexes(changedSince: first) {
                 forEachChange(since: first, index.entity, index.token, index.keys) { id in
                     key.removeAll(keepingCapacity: true)
                     appendKey(of: id, in: index, to: &key)
@@ -70,7 +71,7 @@ extension Transaction {
         if let checkedClaims, checkedClaims.changeCount == changeCount { return checkedClaims.claims }
         var claims: [WriteSet.Claim] = []
         var holders: ContiguousArray<UInt64> = []
-        for index in view.schema.indexes where index.rule.kind == .uniqueness && index.rule.isEnforced {
+        for index in uniqueIndexes(changedSince: 0) {
             guard mayAddEntries(to: index), let layer = ownLayer(of: index) else { continue }
             let before = claims.count
             var violation: GraphError?
@@ -98,6 +99,31 @@ extension Transaction {
         // A damaged file reads as empty, and could hide a duplicate.
         try requireIntact()
         return claims
+    }
+
+    /// The indexes of uniqueness constraints that may have got an entry since ``changeCount`` was `first`, sorted by id.
+    private func uniqueIndexes(changedSince first: Int) -> [IndexView] {
+        guard view.schema.hasUniqueness else { return [] }
+        return changedTokens(since: first).flatMap { view.schema.indexes($0.entity, $0.token) }.filter(
+            \.enforcesUniqueness
+        ).sorted { $0.id < $1.id }
+    }
+
+    /// The present labels and types of the entities that have changed since then.
+    private func changedTokens(since first: Int) -> Set<SchemaToken> {
+        var (tokens, lastLabels, lastType) = (Set<SchemaToken>(), [TokenID](), TokenID?.none)
+        for command in writes?.commands.dropFirst(first) ?? [] {
+            guard let change = IndexedChange(command), !change.isDeletion else { continue }
+            if change.entity == .node {
+                guard let labels = writes?.nodes.read(change.id, { $0.labels }), labels != lastLabels else { continue }
+                for label in labels { tokens.insert(SchemaToken(.node, label)) }
+                lastLabels = labels
+            } else if let type = writes?.relationships.read(change.id, { $0.record.type }), type != lastType {
+                tokens.insert(SchemaToken(.relationship, type))
+                lastType = type
+            }
+        }
+        return tokens
     }
 
     /// Deletions add none, so a transaction that only deletes need not read the keys of its entities.

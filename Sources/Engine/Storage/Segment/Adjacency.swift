@@ -9,10 +9,15 @@ internal import GraphModel
 /// a part of the run, called a group.
 ///
 /// When all relationships of the segment have one type, which is common, no groups are stored.
+///
+/// A delta has the whole run of each node that it changes, so a run stays contiguous.
+/// Its slots are the ranks of these nodes.
 struct Adjacency {
     // Safety: every pointer leads into a mapping that the segment keeps, and `isValid` has checked the data there.
     /// For each slot where its run begins, and at the end the number of all entries.
     private let entryStarts: UnsafePointer<UInt32>
+    /// For a delta: the nodes that it has, and where the others are.
+    var delta: (slots: SlotSet, below: UnsafePointer<Adjacency>)?
     private let neighbours: UnsafeRawPointer
     /// Whether the ids of neighbours take 8 bytes instead of 4.
     let isWide: Bool
@@ -35,6 +40,7 @@ struct Adjacency {
         static let groupStarts: UInt32 = 13
         static let groupTypes: UInt32 = 14
         static let groupEntryStarts: UInt32 = 15
+        static let deltaSlots: UInt32 = 16
         static let incoming: UInt32 = 10
     }
 
@@ -52,15 +58,15 @@ struct Adjacency {
     init(_ file: SegmentFile, isIncoming: Bool, onlyType: TokenID?) throws(GraphError) {
         let tag = isIncoming ? Tag.incoming : 0
         self.onlyType = onlyType
-        slotCount = file.slotCount
+        slotCount = file.isDelta ? max(0, try file.section(Tag.entryStarts + tag).byteCount / 4 - 1) : file.slotCount
         let runs = try file.section(Tag.neighbours + tag)
         isWide = runs.width == 8
         entryCount = runs.byteCount / (isWide ? 8 : 4)
         neighbours = try file.pointer(Tag.neighbours + tag, width: isWide ? 8 : 4, count: entryCount)
-        entryStarts = try file.words(Tag.entryStarts + tag, count: file.slotCount + 1)
+        entryStarts = try file.words(Tag.entryStarts + tag, count: slotCount + 1)
         relationshipIDs = try file.blocks(Tag.relationshipIDs + tag, count: entryCount)
         groupCount = onlyType == nil ? try file.section(Tag.groupTypes + tag).byteCount / 4 : 0
-        groupStarts = try file.words(Tag.groupStarts + tag, count: onlyType == nil ? file.slotCount + 1 : 0)
+        groupStarts = try file.words(Tag.groupStarts + tag, count: onlyType == nil ? slotCount + 1 : 0)
         groupTypes = try file.words(Tag.groupTypes + tag, count: groupCount)
         groupEntryStarts = try file.words(Tag.groupEntryStarts + tag, count: onlyType == nil ? groupCount + 1 : 0)
     }
@@ -186,6 +192,19 @@ struct Adjacency {
         guard !entries.isEmpty else { return }
         precondition(entries.lowerBound >= 0 && entries.upperBound <= entryCount)
         run(entries).append(to: &target)
+    }
+}
+
+extension UnsafePointer<Adjacency> {
+    /// The newest file that has the run of a range's slot, and the slot there.
+    @inline(__always)
+    func locate(_ slot: Int) -> (UnsafePointer<Adjacency>, slot: Int)? {
+        var adjacency = self
+        while let (slots, below) = adjacency.pointee.delta {
+            if let rank = slots.rank(of: slot) { return (adjacency, rank) }
+            adjacency = below
+        }
+        return slot < adjacency.pointee.slotCount ? (adjacency, slot) : nil
     }
 }
 

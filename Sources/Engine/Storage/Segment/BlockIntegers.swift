@@ -24,7 +24,7 @@ struct BlockIntegers {
     // every block.
     private let directory: UnsafeRawPointer
     private let bits: UnsafeRawPointer
-    private let byteCount: Int
+    let byteCount: Int
     let count: Int
 
     private static func blockCount(_ count: Int) -> Int { (count + blockLength - 1) >> blockShift }

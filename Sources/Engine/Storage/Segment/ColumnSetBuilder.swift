@@ -11,6 +11,9 @@ struct ColumnSetBuilder {
         private var listedSlots: [UInt64] = []
         fileprivate var numbers: [UInt64] = []
         fileprivate var blob: [UInt8] = []
+        /// For each time, where its zone is in the blob.
+        fileprivate var zones: [UInt64] = []
+        private var knownZones: [StoredZone: UInt64] = [:]
 
         fileprivate init(key: TokenID, kind: ColumnKind) { (self.key, self.kind) = (key, kind) }
 
@@ -50,10 +53,36 @@ struct ColumnSetBuilder {
             case .integer(let number): add(slot: slot, word: Self.word(number))
             case .float(let number): add(slot: slot, word: number.bitPattern)
             case .string(let string): add(slot: slot, bytes: string.text.utf8)
+            case .temporal(let temporal) where kind != .encoded: add(slot: slot, temporal.content)
+            case .list(let list) where kind != .encoded: add(slot: slot, floats: list.elements)
             default:
                 var writer = ByteWriter()
                 ValueCodec.encode(value, into: &writer)
                 add(slot: slot, bytes: writer.bytes)
+            }
+        }
+
+        private mutating func add(slot: Int, _ temporal: Temporal) {
+            add(slot: slot, word: Self.word(temporal.orderKey))
+            guard kind.hasZones else { return }
+            let zone = StoredZone(of: temporal)
+            if let offset = knownZones[zone] { return zones.append(offset) }
+            knownZones[zone] = UInt64(blob.count)
+            zones.append(UInt64(blob.count))
+            blob += zone.bytes
+        }
+
+        private mutating func add(slot: Int, floats: [Value]) {
+            let (size, start) = (kind == .floatList ? 8 : 4, blob.count)
+            add(slot: slot, bytes: repeatElement(0, count: floats.count * size))
+            blob.withUnsafeMutableBytes { bytes in
+                for case (let index, .float(let float)) in floats.enumerated() {
+                    if size == 8 {
+                        bytes.storeBytes(of: float, toByteOffset: start + index * 8, as: Double.self)
+                    } else {
+                        bytes.storeBytes(of: Float(float), toByteOffset: start + index * 4, as: Float.self)
+                    }
+                }
             }
         }
     }
@@ -67,6 +96,8 @@ struct ColumnSetBuilder {
     private var expected = 0
 
     private let expectedCount: Int
+    /// Whether it may write typed columns and block checksums.
+    var allowsFormat3 = true
 
     /// - Parameter expectedCount: how many slots there will probably be.
     init(expectedCount: Int) { self.expectedCount = expectedCount }
@@ -85,8 +116,22 @@ struct ColumnSetBuilder {
 
     @inline(__always)
     mutating func add(slot: Int, _ key: TokenID, _ value: Value) {
-        let index = self.index(key, ColumnKind(value))
+        let index = self.index(key, ColumnKind(value, allowsFormat3: allowsFormat3))
         builders[index].add(slot: slot, value)
+    }
+
+    /// Copies a value of an older file, mostly without decoding it.
+    mutating func add(slot: Int, from column: borrowing ColumnSet.Column, at place: Int) {
+        switch column.kind {
+        case .string, .repeatedString:
+            builders[index(column.key, .string)].add(slot: slot, bytes: column.text(at: place))
+        case .floatList, .narrowFloatList:
+            builders[index(column.key, column.kind)].add(slot: slot, bytes: column.slice(column.values, place))
+        // An encoded value of format 2 may get a typed column.
+        case .encoded, .time, .dateTime: add(slot: slot, column.key, column.value(at: place))
+        case .boolean, .integer, .float, .date, .localTime, .localDateTime, .tombstone:
+            builders[index(column.key, column.kind)].add(slot: slot, word: column.values[place])
+        }
     }
 
     @inline(__always)
@@ -95,6 +140,7 @@ struct ColumnSetBuilder {
             defer { expected += 1 }
             return expected
         }
+        if expected > 0, builders[expected - 1].key == key, builders[expected - 1].kind == kind { return expected - 1 }
         return unexpectedIndex(key, kind)
     }
 
@@ -127,11 +173,11 @@ struct ColumnSetBuilder {
         for (index, builder) in ordered.enumerated() {
             let isDense = builder.numbers.count * 2 >= slotCount
             let tag = ColumnSet.firstColumnTag + UInt32(index) * ColumnSet.sectionsPerColumn
-            let hasEnds = builder.kind == .string || builder.kind == .encoded
+            if builder.kind.needsFormat3 { assembler.needsFormat3 = true }
             let repeated =
                 builder.kind == .string ? builder.blob.withUnsafeBytes { Repeated(builder.numbers, $0) } : nil
             let numbers = repeated?.numbers ?? builder.numbers
-            let end = repeated == nil && hasEnds ? UInt64(builder.blob.count) : nil
+            let end = repeated == nil && builder.kind.hasOffsets ? UInt64(builder.blob.count) : nil
             if numbers.count == slotCount {
                 let last = slotCount % 8 == 0 ? [] : [UInt8.max >> (8 - slotCount % 8)]
                 sections.append((tag, [UInt8](repeating: .max, count: slotCount / 8) + last))
@@ -144,7 +190,10 @@ struct ColumnSetBuilder {
                 sections.append((tag, BlockIntegers.encode(builder.slots)))
                 sections.append((tag + 1, BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers)))
             }
-            sections.append((tag + 2, repeated.map { BlockIntegers.encode($0.starts) } ?? []))
+            let zones =
+                isDense && builder.kind.hasZones
+                ? Self.spread(builder.zones, builder.slots, slotCount, end: nil) : builder.zones
+            sections.append((tag + 2, BlockIntegers.encode(repeated?.starts ?? zones)))
             sections.append((tag + 3, repeated?.blob ?? builder.blob))
             directory.write(builder.key)
             directory.write((repeated == nil ? builder.kind : .repeatedString).rawValue)
@@ -153,7 +202,13 @@ struct ColumnSetBuilder {
             directory.write(UInt32(repeated.map { $0.starts.count - 1 } ?? 0))
         }
         assembler.add(ColumnSet.directoryTag, directory.bytes)
-        for (tag, bytes) in sections { assembler.add(tag, bytes) }
+        for (tag, bytes) in sections {
+            if allowsFormat3, LazySection.isLazy(tag: tag, byteCount: bytes.count) {
+                assembler.add(tag + LazySection.checksumTagOffset, words: LazySection.checksums(of: bytes))
+                assembler.needsFormat3 = true
+            }
+            assembler.add(tag, bytes)
+        }
     }
 
     private static func presence(_ slots: [UInt64], _ slotCount: Int) -> [UInt8] {

@@ -2,8 +2,8 @@ internal import FileSystem
 internal import GraphModel
 
 /// A range of nodes: their labels, their properties, and their relationships in both directions.
-final class NodeSegment: @unchecked Sendable {
-    // Safety: everything is written by the initialiser only. Every pointer leads into the mapping of `file`, which
+final class NodeSegment: Segment, @unchecked Sendable {
+    // Safety: everything is written by the initialiser only. Every pointer leads into the mapping of a file, which
     // never changes and is kept as long as this object.
     enum Tag {
         /// For each direction whether all relationships have the same type, and which.
@@ -13,50 +13,88 @@ final class NodeSegment: @unchecked Sendable {
     }
 
     let file: SegmentFile
+    let below: NodeSegment?
     let columns: ColumnSet
-    let outgoing: Adjacency
-    let incoming: Adjacency
+    let garbageByteCount: Int
     let slotCount: Int
     /// For each slot the number of its label set: an index into `labelSets` plus 1. 0 means that there is no node.
     let labelSetOfNode: UnsafePointer<UInt16>
     private let labelSets: [[TokenID]]
+    /// The outgoing and the incoming one, at addresses that deltas can keep.
+    private let adjacencies: UnsafeMutablePointer<Adjacency>
+    /// The slots of each that this delta has.
+    private let deltaSlots: [SlotSet.Memory?]
 
-    init(_ file: SegmentFile) throws(GraphError) {
-        self.file = file
+    init(_ file: SegmentFile, below: NodeSegment?, damage: StoreDamage) throws(GraphError) {
         guard file.kind == .nodes else { throw GraphError(.corrupt, "\(file.path): not a segment of nodes") }
-        slotCount = file.slotCount
-        labelSetOfNode = try file.pointer(Tag.labelSetOfNode, width: 2, count: slotCount)
-            .assumingMemoryBound(to: UInt16.self)
-        let only: [TokenID?]
-        do {
-            var reader = ByteReader(try file.verifiedBytes(Tag.types))
-            only = [try reader.readBool() ? try reader.read() : nil, try reader.readBool() ? try reader.read() : nil]
-            reader = ByteReader(try file.verifiedBytes(Tag.labelSets))
-            var sets: [[TokenID]] = []
-            for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) {
-                var set: [TokenID] = []
-                for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) { set.append(try reader.read()) }
-                sets.append(set)
-            }
-            labelSets = sets
-        } catch let error as GraphError {
-            throw error
-        } catch {
+        (self.file, self.below, slotCount) = (file, below, file.slotCount)
+        garbageByteCount = try Self.garbageByteCount(of: file, on: below)
+        if let below, below.slotCount == slotCount, !file.has(Tag.labelSets) {
+            (labelSetOfNode, labelSets) = (below.labelSetOfNode, below.labelSets)
+        } else {
+            labelSetOfNode = try file.pointer(Tag.labelSetOfNode, width: 2, count: slotCount).assumingMemoryBound(
+                to: UInt16.self)
+            labelSets = try Self.read(Tag.labelSets, of: file, Self.labelSets)
+        }
+        columns = try ColumnSet(file, below: below?.columns, damage: damage)
+        let only = try Self.read(Tag.types, of: file) { reader throws(MalformedBytes) -> [TokenID?] in
+            [try reader.readBool() ? try reader.read() : nil, try reader.readBool() ? try reader.read() : nil]
+        }
+        let outgoing = try Self.adjacency(file, below, isIncoming: false, onlyType: only[0])
+        let incoming = try Self.adjacency(file, below, isIncoming: true, onlyType: only[1])
+        deltaSlots = [outgoing.slots, incoming.slots]
+        adjacencies = .allocate(capacity: 2)
+        adjacencies.initialize(from: [outgoing.adjacency, incoming.adjacency], count: 2)
+    }
+
+    deinit { adjacencies.deallocate() }
+
+    private static func read<Content>(
+        _ tag: UInt32, of file: SegmentFile, _ decode: (inout ByteReader) throws(MalformedBytes) -> Content
+    ) throws(GraphError) -> Content {
+        var reader = ByteReader(try file.verifiedBytes(tag))
+        do throws(MalformedBytes) { return try decode(&reader) } catch {
             throw GraphError(.corrupt, "\(file.path): description of the segment: \(error)")
         }
-        outgoing = try Adjacency(file, isIncoming: false, onlyType: only[0])
-        incoming = try Adjacency(file, isIncoming: true, onlyType: only[1])
-        columns = try ColumnSet(file)
     }
 
-    /// Compares the whole segment with its checksums. All ids in it must be below `nodeLimit`, which is one more than
-    /// the highest node id of the store.
-    func verify(nodeLimit: UInt64) throws(GraphError) {
-        try file.verify {
-            (0..<slotCount).allSatisfy { Int(labelSetOfNode[$0]) <= labelSets.count }
-                && outgoing.isValid(nodeLimit: nodeLimit) && incoming.isValid(nodeLimit: nodeLimit) && columns.isValid
+    private static func labelSets(_ reader: inout ByteReader) throws(MalformedBytes) -> [[TokenID]] {
+        var sets: [[TokenID]] = []
+        for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) {
+            var set: [TokenID] = []
+            for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) { set.append(try reader.read()) }
+            sets.append(set)
         }
+        return sets
     }
+
+    private static func adjacency(_ file: SegmentFile, _ below: NodeSegment?, isIncoming: Bool, onlyType: TokenID?)
+        throws(GraphError) -> (adjacency: Adjacency, slots: SlotSet.Memory?)
+    {
+        let tag = Adjacency.Tag.deltaSlots + (isIncoming ? Adjacency.Tag.incoming : 0)
+        let older = below?.adjacency(isIncoming: isIncoming)
+        if let older, !file.has(tag) { return (older.pointee, nil) }
+        var adjacency = try Adjacency(file, isIncoming: isIncoming, onlyType: onlyType)
+        guard let older else { return (adjacency, nil) }
+        let slots = try SlotSet.Memory(file, tag: tag, count: adjacency.slotCount)
+        adjacency.delta = (slots.set, older)
+        return (adjacency, slots)
+    }
+
+    func adjacency(isIncoming: Bool) -> UnsafePointer<Adjacency> { UnsafePointer(adjacencies + (isIncoming ? 1 : 0)) }
+
+    /// The slots whose runs the newest file has, if it is a delta.
+    func slotsInDelta(isIncoming: Bool) -> SlotSet? { deltaSlots[isIncoming ? 1 : 0]?.set }
+
+    func isSound(nodeLimit: UInt64) -> Bool {
+        (!file.has(Tag.labelSets) || (0..<slotCount).allSatisfy { Int(labelSetOfNode[$0]) <= labelSets.count })
+            && (0..<2).allSatisfy {
+                file.isDelta && deltaSlots[$0] == nil || adjacencies[$0].isValid(nodeLimit: nodeLimit)
+            }
+            && columns.isValid
+    }
+
+    func exists(_ slot: Int) -> Bool { slot < slotCount && labelSetOfNode[slot] != 0 }
 
     func labels(_ slot: Int) -> [TokenID] {
         let index = Int(labelSetOfNode[slot])
@@ -122,81 +160,5 @@ final class NodeSegment: @unchecked Sendable {
             for number in numbers.reversed() { bits = bits << 1 | (isWanted[Int(number)] ? 1 : 0) }
             return bits &<< ids.lowerBound
         }
-    }
-}
-
-/// Builds a segment of nodes, slot by slot in ascending order. Slots behind the last node are not stored.
-struct NodeSegmentBuilder {
-    private let firstID: UInt64
-    private var labelSetOfNode: [UInt16] = []
-    private var labelSets: [[TokenID]] = []
-    private var labelSetNumbers: [[TokenID]: UInt16] = [:]
-    /// The relationships of the nodes added so far. The caller adds them here, and then calls ``endNode()``.
-    var outgoing: AdjacencyBuilder
-    var incoming: AdjacencyBuilder
-    var columns: ColumnSetBuilder
-    /// The most ids that a segment may have, as a power of two. There can be as many label sets as nodes, and their
-    /// numbers have 16 bits.
-    static let rangeBitsMaximum: UInt8 = 15
-
-    init(firstID: UInt64, expectedCount: Int) {
-        self.firstID = firstID
-        columns = ColumnSetBuilder(expectedCount: expectedCount)
-        labelSetOfNode.reserveCapacity(expectedCount)
-        outgoing = AdjacencyBuilder(slotCount: expectedCount)
-        incoming = AdjacencyBuilder(slotCount: expectedCount)
-    }
-
-    /// The number of slots so far.
-    var slotCount: Int { labelSetOfNode.count }
-
-    mutating func addAbsent() {
-        labelSetOfNode.append(0)
-        endNode()
-    }
-
-    /// Ends a node, after its relationships in both directions have been added.
-    mutating func endNode() {
-        outgoing.endNode()
-        incoming.endNode()
-    }
-
-    /// Adds a node with its labels and properties in the next slot. Its relationships must follow.
-    mutating func addEntity(labels: [TokenID], properties: [Property]) {
-        columns.add(slot: labelSetOfNode.count, properties)
-        if let last = labelSetOfNode.last, last > 0, labelSets[Int(last) - 1] == labels {
-            labelSetOfNode.append(last)
-        } else if let number = labelSetNumbers[labels] {
-            labelSetOfNode.append(number)
-        } else {
-            labelSets.append(labels)
-            let number = UInt16(labelSets.count)
-            labelSetNumbers[labels] = number
-            labelSetOfNode.append(number)
-        }
-    }
-
-    /// The bytes of the segment's file.
-    consuming func finish(transactionID: TransactionID) -> [UInt8] {
-        var assembler = SegmentAssembler(
-            kind: .nodes, firstID: firstID, slotCount: labelSetOfNode.count, transactionID: transactionID)
-        var types = ByteWriter()
-        for only in [outgoing.onlyType, incoming.onlyType] {
-            types.write(only != nil)
-            if let only { types.write(only) }
-        }
-        assembler.add(NodeSegment.Tag.types, types.bytes)
-        var sets = ByteWriter()
-        sets.write(UInt32(labelSets.count))
-        for set in labelSets {
-            sets.write(UInt32(set.count))
-            set.forEach { sets.write($0) }
-        }
-        assembler.add(NodeSegment.Tag.labelSets, sets.bytes)
-        columns.finish(into: &assembler)
-        assembler.add(NodeSegment.Tag.labelSetOfNode, width: 2, labelSetOfNode.withUnsafeBytes(Array.init))
-        outgoing.finish(into: &assembler, isIncoming: false)
-        incoming.finish(into: &assembler, isIncoming: true)
-        return assembler.assemble()
     }
 }

@@ -2,8 +2,8 @@ internal import FileSystem
 internal import GraphModel
 
 /// A range of relationships: their types, their nodes and their properties.
-final class RelationshipSegment: @unchecked Sendable {
-    // Safety: everything is written by the initialiser only. Every pointer leads into the mapping of `file`, which
+final class RelationshipSegment: Segment, @unchecked Sendable {
+    // Safety: everything is written by the initialiser only. Every pointer leads into the mapping of a file, which
     // never changes and is kept as long as this object.
     enum Tag {
         static let types: UInt32 = 1
@@ -12,29 +12,34 @@ final class RelationshipSegment: @unchecked Sendable {
     }
 
     let file: SegmentFile
+    let below: RelationshipSegment?
     let columns: ColumnSet
+    let garbageByteCount: Int
     let slotCount: Int
     /// For each slot the type plus 1; 0 means that there is no relationship.
-    private let types: BlockIntegers
-    private let starts: BlockIntegers
-    private let ends: BlockIntegers
+    let types: BlockIntegers
+    let starts: BlockIntegers
+    let ends: BlockIntegers
 
-    init(_ file: SegmentFile) throws(GraphError) {
-        self.file = file
+    init(_ file: SegmentFile, below: RelationshipSegment?, damage: StoreDamage) throws(GraphError) {
         guard file.kind == .relationships else {
             throw GraphError(.corrupt, "\(file.path): not a segment of relationships")
         }
-        slotCount = file.slotCount
-        types = try file.blocks(Tag.types, count: file.slotCount)
-        starts = try file.blocks(Tag.starts, count: file.slotCount)
-        ends = try file.blocks(Tag.ends, count: file.slotCount)
-        columns = try ColumnSet(file)
+        (self.file, self.below, slotCount) = (file, below, file.slotCount)
+        garbageByteCount = try Self.garbageByteCount(of: file, on: below)
+        func newest(_ tag: UInt32, _ older: BlockIntegers?) throws(GraphError) -> BlockIntegers {
+            if let older, older.count == file.slotCount, !file.has(tag) { return older }
+            return try file.blocks(tag, count: file.slotCount)
+        }
+        types = try newest(Tag.types, below?.types)
+        starts = try newest(Tag.starts, below?.starts)
+        ends = try newest(Tag.ends, below?.ends)
+        columns = try ColumnSet(file, below: below?.columns, damage: damage)
     }
 
-    /// Compares the whole segment with its checksums.
-    func verify() throws(GraphError) {
-        try file.verify { types.isValid && starts.isValid && ends.isValid && columns.isValid }
-    }
+    func isSound(nodeLimit: UInt64) -> Bool { types.isValid && starts.isValid && ends.isValid && columns.isValid }
+
+    func exists(_ slot: Int) -> Bool { slot < slotCount && types[slot] != 0 }
 
     /// The type of the relationship in a slot; nil when there is none.
     func type(_ slot: Int) -> TokenID? {

@@ -14,7 +14,7 @@ internal import Synchronization
 ///
 /// | offset | field |
 /// | --- | --- |
-/// | 0 | magic `MSEG`, `UInt16` format version, `UInt8` kind, `UInt8` 0 |
+/// | 0 | magic `MSEG`, `UInt16` format version, `UInt8` kind, `UInt8` 1 for a delta |
 /// | 8 | `UInt64` first id, `UInt32` number of slots, `UInt32` number of sections |
 /// | 24 | `UInt64` length of the file, `UInt64` transaction id of the checkpoint |
 /// | 40 | `UInt32` CRC-32C of the header (with this field 0) and the section table, `UInt32` 0 |
@@ -25,16 +25,27 @@ final class SegmentFile: Sendable {
         case relationships = 2
         case index = 3
     }
+    /// What a verification reads.
+    enum Extent {
+        case whole
+        /// All but the large blobs, which ``LazySection`` verifies.
+        case eagerSections
+    }
     struct Section: Sendable {
         let tag: UInt32
         let width: Int
         let offset: Int
         let byteCount: Int
         let crc: UInt32
+
+        var range: Range<Int> { offset..<offset + byteCount }
     }
 
     static let magic: [UInt8] = Array("MSEG".utf8)
-    static let formatVersion: UInt16 = 2
+    /// A file has the lowest version that can hold it. Version 3 adds deltas, typed columns and block checksums.
+    static let formatVersions: ClosedRange<UInt16> = 2...3
+    /// The section of a delta that says how many bytes of older files it supersedes.
+    static let supersededTag: UInt32 = 80
     static let headerByteCount = 48
     static let sectionByteCount = 32
 
@@ -43,7 +54,10 @@ final class SegmentFile: Sendable {
     let kind: Kind
     let firstID: UInt64
     let slotCount: Int
+    /// Whether it holds only changes to older files of its range.
+    let isDelta: Bool
     let sections: [Section]
+    private let sectionsByTag: [UInt32: Int]
     private let mapped: MappedFile
     /// The first bytes of the file. They are read, not mapped, because touching a mapped page makes the system load
     /// many pages around it.
@@ -75,15 +89,16 @@ final class SegmentFile: Sendable {
                 throw GraphError(.foreignStore, "\(path): not a Martlet segment")
             }
             let version: UInt16 = try reader.read()
-            guard version == Self.formatVersion else {
+            guard Self.formatVersions.contains(version) else {
                 throw GraphError(
-                    .formatVersion, "\(path): expected segment format \(Self.formatVersion), found \(version)")
+                    .formatVersion,
+                    "\(path): expected segment format \(Self.formatVersions.upperBound), found \(version)")
             }
             let kindNumber: UInt8 = try reader.read()
             guard let kind = Kind(rawValue: kindNumber) else {
                 throw MalformedBytes(offset: 6, detail: "\(kindNumber) is no kind of segment")
             }
-            _ = try reader.read(UInt8.self)
+            isDelta = try reader.readBool()
             self.kind = kind
             firstID = try reader.read()
             slotCount = Int(try reader.read(UInt32.self))
@@ -108,6 +123,7 @@ final class SegmentFile: Sendable {
             }
             var table = ByteReader(head[Self.headerByteCount...])
             sections = try Self.readSections(sectionCount, &table, fileByteCount: byteCount)
+            sectionsByTag = Dictionary(zip(sections.map(\.tag), 0...), uniquingKeysWith: min)
         } catch let error as GraphError {
             throw error
         } catch let error as FileError {
@@ -159,14 +175,14 @@ final class SegmentFile: Sendable {
     var byteCount: Int { mapped.bytes.count }
     var bytes: UnsafeRawBufferPointer { mapped.bytes }
 
-    /// Whether the whole segment has been compared with its checksums since it was opened.
+    /// Whether all but its lazy sections have been compared with their checksums since it was opened.
     @inline(__always)
     var isVerified: Bool { wasVerified.load(ordering: .acquiring) }
 
     /// Compares every section with its checksum. Then calls `isSound`, which must check that offsets in the sections
     /// stay within them. Any thread may call this; every call checks again.
-    func verify(_ isSound: () -> Bool) throws(GraphError) {
-        try verifyBytes()
+    func verify(_ extent: Extent = .whole, _ isSound: () -> Bool) throws(GraphError) {
+        try verifyBytes(extent)
         guard isSound() else {
             throw GraphError(.corrupt, "\(path): the checksums are right, but the content is not that of a segment")
         }
@@ -181,12 +197,19 @@ final class SegmentFile: Sendable {
     }
 
     /// Compares every section with its checksum, also when that was done before: the kernel reads mapped pages anew.
-    func verifyBytes() throws(GraphError) {
-        // One call for the whole file. A call takes as long as the checksum of many kilobytes, and there are dozens of
-        // sections.
-        try requireReadable(0..<byteCount)
+    func verifyBytes(_ extent: Extent = .whole) throws(GraphError) {
+        func isSkipped(_ section: Section) -> Bool {
+            extent == .eagerSections && LazySection.isLazy(tag: section.tag, byteCount: section.byteCount)
+        }
+        // Few calls, because each takes as long as the checksum of many kilobytes.
+        var start = 0
+        for section in sections where isSkipped(section) && section.offset >= start {
+            try requireReadable(start..<section.offset)
+            start = section.range.upperBound
+        }
+        try requireReadable(start..<byteCount)
         try verifyHeader()
-        for section in sections { try verify(section, CRC32C.checksum(bytes(of: section))) }
+        for section in sections where !isSkipped(section) { try verify(section, CRC32C.checksum(bytes(of: section))) }
     }
 
     /// Throws `.corrupt` when the disk cannot read a part of the file. The system would end a process that touches it.
@@ -222,8 +245,10 @@ final class SegmentFile: Sendable {
         UnsafeRawBufferPointer(rebasing: mapped.bytes[section.offset..<section.offset + section.byteCount])
     }
 
+    func has(_ tag: UInt32) -> Bool { sectionsByTag[tag] != nil }
+
     func section(_ tag: UInt32) throws(GraphError) -> Section {
-        guard let section = sections.first(where: { $0.tag == tag }) else {
+        guard let section = sectionsByTag[tag].map({ sections[$0] }) else {
             throw GraphError(.corrupt, "\(path): section \(tag) is missing")
         }
         return section
@@ -269,69 +294,4 @@ final class FileOwnership: Sendable {
     }
 
     func end() { isHeld.withLock { $0 = false } }
-}
-
-/// Builds the bytes of a segment file from its sections.
-struct SegmentAssembler {
-    let kind: SegmentFile.Kind
-    let firstID: UInt64
-    let slotCount: Int
-    let transactionID: TransactionID
-    private var sections: [(tag: UInt32, width: Int, bytes: [UInt8])] = []
-
-    init(kind: SegmentFile.Kind, firstID: UInt64, slotCount: Int, transactionID: TransactionID) {
-        self.kind = kind
-        self.firstID = firstID
-        self.slotCount = slotCount
-        self.transactionID = transactionID
-    }
-
-    mutating func add(_ tag: UInt32, width: Int = 1, _ bytes: [UInt8]) { sections.append((tag, width, bytes)) }
-
-    mutating func add(_ tag: UInt32, blocks values: some RandomAccessCollection<UInt64>) {
-        add(tag, BlockIntegers.encode(values))
-    }
-
-    mutating func add(_ tag: UInt32, words: [UInt32]) {
-        add(tag, width: 4, words.withUnsafeBytes(Array.init))
-    }
-
-    func assemble() -> [UInt8] {
-        let tableEnd = SegmentFile.headerByteCount + sections.count * SegmentFile.sectionByteCount
-        var offset = (tableEnd + 7) & ~7
-        var table = ByteWriter()
-        for section in sections {
-            table.write(section.tag)
-            table.write(UInt32(section.width))
-            table.write(UInt64(offset))
-            table.write(UInt64(section.bytes.count))
-            table.write(CRC32C.checksum(section.bytes))
-            table.write(UInt32(0))
-            offset = (offset + section.bytes.count + 7) & ~7
-        }
-        var writer = ByteWriter(reservingByteCount: offset)
-        writer.write(raw: SegmentFile.magic)
-        writer.write(SegmentFile.formatVersion)
-        writer.write(kind.rawValue)
-        writer.write(UInt8(0))
-        writer.write(firstID)
-        writer.write(UInt32(slotCount))
-        writer.write(UInt32(sections.count))
-        writer.write(UInt64(offset))
-        writer.write(transactionID.rawValue)
-        writer.write(UInt32(0))
-        writer.write(UInt32(0))
-        writer.write(raw: table.bytes)
-        writer.patch(CRC32C.checksum(writer.bytes), at: 40)
-        for section in sections {
-            pad(&writer)
-            writer.write(raw: section.bytes)
-        }
-        pad(&writer)
-        return writer.bytes
-    }
-
-    private func pad(_ writer: inout ByteWriter) {
-        while writer.byteCount % 8 != 0 { writer.write(UInt8(0)) }
-    }
 }

@@ -28,7 +28,7 @@ extension Transaction {
     package func read(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) -> Bool {
         vector.begin(.null, count: ids.count)
         return ids.withUnsafeBufferPointer { ids in
-            var (fits, changed) = (true, [Int]())
+            var changed: [Int] = []
             let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes)
             guard gather(gathering, ids, into: vector, whereChanged: { changed.append($0) }) else { return false }
             if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
@@ -37,15 +37,32 @@ extension Transaction {
                     countChanged(changed.count, of: key)
                 }
             }
-            for row in changed {
-                let (node, link) = (NodeID(ids[row]), RelationshipID(ids[row]))
-                let value = areNodes ? property(key, ofNode: node) : property(key, ofRelationship: link)
-                let isDeleted =
-                    value == nil && !isReadOnly && !(areNodes ? nodeExists(node) : relationship(link) != nil)
-                fits = fits && !isDeleted && vector.set(row, value ?? .null)
+            return changed.allSatisfy { row in
+                currentValue(key, of: ids[row], isNode: areNodes).map { vector.set(row, $0) } ?? false
             }
-            return fits
         }
+    }
+
+    /// The same for the ``Temporal/orderKey`` of values. Returns false unless all have one sort, which is not `.duration`.
+    package func readOrderKeys(
+        _ key: TokenID, _ sort: Temporal.Sort, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector
+    ) -> Bool {
+        vector.begin(.integer, count: ids.count)
+        let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes, temporalSort: sort)
+        var changed: [Int] = []
+        return sort != .duration
+            && ids.withUnsafeBufferPointer { gather(gathering, $0, into: vector) { changed.append($0) } }
+            && changed.allSatisfy { row in
+                currentValue(key, of: ids[row], isNode: areNodes).map { vector.setOrderKey(row, $0, sort) } ?? false
+            }
+    }
+
+    /// Null when the entity lacks the property; nil when this transaction has deleted the entity.
+    @inline(__always)
+    private func currentValue(_ key: TokenID, of id: UInt64, isNode: Bool) -> Value? {
+        let (node, link) = (NodeID(id), RelationshipID(id))
+        if let value = isNode ? property(key, ofNode: node) : property(key, ofRelationship: link) { return value }
+        return isReadOnly || (isNode ? nodeExists(node) : relationship(link) != nil) ? .null : nil
     }
 
     /// Counts values that were read from overlays one by one. Once these are twice as many as the changed nodes, the
@@ -100,9 +117,7 @@ extension Transaction {
         keys.removeAll(keepingCapacity: true)
         let hasDraft = !isReadOnly && (isNode ? writes?.nodes[id] != nil : writes?.relationships[id] != nil)
         if !hasDraft, id < VirtualEntities.idMinimum, let (set, slot) = view.columns(of: id, isNode: isNode, at: at) {
-            for index in set.columns.indices where set.columns[index].index(of: slot) != nil {
-                keys.append(set.columns[index].key)
-            }
+            set.forEachProperty(slot: slot) { column, _ in keys.append(column.key) }
         } else {
             let all = isNode ? properties(ofNode: NodeID(id)) : properties(ofRelationship: RelationshipID(id))
             for property in all { keys.append(property.key) }
@@ -174,7 +189,7 @@ extension Transaction {
         if let range {
             guard gathering.read(consecutive: range, into: vector) else { return false }
         } else {
-            if areNodes, ids.count >= DecodedColumns.batchRowCountMinimum {
+            if areNodes, ids.count >= DecodedColumns.batchRowCountMinimum, gathering.temporalSort == nil {
                 decoded = decodedColumns.column(for: gathering, rowCount: ids.count)
             }
             guard gathering.read(ids, decoded, into: vector) else { return false }

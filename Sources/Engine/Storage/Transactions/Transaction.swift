@@ -60,6 +60,9 @@ public final class Transaction {
     var checkedClaims: (changeCount: Int, claims: [WriteSet.Claim])?
     /// Reused for the keys of index look-ups.
     private var scratch: [UInt8] = []
+    private var reservation: MemoryReservation?
+    /// Up to this size the reservation is left as it is.
+    private var reservedByteCount = 0
 
     init(reading state: AppliedState) {
         self.state = state
@@ -230,6 +233,15 @@ public final class Transaction {
             throw error
         }
         writes?.byteCount = byteCount
+        // Values are kept and encoded; each command also has a draft and a lock.
+        let held = 2 * byteCount + 128 * changeCount
+        locks?.transactionByteCount.store(held, ordering: .relaxed)
+        guard held >= reservedByteCount else { return }
+        do throws(GraphError) { try reservation.resize(to: held, for: .transactions) } catch {
+            markForRollback(error)
+            throw error
+        }
+        reservedByteCount = held + MemoryReservation.granule
     }
 
     /// Memory for building a key. The caller returns it by ``giveBack(_:)``.

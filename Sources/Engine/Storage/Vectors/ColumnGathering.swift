@@ -3,6 +3,8 @@ internal import CWords
 internal import GraphModel
 
 /// Reads one property of many entities from the segments of a base.
+///
+/// It reads the main column of each range first, then patches in the values of its other columns.
 struct ColumnGathering {
     /// What a range of ids has of the property.
     private struct Source {
@@ -28,6 +30,8 @@ struct ColumnGathering {
     let isOfNodes: Bool
     /// Whether the vector gets the codes of repeated strings instead of values, and -1 for every other value.
     var readsCodes = false
+    /// Set when the vector gets the ``Temporal/orderKey`` of values, all of which must have this sort.
+    var temporalSort: Temporal.Sort?
 
     /// The columns of so many ranges are remembered during a call.
     private static let sourceCount = 64
@@ -39,12 +43,17 @@ struct ColumnGathering {
     /// Reads ids that follow one another, block by block. Returns false when the values do not fit one vector.
     func read(consecutive ids: Range<UInt64>, into vector: Vector) -> Bool {
         let shift = shift
+        let isRegular = base.isRegular(key, ofNodes: isOfNodes)
         var id = ids.lowerBound
         while id < ids.upperBound {
             guard let source = source(id &>> shift, vector) else { return false }
             let slot = Int(id & (1 &<< shift &- 1))
             let count = min(1 &<< shift - slot, Int(ids.upperBound - id))
             read(slot..<slot + count, source, into: vector, from: Int(id - ids.lowerBound))
+            if !isRegular {
+                guard patches(id &>> shift).apply(to: slot..<slot + count, vector, from: Int(id - ids.lowerBound))
+                else { return false }
+            }
             id += UInt64(count)
         }
         return true
@@ -52,6 +61,30 @@ struct ColumnGathering {
 
     /// The same for ids in any order.
     func read(_ ids: UnsafeBufferPointer<UInt64>, _ decoded: DecodedColumn?, into vector: Vector) -> Bool {
+        guard readMain(ids, decoded, into: vector) else { return false }
+        if base.isRegular(key, ofNodes: isOfNodes) { return true }
+        let shift = shift
+        var known: (range: UInt64, patches: ColumnPatches)?
+        for (row, id) in ids.enumerated() where decoded?.has(id) != true {
+            if known?.range != id &>> shift { known = (id &>> shift, patches(id &>> shift)) }
+            if known?.patches.apply(to: Int(id & (1 &<< shift &- 1)), vector, row: row) == false { return false }
+        }
+        return true
+    }
+
+    /// All columns of a range but the main one.
+    private func patches(_ range: UInt64) -> ColumnPatches {
+        let all = base.columns(key, range: range, ofNodes: isOfNodes)
+        return ColumnPatches(
+            columns: .init(rebasing: all.dropLast(hasMain(all) ? 1 : 0)), readsCodes: readsCodes,
+            temporalSort: temporalSort)
+    }
+
+    private func hasMain(_ columns: UnsafeBufferPointer<ColumnSet.Column>) -> Bool {
+        !columns.isEmpty && (temporalSort == nil || columns[columns.count - 1].kind != .encoded)
+    }
+
+    private func readMain(_ ids: UnsafeBufferPointer<UInt64>, _ decoded: DecodedColumn?, into vector: Vector) -> Bool {
         let shift = shift
         guard let first = ids.first, let last = ids.last else { return true }
         if let decoded {
@@ -209,21 +242,21 @@ struct ColumnGathering {
     @inline(never)
     private func source(_ range: UInt64, _ vector: Vector) -> Source? {
         var source = Source(range: range)
-        let columns = base.columns(range: range, ofNodes: isOfNodes)
-        for index in columns.indices where columns[index].key == key {
-            let column = columns[index]
-            if readsCodes {
-                guard source.column == nil, column.kind == .repeatedString else {
-                    return Source(range: range, lacksCodes: true)
-                }
-            } else {
-                guard source.column == nil, let kind = column.kind.inVectors, vector.accepts(kind) else { return nil }
-            }
-            source.column = columns.baseAddress?.advanced(by: index)
-            source.denseCount = column.isDense ? column.slotCount : 0
-            (source.presence, source.values) = (column.presence, column.values)
-            source.addend = readsCodes ? UInt64(column.firstCode) : column.kind == .integer ? 1 << 63 : 0
+        let columns = base.columns(key, range: range, ofNodes: isOfNodes)
+        guard hasMain(columns), let column = columns.last else { return source }
+        if readsCodes {
+            guard column.kind == .repeatedString else { return Source(range: range, lacksCodes: true) }
+            source.addend = UInt64(column.firstCode)
+        } else if let temporalSort {
+            guard column.kind == ColumnKind(temporalSort) else { return nil }
+            source.addend = 1 << 63
+        } else {
+            guard let kind = column.kind.inVectors, vector.accepts(kind) else { return nil }
+            source.addend = kind == .integer ? 1 << 63 : 0
         }
+        source.column = columns.baseAddress?.advanced(by: columns.count - 1)
+        source.denseCount = column.isDense ? column.slotCount : 0
+        (source.presence, source.values) = (column.presence, column.values)
         return source
     }
 }
@@ -248,13 +281,13 @@ extension UnsafeBufferPointer<UInt64> {
 }
 
 extension ColumnKind {
-    fileprivate var inVectors: Vector.Kind? {
+    var inVectors: Vector.Kind? {
         switch self {
         case .boolean: .boolean
         case .integer: .integer
         case .float: .float
         case .string, .repeatedString: .text
-        case .encoded: nil
+        default: nil
         }
     }
 }
@@ -278,7 +311,10 @@ extension ColumnSet.Column {
     /// Replaces the stored numbers of one or more slots that follow one another by their texts.
     fileprivate func findTexts(_ slots: Range<Int>, _ cells: Vector.Cells) {
         let address = Int64(Int(bitPattern: blob.baseAddress))
-        if kind == .string {
+        let (start, end) = kind == .string ? (Int(cells.words[0]), Int(values[slots.upperBound])) : (0, blob.count)
+        if !isIntact(from: start, to: end) {
+            for row in cells.rows { (cells.words[row], cells.lengths[row]) = (address, 0) }
+        } else if kind == .string {
             let last = cells.count - 1
             for row in 0..<last { cells.lengths[row] = Int(cells.words[row &+ 1] &- cells.words[row]) }
             cells.lengths[last] = Int(values[slots.upperBound]) - Int(cells.words[last])

@@ -34,7 +34,7 @@ struct DecodedColumns {
         let (segments, step) = (gathering.base.nodeSegments, 1 << Int(gathering.base.manifest.nodeRangeBits))
         guard entries[index].rowCount > entries[index].cost ?? step else { return nil }
         // Segments of other labels mostly lack the property, and take little time.
-        let hasKey = segments.map { $0?.columns.columns.contains { $0.key == gathering.key } ?? false }
+        let hasKey = segments.map { $0?.columns.columns(of: gathering.key).isEmpty == false }
         let slotCount = ((hasKey.lastIndex(of: true) ?? -1) + 1) * step
         let cost = max(hasKey.count { $0 } * step, slotCount / 4)
         entries[index].cost = cost
@@ -78,6 +78,7 @@ final class DecodedColumn {
 
     /// What it has added to ``usedByteCount``.
     private let byteCount: Int
+    private let reservation = MemoryReservation(.caches)
     /// For all columns of the process together, because no limit of a query counts them.
     private static let usedByteCount = Atomic(0)
     private static let byteCountMaximum = 128 << 20
@@ -90,7 +91,9 @@ final class DecodedColumn {
     /// - Parameter read: fills a vector with the values of `step` nodes, and returns false when they do not fit.
     init?(count: Int, step: Int, isCurrent: Bool, read: (Range<UInt64>, Vector) -> Bool) {
         (self.isCurrent, byteCount) = (isCurrent, count * 8)
-        guard Self.usedByteCount.add(byteCount, ordering: .relaxed).newValue <= Self.byteCountMaximum else {
+        guard Self.usedByteCount.add(byteCount, ordering: .relaxed).newValue <= Self.byteCountMaximum,
+            reservation.resizeIfSpare(to: byteCount)
+        else {
             return nil
         }
         let vector = Vector()

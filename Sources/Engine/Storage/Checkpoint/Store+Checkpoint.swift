@@ -9,11 +9,22 @@ extension Store {
     /// Whether the overlay has grown enough for the next checkpoint.
     public var isCheckpointDue: Bool { !options.isReadOnly && overlayByteCount >= options.checkpointByteCount }
 
+    /// Whether checkpoints may begin to write format 3. A member's store needs the word of the cluster.
+    package var allowsFormat3: Bool {
+        get { !options.isClustered || clusterReadsFormat3.load(ordering: .relaxed) }
+        set { clusterReadsFormat3.store(newValue, ordering: .relaxed) }
+    }
+
+    /// Whether the store is large enough to give up the format that earlier releases read.
+    package var gainsFromFormat3: Bool {
+        state.view.base.byteCount + overlayByteCount >= options.compaction.storeByteCountMinimum
+    }
+
     /// Merges everything applied so far into new segments, while reads and writes go on. Returns the transaction that
     /// the base now ends with. Does nothing once the store is closed.
     ///
     /// 1. A new, empty overlay takes the changes from now on. The old ones are frozen.
-    /// 2. The ranges of ids that have changed are written to new segment files and synced.
+    /// 2. Each range of ids that has changed gets a new file, often a delta (``CompactionPolicy``), which is synced.
     /// 3. The new manifest replaces the old one by renaming. A crash before or after this leaves one whole base.
     /// 4. Readers get the new base without the frozen overlays. The log is pruned.
     @discardableResult
@@ -25,6 +36,8 @@ extension Store {
         try checkpointing.withLock { isClosed throws(GraphError) in
             if isClosed { return checkpointed.transactionID }
             try damage.requireNone()
+            backPressure.isCheckpointing = true
+            defer { backPressure.isCheckpointing = false }
             let frozen = applying.withLock { _ -> (state: AppliedState, requests: [RequestLedger.Entry])? in
                 let state = state
                 guard let overlay = state.view.layers.first,
@@ -64,7 +77,7 @@ extension Store {
                 base = try Base.open(
                     manifest, directory: directory, fileSystem, damage: damage, reusing: frozen.view.base)
                 // Verified here, so that no reader has to wait for it.
-                try base.verifyNew()
+                try base.verifyNew(except: Set(frozen.view.base.files.map(\.name)))
                 if checksInvariants { try CheckpointInvariants(frozen, mergedInto: base).check() }
             } catch {
                 uncertainManifests.add(1, ordering: .relaxed)
@@ -102,33 +115,23 @@ extension Store {
     ) throws(FileError) -> Manifest {
         var manifest = frozen.view.base.manifest
         manifest.generation += uncertainManifests.load(ordering: .relaxed)
-        var nodeRanges: Set<UInt64> = []
-        var relationshipRanges: Set<UInt64> = []
+        var changed: (nodes: [UInt64], relationships: [UInt64]) = ([], [])
         for layer in frozen.view.layers {
-            layer.nodes.forEach { id, _ in nodeRanges.insert(id >> UInt64(manifest.nodeRangeBits)) }
-            layer.relationships.forEach { id, _ in
-                relationshipRanges.insert(id >> UInt64(manifest.relationshipRangeBits))
-            }
+            layer.nodes.forEach { id, _ in changed.nodes.append(id) }
+            layer.relationships.forEach { id, _ in changed.relationships.append(id) }
         }
-        let transaction = frozen.position.transactionID
-        for range in nodeRanges.sorted() {
-            let bytes = try damage.verifying(frozen.view.base.files(of: .node, range: range)) {
-                Self.nodeSegment(frozen.view, range, manifest.nodeRangeBits, transaction)
-            }
-            let name = Manifest.segmentName(.nodes, range: range, generation: manifest.generation)
-            try Self.writeNewFile(
-                directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)
-            Self.replace(&manifest.nodeSegments, range, name, bytes.count)
-        }
-        for range in relationshipRanges.sorted() {
-            let bytes = try damage.verifying(frozen.view.base.files(of: .relationship, range: range)) {
-                Self.relationshipSegment(frozen.view, range, manifest.relationshipRangeBits, transaction)
-            }
-            let name = Manifest.segmentName(.relationships, range: range, generation: manifest.generation)
-            try Self.writeNewFile(
-                directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)
-            Self.replace(&manifest.relationshipSegments, range, name, bytes.count)
-        }
+        let base = frozen.view.base
+        let context = MergeContext(
+            view: frozen.view, transaction: frozen.position.transactionID,
+            policy: options.compaction.adapted(toRangeCount: base.nodeSegments.count + base.relationshipSegments.count),
+            allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3)
+        manifest.nodeSegments = try writeRanges(
+            NodeMerge.self, changed.nodes, base.nodeSegments, bits: manifest.nodeRangeBits, manifest.generation, context
+        )
+        manifest.relationshipSegments = try writeRanges(
+            RelationshipMerge.self, changed.relationships, base.relationshipSegments,
+            bits: manifest.relationshipRangeBits, manifest.generation, context)
+        manifest.noteFormats()
         manifest.indexRuns = try writeIndexRuns(frozen, installing: populated, generation: manifest.generation)
         manifest.schema = frozen.view.schema.schema
         manifest.generation += 1
@@ -142,45 +145,26 @@ extension Store {
         return manifest
     }
 
-    private static func replace(
-        _ list: inout [Manifest.SegmentReference], _ range: UInt64, _ name: String, _ byteCount: Int
-    ) {
-        list.removeAll { $0.range == range }
-        list.append(.init(range: range, name: name, byteCount: UInt64(byteCount)))
-        list.sort { $0.range < $1.range }
-    }
-
-    private static func nodeSegment(
-        _ view: StoreView, _ range: UInt64, _ bits: UInt8, _ transaction: TransactionID
-    ) -> [UInt8] {
-        let first = range << UInt64(bits)
-        let transactionID = transaction.rawValue
-        var builder = NodeSegmentBuilder(firstID: first, expectedCount: 1 << Int(bits))
-        for id in first..<first + (1 << UInt64(bits)) where view.nodeExists(id, at: transactionID) {
-            while builder.slotCount < Int(id - first) { builder.addAbsent() }
-            builder.addEntity(
-                labels: view.labels(ofNode: id, at: transactionID),
-                properties: view.properties(ofNode: id, at: transactionID))
-            view.copyAdjacency(id, isIncoming: false, at: transactionID, to: &builder.outgoing)
-            view.copyAdjacency(id, isIncoming: true, at: transactionID, to: &builder.incoming)
-            builder.endNode()
+    /// Writes a file for each range with changes. Returns the files of all ranges.
+    private func writeRanges<Merge: RangeMerge>(
+        _ merge: Merge.Type, _ changed: [UInt64], _ segments: [Merge.Stored?], bits: UInt8, _ generation: UInt64,
+        _ context: MergeContext
+    ) throws(FileError) -> [Manifest.SegmentReference] {
+        var references: [Manifest.SegmentReference] = []
+        var rest = changed.sortedWithoutDuplicates()[...]
+        for range in 0..<max(UInt64(segments.count), rest.last.map { $0 >> bits + 1 } ?? 0) {
+            let (ids, old) = (rest.prefix { $0 >> bits == range }, range < segments.count ? segments[Int(range)] : nil)
+            rest.removeFirst(ids.count)
+            let (kept, bytes) =
+                ids.isEmpty
+                ? (old?.files ?? [], nil) : try Merge.nextFile(ids, firstID: range << bits, to: old, context)
+            references += kept.map { .init(range: range, name: $0.name, byteCount: UInt64($0.byteCount)) }
+            guard let bytes else { continue }
+            let name = Manifest.segmentName(Merge.kind, range: range, generation: generation)
+            try Self.writeNewFile(
+                directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)
+            references.append(.init(range: range, name: name, content: bytes))
         }
-        return builder.finish(transactionID: transaction)
-    }
-
-    private static func relationshipSegment(
-        _ view: StoreView, _ range: UInt64, _ bits: UInt8, _ transaction: TransactionID
-    ) -> [UInt8] {
-        let first = range << UInt64(bits)
-        let transactionID = transaction.rawValue
-        var builder = RelationshipSegmentBuilder(firstID: first, expectedCount: 1 << Int(bits))
-        for id in first..<first + (1 << UInt64(bits)) {
-            guard let record = view.relationship(id, at: transactionID) else { continue }
-            while builder.slotCount < Int(id - first) { builder.addAbsent() }
-            builder.add(
-                type: record.type, start: record.start.rawValue, end: record.end.rawValue,
-                properties: view.properties(ofRelationship: id, at: transactionID))
-        }
-        return builder.finish(transactionID: transaction)
+        return references
     }
 }

@@ -1,0 +1,117 @@
+internal import GraphModel
+
+/// What the frozen overlays change about the properties of one range, by key. Merges that with the range's columns.
+struct PropertyChanges {
+    /// Null removes a property.
+    private typealias Cell = (slot: Int, value: Value)
+    private typealias Columns = UnsafeBufferPointer<ColumnSet.Column>
+
+    private let old: ColumnSet?
+    /// Ascending by slot.
+    private var cells: [TokenID: [Cell]] = [:]
+
+    init(to old: ColumnSet?) { self.old = old }
+
+    /// Adds the next slot.
+    ///
+    /// - Parameter versions: the newest of each overlay, the oldest overlay first.
+    mutating func add(slot: Int, exists: Bool, versions: some Sequence<EntityVersion>) {
+        var (changes, isPartial) = ([Property](), exists)
+        for version in versions where exists {
+            if version.isPartial, !changes.isEmpty {
+                for change in version.properties { changes.set(change.key, change.value) }
+            } else {
+                (changes, isPartial) = (version.properties, isPartial && version.isPartial)
+            }
+        }
+        if !isPartial {
+            old?.forEachProperty(slot: slot) { column, _ in
+                if changes.value(column.key) == nil { changes.set(column.key, .null) }
+            }
+        }
+        for change in changes { cells[change.key, default: []].append((slot, change.value)) }
+    }
+
+    /// Adds the columns of a new file. Returns how many bytes of the kept files they supersede.
+    ///
+    /// - Parameters:
+    ///   - kept: the columns that the file will lie on; nil for a full file.
+    ///   - merged: those of the deltas above them, which the file replaces.
+    func write(into assembler: inout SegmentAssembler, kept: ColumnSet?, merged: [ColumnSet], _ context: MergeContext)
+        -> Int
+    {
+        var builder = ColumnSetBuilder(expectedCount: kept == nil ? assembler.slotCount : 0)
+        builder.allowsFormat3 = context.allowsFormat3
+        let keptDepth = kept?.depth ?? -1
+        var replaced = Set(merged.flatMap(\.replacedKeys))
+        let keys = replaced.union(cells.keys).union(
+            (old?.columns ?? []).lazy.filter { $0.depth > keptDepth }.map(\.key))
+        var superseded = 0
+        for key in keys.sorted() {
+            let (all, lower, changes) = (old?.columns(of: key) ?? [], kept?.columns(of: key) ?? [], cells[key] ?? [])
+            let upper = all.filter { $0.depth > keptDepth }
+            let (lowerSize, count) = (
+                lower.reduce(0) { $0 + $1.byteCount }, upper.reduce(changes.count) { $0 + $1.indexCount }
+            )
+            if lowerSize <= count * context.policy.columnByteCountPerChange, lower.allSatisfy({ $0.lazyBlob == nil }) {
+                replaced.insert(key)
+            }
+            let isReplaced = replaced.contains(key)
+            if isReplaced { superseded += lowerSize }
+            (isReplaced ? all : upper).withUnsafeBufferPointer { sources in
+                (isReplaced ? [] : lower).withUnsafeBufferPointer { lower in
+                    superseded += Self.merge(
+                        key, changes, sources, over: lower, slotCount: assembler.slotCount, into: &builder)
+                }
+            }
+        }
+        if kept != nil { assembler.add(ColumnSet.replacedKeysTag, words: replaced.sorted()) }
+        builder.finish(into: &assembler)
+        return superseded
+    }
+
+    /// Adds the newest value of each slot that the changes or the sources have. A removal leaves a tombstone only where
+    /// `lower` has a value. Returns the bytes that are superseded there.
+    private static func merge(
+        _ key: TokenID, _ changes: [Cell], _ sources: Columns, over lower: Columns, slotCount: Int,
+        into builder: inout ColumnSetBuilder
+    ) -> Int {
+        var cursors = sources.map { Cursor($0, from: 0) }
+        var (next, superseded) = (0, 0)
+        while true {
+            let changedSlot = next < changes.count ? changes[next].slot : .max
+            let slot = cursors.reduce(changedSlot) { min($0, $1.slot) }
+            if slot >= slotCount { return superseded }
+            var isRemoved: Bool?
+            if slot == changedSlot {
+                isRemoved = changes[next].value.isNull
+                if isRemoved == false { builder.add(slot: slot, key, changes[next].value) }
+                next += 1
+            }
+            for number in cursors.indices where cursors[number].slot == slot {
+                if isRemoved == nil {
+                    isRemoved = sources[number].kind == .tombstone
+                    if isRemoved == false { builder.add(slot: slot, from: sources[number], at: cursors[number].index) }
+                }
+                cursors[number] = Cursor(sources[number], from: cursors[number].index + 1)
+            }
+            guard let (column, index) = lower.cell(slot), column.pointee.kind != .tombstone else { continue }
+            superseded += column.pointee.byteCount(at: index)
+            if isRemoved == true { builder.fill(key, .tombstone) { $0.add(slot: slot, word: 0) } }
+        }
+    }
+
+    /// A value of a column. Behind the last one its slot is `.max`.
+    private struct Cursor {
+        let index: Int
+        let slot: Int
+
+        @inline(__always)
+        init(_ column: borrowing ColumnSet.Column, from start: Int) {
+            var index = start
+            while column.isDense, index < column.slotCount, column.index(of: index) == nil { index += 1 }
+            self.index = index
+            slot = index >= column.indexCount ? .max : column.isDense ? index : Int(column.slots[index])
+        }
+    }
+}
