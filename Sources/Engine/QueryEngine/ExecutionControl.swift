@@ -11,6 +11,13 @@ public final class ExecutionControl: Sendable, Interruptible {
     private let deadline: UInt64
     /// The memory that the query may keep at a time, in bytes. It is estimated.
     let byteCountMaximum: Int
+    let memory: QueryMemory
+    private let reserved = Atomic(0)
+    /// What the query has of the budget.
+    var reservedByteCount: Int {
+        get { reserved.load(ordering: .relaxed) }
+        set { reserved.store(newValue, ordering: .relaxed) }
+    }
     let statementInstant: StatementInstant?
     /// Who runs the query; nil when nobody said so.
     public let origin: QueryOrigin?
@@ -60,15 +67,16 @@ public final class ExecutionControl: Sendable, Interruptible {
     package init(
         deadlineNanoseconds: UInt64? = nil, byteCountMaximum: Int = 0, statementInstant: StatementInstant?,
         foundCountMaximum: Int = .max, origin: QueryOrigin? = nil, passwords: (any PasswordHasher)? = nil,
-        form: AnswerForm = .current, surroundings: (any QuerySurroundings)? = nil
+        form: AnswerForm = .current, surroundings: (any QuerySurroundings)? = nil, memory: QueryMemory = QueryMemory()
     ) {
+        self.memory = memory
         self.origin = origin
         self.passwords = passwords
         self.form = form
         self.surroundings = surroundings
         self.foundCountMaximum = foundCountMaximum
         deadline = deadlineNanoseconds ?? .max
-        self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max
+        self.byteCountMaximum = min(byteCountMaximum > 0 ? byteCountMaximum : .max, memory.byteCountMaximum)
         self.statementInstant = statementInstant
     }
 
@@ -99,7 +107,7 @@ public final class ExecutionControl: Sendable, Interruptible {
     func forHelpers() -> ExecutionControl {
         ExecutionControl(
             deadlineNanoseconds: deadline, byteCountMaximum: byteCountMaximum, statementInstant: statementInstant,
-            origin: origin, form: form, surroundings: surroundings)
+            origin: origin, form: form, surroundings: surroundings, memory: memory.forHelpers)
     }
 
     /// When the query must end, on the monotonic clock; nil for no limit.

@@ -8,6 +8,8 @@ package final class ListedTransaction: Sendable {
     package struct Activity: Sendable {
         package var statement = ""
         package var wait: LockWait?
+        /// The memory of its changes.
+        package var byteCount = 0
         package init() {}
     }
 

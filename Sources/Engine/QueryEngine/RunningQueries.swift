@@ -15,6 +15,9 @@ public final class RunningQueries: Sendable {
         /// Whether it is an open transaction between two statements.
         package var isIdle = false
         package var wait: LockWait?
+        /// The estimated memory of the running query, and of an open transaction's changes.
+        var queryByteCount = 0
+        var changesByteCount = 0
     }
 
     private struct Running: Sendable {
@@ -86,12 +89,14 @@ public final class RunningQueries: Sendable {
             entries[transaction.number] = Entry(
                 name: transaction.name, text: text, elapsedNanoseconds: now - min(now, transaction.start),
                 isCancelled: transaction.isTerminated, origin: transaction.origin, isIdle: text.isEmpty,
-                wait: activity.wait)
+                wait: activity.wait, queryByteCount: running?.control.reservedByteCount ?? 0,
+                changesByteCount: activity.byteCount)
         }
         for query in queries {
             entries[query.number] = Entry(
                 name: Self.name(query.number), text: query.text, elapsedNanoseconds: now - min(now, query.start),
-                isCancelled: query.control.isCancelled, origin: query.control.origin)
+                isCancelled: query.control.isCancelled, origin: query.control.origin,
+                queryByteCount: query.control.reservedByteCount)
         }
         return entries.sorted { $0.key < $1.key }.map(\.value)
     }

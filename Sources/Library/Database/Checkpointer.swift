@@ -1,34 +1,64 @@
 internal import FileSystem
 internal import GraphModel
 internal import Storage
+internal import Synchronization
 
-/// Looks every now and then whether a checkpoint is due and makes it, on a thread of its own; and whether somebody has
-/// waited too long for a lock.
+/// Maintains a store in the background: makes checkpoints, scrubs files, and ends waits for locks that took too long.
 final class Checkpointer: Sendable {
     private let thread = PeriodicThread(name: "martlet-chkpt")
     /// Another thread, because a checkpoint may take longer than a time limit.
     private let lockThread = PeriodicThread(name: "martlet-locks")
-    private static let lockInterval: UInt64 = 100_000_000
-    private static let interval: UInt64 = 250_000_000
+    private let scrubThread = PeriodicThread(name: "martlet-scrub")
+    private let schedule = Mutex(CheckpointSchedule())
+    private let scrub = Mutex<(pass: Scrubber?, endedAt: UInt64)>((nil, monotonicNanoseconds()))
+    private static let interval: UInt64 = 100_000_000
     private static let intervalAfterFailure: UInt64 = 5_000_000_000
+    /// 16 MB a second.
+    private static let scrubNanosecondsPerByte: UInt64 = 62
 
-    /// `currentStore` gives the store to look after, nil while there is none. A checkpoint that fails is tried again; the
-    /// log still has everything.
+    /// `currentStore` gives the store to look after, nil while there is none.
     func start(_ currentStore: @escaping @Sendable () -> Store?) {
         lockThread.start {
             currentStore()?.locks.expireWaits()
-            return Self.lockInterval
-        }
-        thread.start {
-            guard let store = currentStore() else { return Self.interval }
-            guard store.failure == nil, store.isCheckpointDue else { return Self.interval }
-            do throws(GraphError) { try store.checkpoint() } catch { return Self.intervalAfterFailure }
             return Self.interval
+        }
+        thread.start { [self] in currentStore().map(checkpointIfDue) ?? Self.interval }
+        scrubThread.start { [self] in currentStore().flatMap(scrubNext) ?? 10 * Self.interval }
+    }
+
+    /// Returns the pause. A checkpoint that fails is tried again; the log still has everything.
+    private func checkpointIfDue(_ store: Store) -> UInt64 {
+        guard store.failure == nil, !store.options.isReadOnly else { return Self.interval }
+        let isScheduled = schedule.withLock {
+            $0.isDue(
+                applied: store.applied.transactionID, checkpointed: store.checkpointed.transactionID,
+                byteCount: store.overlayByteCount, interval: store.options.checkpointInterval,
+                now: monotonicNanoseconds() / 1_000_000)
+        }
+        guard isScheduled || store.isCheckpointDue else { return Self.interval }
+        do throws(GraphError) { try store.checkpoint() } catch { return Self.intervalAfterFailure }
+        // Freed overlays stay in the heap for the next ones, unless none is coming.
+        if store.applied == store.checkpointed { returnFreeMemory() }
+        return store.isSaturated ? 1_000_000 : Self.interval
+    }
+
+    /// Returns the pause; nil between passes. A member replaces a store in which damage was found.
+    private func scrubNext(_ store: Store) -> UInt64? {
+        scrub.withLock { scrub in
+            let (interval, now) = (store.options.scrubInterval.rawValue, monotonicNanoseconds())
+            if scrub.pass == nil {
+                guard interval > 0, (now - scrub.endedAt) / 1_000_000 >= interval else { return nil }
+                scrub.pass = Scrubber(store)
+            }
+            if let byteCount = scrub.pass?.verifyNext() { return UInt64(byteCount) * Self.scrubNanosecondsPerByte }
+            scrub = (nil, now)
+            return nil
         }
     }
 
     func stop() {
         thread.stop()
         lockThread.stop()
+        scrubThread.stop()
     }
 }

@@ -208,7 +208,7 @@ extension Database {
             deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
             byteCountMaximum: options.all.queryByteCountMaximum, statementInstant: nil,
             foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.all.passwords,
-            form: request.form, surroundings: self)
+            form: request.form, surroundings: self, memory: QueryMemory(spill: options.all.spill))
     }
 
     /// Every statement of a client comes here: this is where it is refused what its sender may not do.

@@ -62,6 +62,14 @@ extension Database: QueryHelping {
 extension Database: OperatedSurroundings {
     package var operations: ServerOperations { options.operations }
 
+    package func checkpoint() throws(GraphError) {
+        let store = try pipeline.readableStore()
+        if store.options.isReadOnly { try requireNotReadOnly() }
+        var failure: GraphError?
+        whileBlocked { do throws(GraphError) { try store.checkpoint() } catch { failure = error } }
+        if let failure { throw failure }
+    }
+
     /// Lets a query's thread wait for asynchronous work, while another thread takes its place.
     package func block(on work: @escaping @Sendable () async throws(GraphError) -> Void) throws(GraphError) {
         var failure: GraphError?

@@ -43,6 +43,8 @@ public final class Database: Sendable {
         /// Fetches an HTTP address for LOAD CSV, and blocks meanwhile; nil lets it fetch none.
         package var download: (@Sendable (String, ExecutionControl) throws(GraphError) -> DocumentBytes)?
         package var operations = ServerOperations()
+        /// Takes the rows of sorts and groupings that do not fit in memory; without it such queries are refused.
+        package var spill: SpillDirectory?
         /// What captured changes call this member; empty outside a cluster.
         package var serverName = ""
         /// What SHOW SETTINGS tells.

@@ -199,7 +199,8 @@ final class Interpreter {
     /// Whether a script may catch an error. It may not if the error has ended its time, its memory or its transaction.
     private func isCatchable(_ error: GraphError) -> Bool {
         let never: [ErrorCode] = [
-            .executionLimit, .queryMemory, .transactionTooLarge, .readOnly, .transactionClosed, .transactionFailed,
+            .executionLimit, .queryMemory, .memoryBudget, .transactionTooLarge, .readOnly, .transactionClosed,
+            .transactionFailed,
             .transactionConfined,
         ]
         return (400..<500).contains(error.code.httpStatus) && !error.isRetryable && !never.contains(error.code)

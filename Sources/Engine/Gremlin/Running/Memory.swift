@@ -11,6 +11,7 @@ final class Memory {
     private var isBurying = false
     private(set) var byteCount = 0
     private let byteCountMaximum: Int
+    private var reservation: MemoryReservation?
 
     /// - Parameter byteCountMaximum: the most memory, in bytes; 0 for no limit.
     init(byteCountMaximum: Int) { self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max }
@@ -23,6 +24,7 @@ final class Memory {
                 .queryMemory,
                 "the script needs more memory than one may hold, \(byteCountMaximum) bytes: collect less, or in parts")
         }
+        try reservation.resize(to: byteCount, for: .queries)
     }
 
     func give(_ count: Int) { byteCount -= count }

@@ -26,6 +26,7 @@ final class Execution {
     // The operators refer to the frame, and the frame to its subplans. This breaks the cycle.
     deinit {
         frame.subplans = []
+        frame.endReservation()
         head.dismantle()
     }
 

@@ -2,12 +2,52 @@ internal import GraphModel
 
 extension Frame {
     /// Records that an operator keeps this many bytes, until it releases them or the execution ends. Throws
-    /// `.queryMemory` when the query keeps more than it may.
+    /// `.queryMemory` when the query keeps more than it may, and `.memoryBudget` when the server has no room.
     func hold(_ byteCount: Int) throws(GraphError) {
         heldByteCount = addSaturating(heldByteCount, byteCount)
-        guard keptByteCount > control.byteCountMaximum else { return }
-        if lookupByteCount > 0 { giveUpLookups() }
-        if keptByteCount > control.byteCountMaximum { throw tooMuchMemory() }
+        if keptByteCount > control.byteCountMaximum {
+            if lookupByteCount > 0 { giveUpLookups() }
+            if keptByteCount > control.byteCountMaximum { throw tooMuchMemory() }
+        }
+        if keptByteCount > reservedByteCount { try reserve(keptByteCount) }
+    }
+
+    /// What operators may hold beyond their reservation.
+    static var unreservedByteCount: Int { 128 << 10 }
+
+    @inline(never)
+    private func reserve(_ byteCount: Int) throws(GraphError) {
+        let reservation = reservation ?? MemoryReservation(.queries, in: control.memory.budget)
+        self.reservation = reservation
+        let wanted = min(byteCount, 1 << 48) * QueryMemory.overheadFactor
+        if control.memory.takesOnlySpare, !reservation.resizeIfSpare(to: wanted) { throw tooMuchMemory() }
+        try reservation.resize(to: wanted)
+        (reservedByteCount, control.reservedByteCount) = (
+            addSaturating(byteCount, Self.unreservedByteCount), reservation.byteCount
+        )
+    }
+
+    func endReservation() { (reservation, reservedByteCount) = (nil, Self.unreservedByteCount) }
+
+    /// The memory that an operator may keep although others need it. Shorter runs would make too many passes.
+    var runByteCount: Int {
+        control.memory.spill?.forcedByteCount
+            ?? min(control.byteCountMaximum / 16, control.memory.budget.limit / 128, 64 << 20)
+    }
+
+    /// Where an operator has to spill to; nil while it may keep its rows.
+    ///
+    /// - Parameters:
+    ///   - byteCount: what it holds.
+    ///   - counted: how much of that the frame knows of.
+    func spillDirectory(holding byteCount: Int, counted: Int) -> SpillDirectory? {
+        guard let directory = control.memory.spill else { return nil }
+        if let forced = directory.forcedByteCount { return byteCount >= forced ? directory : nil }
+        let budget = control.memory.budget
+        guard byteCount >= runByteCount / 8 else { return nil }
+        let isShort =
+            budget.isUnderPressure || addSaturating(keptByteCount, byteCount - counted) > control.byteCountMaximum / 2
+        return isShort && (byteCount >= runByteCount || budget.byteCount > budget.limit / 4 * 3) ? directory : nil
     }
 
     /// What operators hold, and what outlives the runs of subplans.
@@ -17,6 +57,8 @@ extension Frame {
     func release(_ byteCount: Int) {
         heldByteCountPeak = max(heldByteCountPeak, keptByteCount)
         heldByteCount -= byteCount
+        // A smaller reservation is never refused.
+        if keptByteCount < reservedByteCount - 4 * Self.unreservedByteCount { try? reserve(keptByteCount) }
     }
 
     /// Records that what took `held` bytes so far now takes `byteCount`.
@@ -103,10 +145,15 @@ extension Frame {
     /// The most bytes that a single value may take in this execution.
     var valueByteCountMaximum: Int { min(control.byteCountMaximum, ValueLimit.byteCountMaximum) }
 
-    /// Throws `.queryMemory` when a value of this many bytes would be too large.
+    /// Throws `.queryMemory` when a value of this many bytes would be too large. The budget counts the largest one.
     @inline(__always)
     func requireRoom(forValueOf byteCount: Int) throws(GraphError) {
         if byteCount > valueByteCountMaximum { throw tooLarge() }
+        if byteCount > Self.unreservedByteCount, case let total = addSaturating(keptByteCount, byteCount / 2),
+            total > reservedByteCount
+        {
+            try reserve(total)
+        }
     }
 
     private func tooLarge() -> GraphError {

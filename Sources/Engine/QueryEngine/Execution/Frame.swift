@@ -103,6 +103,9 @@ final class Frame {
     var heldByteCount = 0
     /// The most memory that they kept before they released some.
     var heldByteCountPeak = 0
+    /// Their share of the budget, and how much they may hold before it has to grow.
+    var reservation: MemoryReservation?
+    var reservedByteCount = Frame.unreservedByteCount
     /// Steps of loops within expressions since the last check whether the query must end.
     var stepCount = 0
     /// One for each IN.
@@ -236,6 +239,7 @@ final class Frame {
         statistics = QueryStatistics()
         heldByteCount = 0
         heldByteCountPeak = 0
+        endReservation()
         for index in listSearches.indices { listSearches[index] = ListSearch() }
         patterns.removeAll()
         (batch, loopScratch, strings) = (noBatch, nil, StringCache())

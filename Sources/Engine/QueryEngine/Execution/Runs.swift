@@ -32,6 +32,12 @@ final class Runs {
         }
     }
 
+    /// Fills these columns of the whole batch.
+    func expand(into batch: Batch) {
+        batch.clear(slots)
+        batch.append(from: 0, of: rows, slots, counts: lengths)
+    }
+
     func removeAll() {
         rows.clear(slots)
         rows.rowCount = 0

@@ -14,8 +14,11 @@ package protocol QueryHelping: QuerySurroundings {
 
 /// An operator that passes nothing on before it has all rows.
 protocol Gathering: Operator {
-    /// Takes what another operator of the same plan has gathered from later rows.
-    func absorb(_ other: Operator) throws(GraphError)
+    /// Takes what another operator of the same plan has gathered from later rows. Returns false, and takes nothing,
+    /// when memory is short.
+    func absorb(_ other: Operator) throws(GraphError) -> Bool
+    /// Prepares for more rows, after the operators before it have been reset.
+    func resume()
 }
 
 /// The beginning of a query that several threads may share: a scan, operators that take each row on its own,
@@ -100,7 +103,15 @@ private final class SharedScanOperator: Operator {
             try scan(next)
         }
         try head.finish()
-        while let other = try morsels.nextResult(frame.control) { try (gatherer as? any Gathering)?.absorb(other) }
+        guard let gatherer = gatherer as? any Gathering else { return }
+        while let (ids, other) = try morsels.nextResult(frame.control) {
+            if let other, try gatherer.absorb(other) { continue }
+            // Only this thread can spill, so it reads the morsel again.
+            head.reset()
+            gatherer.resume()
+            try scan(ids)
+            try head.finish()
+        }
     }
 
     private func scan(_ ids: Range<UInt64>) throws(GraphError) {
@@ -188,7 +199,8 @@ private final class Morsels: Sendable {
     }
 
     /// Waits for the next morsel that a helper has taken; nil after the last. Call it when none is left to take.
-    func nextResult(_ query: ExecutionControl) throws(GraphError) -> Operator? {
+    /// It has no operator if the helper ran out of memory.
+    func nextResult(_ query: ExecutionControl) throws(GraphError) -> (ids: Range<UInt64>, Operator?)? {
         let index = state.withLock { state in
             defer { state.absorbedCount += 1 }
             return state.untaken.upperBound + state.absorbedCount
@@ -196,7 +208,8 @@ private final class Morsels: Sendable {
         while index < ranges.count {
             try query.check()
             let result = state.wait(untilNanoseconds: monotonicNanoseconds() + 5_000_000) { $0.results[index].take() }
-            if let result { return try result.get() }
+            if case .failure(let error) = result, error.code == .queryMemory { return (ranges[index], nil) }
+            if let result { return (ranges[index], try result.get()) }
         }
         return nil
     }

@@ -34,6 +34,8 @@ private final class SortOperator: BatchingOperator, Gathering {
     private var selection: ContiguousArray<Int> = []
     private let plan: SortPlan
     private let rows: Batch
+    /// Has all rows once they have not fitted in memory.
+    private var external: ExternalSort?
     private var keys: SortKeys
     /// The number of sorted rows that are needed, including those that SKIP leaves out; nil for all.
     private var wanted: Int?
@@ -68,21 +70,36 @@ private final class SortOperator: BatchingOperator, Gathering {
         return try take(batch)
     }
 
-    func absorb(_ other: Operator) throws(GraphError) {
+    func resume() {}
+
+    func absorb(_ other: Operator) throws(GraphError) -> Bool {
         if let other = other as? SortOperator { _ = try take(other.rows) }
+        return true
     }
 
     private func take(_ batch: Batch) throws(GraphError) -> Bool {
         try readCounts()
+        if let external {
+            try external.add(batch)
+            return true
+        }
         if let wanted, isSorted(batch, first: wanted) {
             batch.keep(skippedCount..<wanted, carried)
             _ = try pass(batch)
             return false
         }
         try frame.checkControl()
-        try hold(addSaturating(heldByteCount, byteCount(batch)))
+        let held = addSaturating(heldByteCount, byteCount(batch))
         rows.append(all: batch, plan.slots)
         keys.append(batch)
+        // With a small limit most of the rows are dropped instead.
+        if wanted ?? .max >= rows.rowCount / 2,
+            let directory = frame.spillDirectory(holding: held, counted: heldByteCount)
+        {
+            try spill(to: directory)
+            return true
+        }
+        try hold(held)
         if let wanted, plan.keys[0].isIndexOrder, frame.isInIndexOrder,
             keys.isComplete(first: wanted, areTiesInOrder: areTiesInOrder)
         {
@@ -91,6 +108,22 @@ private final class SortOperator: BatchingOperator, Gathering {
         }
         if let wanted, rows.rowCount > max(2 * wanted, frame.batchRowCount / 4) { try keepFirst() }
         return true
+    }
+
+    private func spill(to directory: SpillDirectory) throws(GraphError) {
+        let sorted = keys.order(first: wanted, sortedFrom: 0) { frame.control.isOver }
+        try frame.checkControl()
+        external = try ExternalSort(frame, in: directory, by: plan.keys, slots: plan.slots)
+        try external?.addRun(sorted, of: rows)
+        try removeRows()
+        rows.trim()
+    }
+
+    private func removeRows() throws(GraphError) {
+        rows.clear(plan.slots)
+        rows.rowCount = 0
+        keys.removeAll(keepingAtMost: Self.keptRowCount)
+        try hold(0)
     }
 
     /// Whether rows from an index that have the same first key come in their final order.
@@ -123,8 +156,7 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     /// Roughly the memory of a batch and its keys, in bytes.
     private func byteCount(_ batch: Batch) -> Int {
-        addSaturating(
-            batch.byteCount(plan.slots), batch.rowCount * plan.keys.count * MemoryLayout<Value>.stride)
+        SortKeys.byteCount(of: batch, plan.slots, keyCount: plan.keys.count)
     }
 
     /// Tells the frame that the rows take this many bytes altogether.
@@ -171,21 +203,27 @@ private final class SortOperator: BatchingOperator, Gathering {
 
     override func finish() throws(GraphError) {
         try readCounts()
+        var place = 0
+        try external.take()?.forEachRow { batch, row throws(GraphError) in
+            place += 1
+            if place > wanted ?? .max { return false }
+            if place <= skippedCount { return true }
+            output.append(row, of: batch, carried)
+            output.rowCount += 1
+            return try flushIfFull()
+        }
         if rows.rowCount == 0 { return try super.finish() }
         let order = if let count = sortedCount.take() { ContiguousArray(0..<count) } else { try order() }
         for start in stride(from: skippedCount, to: order.count, by: frame.batchRowCount) {
             output.append(order[start...].prefix(frame.batchRowCount), of: rows, carried)
             if try !flush() { break }
         }
-        rows.clear(plan.slots)
-        rows.rowCount = 0
-        keys.removeAll(keepingAtMost: Self.keptRowCount)
-        try hold(0)
+        try removeRows()
         try super.finish()
     }
 
     override func reset() {
-        isWantedKnown = false
+        (isWantedKnown, external) = (false, nil)
         (wanted, sortedCount, skippedCount) = (nil, nil, 0)
         heldByteCount = 0
         rows.trim()

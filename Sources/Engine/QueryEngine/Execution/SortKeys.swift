@@ -39,6 +39,7 @@ struct SortKeys {
                 return true
             }
             var (hasNumbers, hasTexts, hasOthers, isExact) = (false, false, false, true)
+            var sort: Temporal.Sort?
             for row in values.indices {
                 var rank = Int128.max
                 switch values[row] {
@@ -58,11 +59,14 @@ struct SortKeys {
                         if unit == .utf16, utf8.prefix(16).contains(where: { $0 >= 0xEE }) { hasOthers = true }
                     }
                     (rank, hasTexts) = (Int128(bytes.bigEndian >> 1), true)
+                case .temporal(let temporal) where sort ?? temporal.content.sort == temporal.content.sort:
+                    (rank, sort) = (Int128(temporal.content.orderKey), temporal.content.sort)
+                    if sort != .date { isExact = false }
                 default: hasOthers = true
                 }
                 ranks[row] = isDescending ? ~rank : rank
             }
-            guard hasOthers || hasNumbers && hasTexts else { return isExact }
+            guard hasOthers || [hasNumbers, hasTexts, sort != nil].count(where: \.self) > 1 else { return isExact }
             ranks.update(repeating: 0)
             return false
         }
@@ -125,6 +129,11 @@ struct SortKeys {
         self.keys = keys.map { Key($0) }
         if let row { self.keys.insert(Key(.init(slot: row, isDescending: false, text: ""), areNumbers: true), at: 0) }
         self.textUnit = textUnit
+    }
+
+    /// Roughly the memory of a batch while it is sorted, in bytes.
+    static func byteCount(of batch: Batch, _ slots: [Slot], keyCount: Int) -> Int {
+        addSaturating(batch.byteCount(slots), batch.rowCount * (keyCount + 1) * MemoryLayout<Value>.stride)
     }
 
     mutating func append(_ batch: Batch) {

@@ -14,10 +14,20 @@ package struct ServerOperations: Sendable {
 /// Surroundings that may be part of a server.
 package protocol OperatedSurroundings: QuerySurroundings {
     var operations: ServerOperations { get }
+    /// Blocks until this member has merged its recent changes into its files.
+    func checkpoint() throws(GraphError)
 }
 
 extension Procedure {
     static let operationProcedures = [
+        Procedure(
+            "db.checkpoint", gives: ["success": .boolean, "message": .string], mode: .dbms, needs: .operate,
+            "Merges the recent changes of this member into its store files, and waits for that."
+        ) { frame, arguments throws(GraphError) in
+            try offered(frame.control.surroundings as? any OperatedSurroundings, by: "a database", arguments)
+                .checkpoint()
+            return [[.boolean(true), .string("Checkpoint completed.")]]
+        },
         Procedure(
             "dbms.queryJmx", [Parameter("query", .string)],
             gives: ["name": .string, "description": .string, "attributes": .map], mode: .dbms, needs: .operate,

@@ -123,6 +123,8 @@ extension TableCommand {
             "currentQueryElapsedTime": elapsed,
             "protocol": .string(entry.origin == nil ? "" : "bolt"), "statusDetails": .string(details),
             "elapsedTimeMillis": .integer(milliseconds),
+            "currentQueryAllocatedBytes": .integer(Int64(entry.queryByteCount)),
+            "estimatedUsedHeapMemory": .integer(Int64(entry.queryByteCount + entry.changesByteCount)),
         ]
     }
 

@@ -39,7 +39,7 @@ struct RowNumbering {
     /// Has the pairs of groups and one key instead of the last table, until `hasBitsEnded`.
     private var bits = PairBits()
     private var hasBitsEnded = false
-    private var heldByteCount = 0
+    private(set) var heldByteCount = 0
 
     init(keyCount: Int) {
         tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1))

@@ -157,6 +157,11 @@ struct VectorEvaluator {
             return true
         case .compare(var comparison, var a, var b):
             if case .constant = a, !b.isGiven { (comparison, a, b) = (comparison.turned, b, a) }
+            if case .property(let slot, let key) = a, case .constant(let evaluate) = b,
+                case .temporal(let bound)? = try? evaluate(frame, 0)
+            {
+                return result.compare(comparison, slot, key, with: bound.content, keys: nextVector(), frame)
+            }
             return combine(
                 a, b, frame, withValue: { result.compare(comparison, $0, with: $1) },
                 withVector: { result.compare(comparison, $0, $1, frame.textUnit) })

@@ -6,6 +6,8 @@ public struct TraversalControl: Sendable {
     let check: (@Sendable () throws(GraphError) -> Void)?
     /// The most memory for branches, waiting relationships and visited entities, in bytes. It is estimated.
     let byteCountMaximum: Int
+    /// It has the most that was held, until the control ends.
+    private let reservation = MemoryReservation(.queries)
 
     /// - Parameters:
     ///   - byteCountMaximum: the most memory that the traversal may use, in bytes; 0 for no limit. It is estimated.
@@ -21,12 +23,14 @@ public struct TraversalControl: Sendable {
     func require(_ heldByteCount: @autoclosure () -> Int) throws(GraphError) {
         try check?()
         if byteCountMaximum == .max { return }
-        if heldByteCount() > byteCountMaximum {
+        let byteCount = heldByteCount()
+        if byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory,
                 "the traversal needs more memory than one may hold, \(byteCountMaximum) bytes: limit its depth, choose depth_first, or a uniqueness that remembers less"
             )
         }
+        if byteCount > reservation.byteCount { try reservation.resize(to: byteCount) }
     }
 }
 

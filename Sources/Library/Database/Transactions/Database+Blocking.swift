@@ -51,6 +51,7 @@ extension Database {
         _ body: (Transaction) throws(GraphError) -> R
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
+        try WritePacing.block(pipeline, waiting)
         let deadline = retryDeadline()
         var session = try makeSession(waiting, isolation)
         defer { session.release() }

@@ -40,10 +40,7 @@ extension Database {
         var first = begun?.attempt
         if first == nil {
             try requireNotReadOnly()
-            // Writers slow down where checkpoints do not keep up with them. A pace, not a wait: the commit may go on although
-            // nothing has happened, so there is no event to wait for.
-            let delay = try pipeline.readableStore().commitDelayNanoseconds
-            if delay > 0 { _ = try? await Task.sleep(nanoseconds: delay) }
+            try await WritePacing.wait(pipeline)
         }
         let deadline = begun?.deadline ?? retryDeadline()
         var idBlock = 256

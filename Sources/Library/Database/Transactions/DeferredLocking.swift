@@ -62,6 +62,7 @@ extension Database {
             var activity = ListedTransaction.Activity()
             guard let session else { return activity }
             activity.statement = writingTransactions.statement(of: session) ?? ""
+            activity.byteCount = session.changesByteCount
             activity.wait = session.manager.wait(of: session.id) ?? (session.authority as? ClusterLocks)?.wait
             return activity
         }

@@ -88,6 +88,11 @@ public final class DetachedTransaction: Sendable {
             end()
             release()
         }
+        if state.withLock({ $0.runner?.transaction.hasWrites ?? false }),
+            (try? database.pipeline.readableStore())?.isSaturated == true
+        {
+            try await WritePacing.wait(database.pipeline)
+        }
         let result = Monitor<R?>(nil)
         var attempt = await attemptCommit(control, inline: control == nil && isQuickToCommit) {
             runner throws(GraphError) in

@@ -22,9 +22,6 @@ final class StatementParts: PartialCommits {
     deinit { reading?.close() }
 
     func commit(_ body: (Transaction) throws(GraphError) -> Void) throws(GraphError) {
-        // Writers slow down where checkpoints do not keep up with them.
-        let delay = try database.pipeline.readableStore().commitDelayNanoseconds
-        if delay > 0 { pause(nanoseconds: delay) }
         let workers = database.workers
         let control = control
         let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil, isolation) {

@@ -43,6 +43,7 @@ struct DifferentialRun {
         try store.committer.commitAndWait(transaction)
         if generator.chance(70) { try store.store.checkpoint() }
         before = generator.chance(50) ? try Self.change(first, in: store, &generator) : first
+        if seed % 3 == 0 { try store.store.checkpoint() }
         namesBefore = ElementNames(before, before: before)
         let plain = Self.engine(batchRowCount: 1024, usesIndexes: false, mergesRows: false, nil)
         let ways: [(name: String, engine: QueryEngine, prefix: String)] =
@@ -212,7 +213,11 @@ struct DifferentialRun {
         let helpers = VectorTests.Helpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         do {
-            let answer = try Graph.run(prepared, transaction, parameters, ExecutionControl(surroundings: helpers))
+            // With every third graph, operators spill after a few rows.
+            let spill = seed % 3 == 1 ? try SpillDirectory.inMemory(forcedByteCount: 200) : nil
+            let control = ExecutionControl(
+                statementInstant: nil, surroundings: helpers, memory: QueryMemory(spill: spill))
+            let answer = try Graph.run(prepared, transaction, parameters, control)
             let after = writes ? ReferenceGraph(reading: transaction) : nil
             if writes { _ = try transaction.finish() }
             return .answer(answer, after)

@@ -9,8 +9,11 @@ struct AggregatePlan: OperatorPlan {
     var isGraphSteady = false
     /// The slots of keys that nothing reads afterwards. Groups do not keep their values.
     var unread: [Slot] = []
+    var maySpill = true
 
     func make(_ frame: Frame, next: Operator) -> Operator { AggregateOperator(frame, next: next, self) }
+
+    fileprivate var argumentSlots: [Slot] { Array(Step.aggregate(keys: [], aggregates: aggregates).reads) }
 
     /// Whether columns of values are read only by arguments that read nothing else and can be computed from ``Runs``.
     fileprivate var takesRuns: Bool {
@@ -38,6 +41,10 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     private let plan: AggregatePlan
     private var total = RowTotal()
     private let nodeGroups: NodeGroups?
+    /// Takes the rows of further groups once memory is short.
+    private var overflow: HashOverflow?
+    /// What its groups have counted in the frame.
+    private var heldByteCount = 0
 
     override var takesRuns: Bool { plan.takesRuns }
 
@@ -68,6 +75,11 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         try total.add(batch)
+        if let overflow {
+            try push(batch, or: overflow)
+            return true
+        }
+        let before = frame.heldByteCount
         let numbers: Groups
         if let nodeGroups, nodeGroups.isWorthwhile(for: batch, frame) {
             numbers = try nodeGroups.group(batch, frame) { nodes throws(GraphError) in
@@ -78,7 +90,44 @@ private final class AggregateOperator: BatchingOperator, Gathering {
             numbers = try group(batch, by: keys, keyParts)
         }
         for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
+        heldByteCount += frame.heldByteCount - before
+        if let directory = spillDirectory(adding: 0) { try beginOverflow(in: directory) }
         return true
+    }
+
+    private func spillDirectory(adding byteCount: Int) -> SpillDirectory? {
+        guard plan.maySpill, !keys.isEmpty,
+            let directory = frame.spillDirectory(holding: heldByteCount + byteCount, counted: heldByteCount)
+        else { return nil }
+        return keys.contains(where: \.isRandom) ? nil : directory
+    }
+
+    private func beginOverflow(in directory: SpillDirectory) throws(GraphError) {
+        numbering.close()
+        let outputs = carried.filter { !plan.unread.contains($0) } + produced
+        overflow = try HashOverflow(frame, in: directory, keys: keys, inputs: plan.argumentSlots, outputs: outputs) {
+            keys, number in
+            let first = Step.Aggregate(
+                function: .min, argument: .reading(number), argumentSlot: number, isDistinct: false, slot: number,
+                text: "")
+            return AggregatePlan(
+                keys: Array(zip(keys, carried)), aggregates: plan.aggregates + [first], unread: plan.unread,
+                maySpill: false)
+        }
+    }
+
+    /// Accumulates the rows of known groups, and spills the others.
+    private func push(_ batch: Batch, or overflow: HashOverflow) throws(GraphError) {
+        batch.runs?.expand(into: batch)
+        let numbers = try group(batch, by: keys, keyParts) ?? []
+        try overflow.add(rowsWithout: numbers, weight: total.weight)
+        let known = Batch(slotCount: frame.slotCount)
+        known.append(numbers.indices.filter { numbers[$0] >= 0 }[...], of: batch, plan.argumentSlots)
+        guard known.rowCount > 0 else { return }
+        frame.batch = known
+        vectors.begin()
+        let groups = ContiguousArray(numbers.lazy.filter { $0 >= 0 })
+        for (aggregator, _) in aggregators { try aggregator.accumulate(frame, groups, &vectors) }
     }
 
     override func weigh(_ weight: Int) {
@@ -122,8 +171,13 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         return numbering.numbers
     }
 
-    func absorb(_ other: Operator) throws(GraphError) {
-        guard let other = other as? AggregateOperator else { return }
+    func resume() { weigh(1) }
+
+    func absorb(_ other: Operator) throws(GraphError) -> Bool {
+        guard let other = other as? AggregateOperator, overflow == nil,
+            spillDirectory(adding: other.heldByteCount) == nil
+        else { return false }
+        let before = frame.heldByteCount
         try total.add(other.total.count)
         let stored = zip(keys, carried).map { $0.stored(in: $1) }
         var numbers: ContiguousArray<Int> = []
@@ -131,9 +185,13 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         for (own, theirs) in zip(aggregators, other.aggregators) {
             try own.aggregator.absorb(theirs.aggregator, numbers, frame)
         }
+        heldByteCount += frame.heldByteCount - before
+        return true
     }
 
     override func finish() throws(GraphError) {
+        let overflow = overflow.take()
+        try overflow?.reduce()
         var part = 0..<0
         for batch in groups where batch.rowCount > 0 {
             part = part.upperBound..<part.upperBound + batch.rowCount
@@ -142,14 +200,15 @@ private final class AggregateOperator: BatchingOperator, Gathering {
                 try aggregator.appendResults(part, to: &output.columns[slot.index].values)
             }
             output.rowCount = part.count
-            if try !flush() { break }
+            if try !flush() { return try super.finish() }
         }
+        try overflow?.passResults(by: self)
         try super.finish()
     }
 
     override func reset() {
         if total.weight != 1 { weigh(1) }
-        total = RowTotal()
+        (total, overflow, heldByteCount) = (RowTotal(), nil, 0)
         nodeGroups?.reset()
         numbering.removeAll()
         vectors.reset()
@@ -173,44 +232,5 @@ extension Value {
         case .relationship(let id): id.rawValue
         default: noID
         }
-    }
-}
-
-/// Passes on each combination of values once.
-struct DistinctPlan: OperatorPlan {
-    let keys: [Compiled]
-    let slots: [Slot]
-
-    func make(_ frame: Frame, next: Operator) -> Operator { DistinctOperator(frame, next: next, self) }
-}
-
-private final class DistinctOperator: Operator {
-    private let keys: [Compiled]
-    private let slots: [Slot]
-    private var numbering: RowNumbering
-    private var vectors = VectorEvaluator()
-
-    init(_ frame: Frame, next: Operator, _ plan: DistinctPlan) {
-        // Rows without any column are all equal.
-        keys =
-            plan.keys.isEmpty
-            ? [Compiled(evaluate: { _, _ in .null }, slots: [], text: "null")] : plan.keys.flatMap(\.keyParts)
-        slots = plan.slots
-        numbering = RowNumbering(keyCount: keys.count)
-        super.init(frame, next: next)
-    }
-
-    override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        frame.batch = batch
-        vectors.begin()
-        try numbering.number(keys, frame, &vectors)
-        batch.keep(numbering.newRows, slots)
-        return try pass(batch)
-    }
-
-    override func reset() {
-        numbering.removeAll()
-        vectors.reset()
-        super.reset()
     }
 }
