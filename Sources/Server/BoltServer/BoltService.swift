@@ -38,6 +38,8 @@ public final class BoltService: Sendable {
         /// Knows the users; nil while authentication is off.
         package var authenticator: Authenticator?
         package var audit: AuditLog?
+        /// 0 is no limit.
+        package var connectionCountMaximum = 0
         public init() {}
     }
 
@@ -104,7 +106,9 @@ public final class BoltService: Sendable {
             let detector = ProtocolDetector(
                 connection, options.tlsLevel, options.security, discover: options.discover)
             try channel.pipeline.syncOperations.addHandler(detector)
-            connections.add(connection, until: channel.closeFuture)
+            if !connections.add(connection, until: channel.closeFuture, limit: options.connectionCountMaximum) {
+                channel.eventLoop.execute { channel.close(promise: nil) }
+            }
         }
     }
 

@@ -26,13 +26,17 @@ final class OpenConnections: Sendable {
         return "bolt-\(number)"
     }
 
-    func add(_ connection: BoltConnection, until closed: EventLoopFuture<Void>) {
-        let isDraining = state.withLock { state in
+    /// Returns false when `limit` connections are open; 0 is no limit.
+    func add(_ connection: BoltConnection, until closed: EventLoopFuture<Void>, limit: Int) -> Bool {
+        let isDraining = state.withLock { state -> Bool? in
+            if limit > 0, state.connections.count >= limit { return nil }
             state.connections[ObjectIdentifier(connection)] = connection
             return state.isDraining
         }
+        guard let isDraining else { return false }
         closed.whenComplete { [self] _ in remove(connection) }
         if isDraining { connection.drain() }
+        return true
     }
 
     private func remove(_ connection: BoltConnection) {

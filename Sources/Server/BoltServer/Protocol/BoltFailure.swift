@@ -62,6 +62,7 @@ package struct BoltFailure: Sendable, Equatable {
         .noQuorum: Entry(
             "51N33", "system configuration or operation exception - replication error",
             as: "Neo.TransientError.Cluster.ReplicationFailure"),
+        .memoryBudget: Entry("51N72", "system configuration or operation exception - memory pool out of memory"),
         .overloaded: Entry(
             "51N59", "system configuration or operation exception - internal resource exhaustion",
             as: "Neo.TransientError.Request.NoThreadsAvailable"),

@@ -24,6 +24,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     /// How many changes the transaction had before this statement.
     private var firstChange = 0
     private var lastSent: UInt64 = 0
+    private var reservation: MemoryReservation?
     package private(set) var kept = RecordQueue()
     package private(set) var summary = ResultSummary()
 
@@ -109,7 +110,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         recordCount = 0
         if isKept, !keepsWritten, let pipe, kept.byteCount + writer.byteCount > byteCountMaximum {
             pipe.send(kept)
-            (kept, isKept) = (RecordQueue(), false)
+            (kept, isKept, reservation) = (RecordQueue(), false, nil)
         }
         if !isKept, let pipe {
             try pipe.send(writer.take(nextCapacity: Self.pieceByteCount + 4096), count: count)
@@ -117,6 +118,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
             return
         }
         kept.append(writer.take(), count: count)
+        try reservation.resize(to: kept.byteCount, for: .results)
         if kept.byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory,

@@ -22,7 +22,15 @@ package final class RecordPipe: Sendable {
     package typealias Outcome = Result<ResultSummary, GraphError>
 
     private struct State {
-        var records = RecordQueue()
+        var records = RecordQueue() {
+            didSet {
+                if reservation == nil, records.byteCount >= MemoryReservation.granule {
+                    reservation = MemoryReservation(.results)
+                }
+                reservation?.force(to: records.byteCount)
+            }
+        }
+        var reservation: MemoryReservation?
         var mode = Mode.streamed
         /// Known once the query runs.
         var beginning: ResultSummary?
@@ -96,6 +104,11 @@ package final class RecordPipe: Sendable {
 
     /// Queues records. Waits while too many are there; throws when the query has to end.
     package func send(_ bytes: ByteBuffer, count: Int) throws(GraphError) {
+        // A streamed result is short, and waits instead.
+        try state.withLock { state throws(GraphError) in
+            guard case .gathered = state.mode else { return }
+            try state.reservation?.resize(to: state.records.byteCount + bytes.readableBytes)
+        }
         let (isNews, isFull) = state.withLock { state in
             if case .dropped = state.mode { return (false, false) }
             state.hasSentRecords = true

@@ -137,7 +137,7 @@ struct GremlinScripts: Sendable {
 
     /// Whatever a script does wrongly is bad input.
     private static func legacy(_ error: GraphError) -> GraphError {
-        let own: [ErrorCode] = [.readOnly, .transactionTooLarge, .executionLimit, .queryMemory]
+        let own: [ErrorCode] = [.readOnly, .transactionTooLarge, .executionLimit, .queryMemory, .memoryBudget]
         guard (400..<500).contains(error.code.httpStatus), !own.contains(error.code), !error.code.isOfSecurity else {
             return error
         }

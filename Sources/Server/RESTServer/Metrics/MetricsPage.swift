@@ -87,6 +87,18 @@ struct MetricsPage: Sendable {
         page.counter(
             "martlet_open_transactions_expired_total", "Open transactions rolled back after their idle timeout",
             UInt64(transactions.expired))
+        let (budget, spill) = (MemoryBudget.process, database.options.spill)
+        page.gauge("martlet_memory_budget_bytes", "The memory budget", UInt64(budget.limit))
+        page.head("martlet_memory_reserved_bytes", "gauge", "What is in use of the memory budget, by use")
+        for use in MemoryBudget.Use.allCases {
+            page.text += "martlet_memory_reserved_bytes{use=\"\(use.rawValue)\"} \(budget.byteCount(of: use))\n"
+        }
+        page.counter(
+            "martlet_memory_refusals_total", "Requests that the memory budget had no room for",
+            UInt64(budget.refusalCount))
+        page.gauge("martlet_spill_bytes", "Spilled rows on disk", UInt64(spill?.byteCount ?? 0))
+        page.counter(
+            "martlet_spilled_bytes_total", "Spilled rows that were written", UInt64(spill?.writtenByteCount ?? 0))
         guard let store = try? database.pipeline.readableStore() else { return }
         page.gauge("martlet_nodes", "Nodes", UInt64(store.nodeCount))
         page.gauge("martlet_relationships", "Relationships", UInt64(store.relationshipCount))

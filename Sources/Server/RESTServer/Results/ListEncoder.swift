@@ -10,6 +10,7 @@ struct ListEncoder {
     private(set) var elementCount = 0
     /// Bytes that were written.
     private var sentByteCount = 0
+    private var reservation: MemoryReservation?
 
     private static let pieceByteCount = 64 << 10
 
@@ -32,6 +33,7 @@ struct ListEncoder {
         case .pipe(let pipe): try pipe.send(piece)
         case .kept(let byteCountMaximum):
             kept.append(ByteBuffer(bytes: piece))
+            try reservation.resize(to: sentByteCount, for: .results)
             if sentByteCount > byteCountMaximum && byteCountMaximum > 0 {
                 throw GraphError(
                     .queryMemory,

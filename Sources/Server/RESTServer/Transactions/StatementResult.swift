@@ -12,6 +12,7 @@ struct StatementResult: ResultConsumer, Sendable {
     private let showsMetadata: Bool
     private let byteCountMaximum: Int
     private var json: JSONWriter
+    private var reservation: MemoryReservation?
 
     /// - Parameters:
     ///   - showsMetadata: whether rows say which entities their values are of, as later versions do.
@@ -43,6 +44,8 @@ struct StatementResult: ResultConsumer, Sendable {
             values.removeAll(keepingCapacity: true)
             for column in 0..<batch.columnCount { values.append(batch.value(row: row, column: column)) }
             self.row(values, &writer)
+            // The buffer grows by doubling, and is copied into the response.
+            try reservation.resize(to: 3 * writer.json.byteCount, for: .results)
             if writer.json.byteCount > byteCountMaximum {
                 throw GraphError(
                     .queryMemory,

@@ -105,7 +105,8 @@ private struct ClusterParts: Sendable {
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
         if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
         let member = try ClusterMember(
-            memberConfiguration(configuration, address, coordinators, clusterName), network: network,
+            memberConfiguration(configuration, address, coordinators, clusterName),
+            fileSystem: try configuration.storeFileSystem(), network: network,
             copier: BackupStoreCopier(clusterName: clusterName, security: security?.client, logger: logger),
             note: { logger.note($0, $1) }, onFailure: onFailure)
         let watch = CoordinatorWatch(

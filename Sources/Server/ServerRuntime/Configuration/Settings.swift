@@ -182,7 +182,8 @@ public enum Settings {
         "Whether the log also has their parameters, which may be what nobody else should see", parse: Parse.boolean)
     public static let queryMemory = Setting<UInt64>(
         "martlet.query.memory", default: "1G", allowed: "bytes, or with k, M, G; 0 is no limit",
-        "Memory that one query may hold for rows it has to gather", parse: Parse.byteCount)
+        "Memory that one query may hold for rows it has to gather; sorts and groupings spill at half of it",
+        parse: Parse.byteCount)
     public static let dialect = Setting<DialectChoice>(
         "cypher_parser_version", default: "auto", allowed: "auto, 1.5, 1.6, 1.7, 1.8 or 9",
         "Language of queries without a CYPHER prefix at the manual's endpoints; auto tells by how they begin",
@@ -222,7 +223,8 @@ public enum Settings {
         "Longest write set of one transaction; its memory is a small multiple of that", parse: Parse.byteCount)
     public static let checkpointThreshold = Setting<UInt64>(
         "martlet.checkpoint.threshold", default: "64M", allowed: "bytes, or with k, M, G",
-        "Recent changes held in memory before a checkpoint merges them into the store files", parse: Parse.byteCount)
+        "Recent changes held in memory before a checkpoint merges them into the store files; at most an eighth of the memory budget",
+        parse: Parse.byteCount)
     public static let logRotation = Setting<UInt64>(
         "logical_log_rotation_threshold", default: "64M", allowed: "bytes, or with k, M, G",
         "Size at which the transaction log (write-ahead log) is rotated", parse: Parse.byteCount)

@@ -79,7 +79,10 @@ extension Store.Options {
     /// What the configuration says about the store, whatever the mode.
     public init(_ configuration: Configuration) {
         self.init()
-        checkpointByteCount = Int(clamping: configuration.value(Settings.checkpointThreshold))
+        checkpointByteCount = min(
+            Int(clamping: configuration.value(Settings.checkpointThreshold)), configuration.memoryBudget / 8)
+        checkpointInterval = configuration.value(Settings.checkpointInterval)
+        scrubInterval = configuration.value(Settings.scrubInterval)
         logRotationByteCount = configuration.value(Settings.logRotation)
         logRetention = configuration.value(Settings.logRetention)
         changeRetention.age = configuration.value(Settings.changeAge)
@@ -92,9 +95,10 @@ public func openStore(
     _ configuration: Configuration, _ options: Store.Options, _ logger: Logger
 ) throws(GraphError) -> Store {
     let directory = configuration.path(Settings.location)
+    let fileSystem = try configuration.storeFileSystem()
     let store: Store
     do throws(GraphError) {
-        store = try Store.open(directory, options: options)
+        store = try Store.open(directory, fileSystem: fileSystem, options: options)
     } catch {
         throw GraphError(error.code, "\(Settings.location.name)=\(directory): \(error.message)")
     }

@@ -59,6 +59,8 @@ public final class Server: Sendable {
         if configuration.value(Settings.dumpsConfiguration) {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
         }
+        MemoryBudget.process.limit = configuration.memoryBudget
+        let spill = try configuration.openSpillDirectory()
         let requestLog = try openRequestLog()
         let security: ServerSecurity
         do throws(GraphError) { security = try ServerSecurity(configuration, logger) } catch {
@@ -73,6 +75,7 @@ public final class Server: Sendable {
         }
         var databaseOptions = Database.Options(configuration)
         security.complete(&databaseOptions)
+        databaseOptions.spill = spill
         if assembly.isClustered, let id = configuration.value(Settings.serverID) {
             databaseOptions.serverName = "\(id)"
         }

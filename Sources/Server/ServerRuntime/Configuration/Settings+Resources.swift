@@ -1,0 +1,58 @@
+internal import FileSystem
+internal import GraphModel
+internal import QueryEngine
+internal import Storage
+
+extension Settings {
+    static let memoryBudget = Setting<UInt64>(
+        "martlet.memory.budget", default: "0",
+        allowed: "bytes, or with k, M, G, at least 16M; 0 is half of what machine, cgroup and rlimit allow",
+        "Memory that queries, open transactions, buffered results, caches and unmerged changes share",
+        parse: { Parse.byteCount($0).flatMap { $0 == 0 || $0 >= 16 << 20 ? $0 : nil } })
+    static let spillDirectory = OptionalSetting<String>(
+        "martlet.spill.directory", allowed: "a path",
+        "Directory for the rows of sorts and groupings that do not fit in memory; absent: that of the store",
+        parse: Parse.text)
+    static let spillLimit = Setting<UInt64>(
+        "martlet.spill.limit", default: "32G", allowed: "bytes, or with k, M, G; 0 refuses such queries",
+        "Disk space that the spilled rows of all queries may take", parse: Parse.byteCount)
+    static let boltConnectionLimit = Setting<Int>(
+        "martlet.bolt.max_connections", default: "0", allowed: "a number; 0 is no limit",
+        "Bolt connections that may be open; further ones are closed at once", parse: Parse.integer(0...Int.max))
+    static let checkpointInterval = Setting<Milliseconds>(
+        "martlet.checkpoint.interval", default: "15m",
+        allowed: "a duration; 0 also turns off checkpoints of an idle server",
+        "Longest time between a change and its checkpoint", parse: Parse.duration)
+    static let scrubInterval = Setting<Milliseconds>(
+        "martlet.scrub.interval", default: "1d", allowed: "a duration; 0 is never",
+        "Pause between two passes that compare the store files with their checksums, at 16 MB/s", parse: Parse.duration)
+    static let transactionLogDirectory = OptionalSetting<String>(
+        "martlet.transaction_log.directory", allowed: "the path of a directory that exists",
+        "Where new files of the transaction log go, for a disk of their own; absent: into the store", parse: Parse.text)
+}
+
+extension Configuration {
+    var memoryBudget: Int {
+        let configured = value(Settings.memoryBudget)
+        return configured > 0 ? Int(clamping: configured) : MemoryLimits.current / 2
+    }
+
+    /// nil when spilling is turned off.
+    func openSpillDirectory() throws(GraphError) -> SpillDirectory? {
+        guard value(Settings.spillLimit) > 0 else { return nil }
+        let directory = path(Settings.spillDirectory)
+        do throws(FileError) { if let directory { try POSIXFileSystem().createDirectory(directory) } } catch {
+            throw GraphError(.configuration, "\(Settings.spillDirectory.name): \(error)")
+        }
+        return SpillDirectory(
+            directory ?? path(Settings.location), byteCountMaximum: Int(clamping: value(Settings.spillLimit)))
+    }
+
+    func storeFileSystem() throws(GraphError) -> any FileSystem {
+        guard let directory = path(Settings.transactionLogDirectory) else { return POSIXFileSystem() }
+        do throws(FileError) { return try SeparateLogFileSystem(logDirectory: directory) } catch {
+            throw GraphError(
+                .configuration, "\(Settings.transactionLogDirectory.name): \(error). Mount its disk, or create it")
+        }
+    }
+}
