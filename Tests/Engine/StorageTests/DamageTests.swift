@@ -82,13 +82,17 @@ import Testing
             let offset = Int.random(in: 0..<sizes[file], using: &generator)
             let mask = UInt8(1) << UInt8.random(in: 0..<8, using: &generator)
             let place: Comment = "\(files[file]) at offset \(offset), bit mask \(mask), seed \(seed)"
+            let intact = try disk.readAll("store/\(files[file])")[offset]
             disk.corrupt("store/\(files[file])", at: offset, xor: mask)
             if let error = Self.findDamage(disk, model, place) {
                 found += 1
                 #expect([.corrupt, .formatVersion, .foreignStore].contains(error.code), "\(place): \(error)")
                 #expect(error.message.contains(files[file]), "\(place): \(error)")
             }
-            disk.corrupt("store/\(files[file])", at: offset, xor: mask)
+            // Recovery may have restored it.
+            if try disk.readAll("store/\(files[file])").dropFirst(offset).first != intact {
+                disk.corrupt("store/\(files[file])", at: offset, xor: mask)
+            }
         }
         // Padding and preallocated zeros are most of what is harmless.
         #expect(found > 6_000, "only \(found) flips were found, seed \(seed)")

@@ -98,7 +98,8 @@ import Testing
 
     @Test func floatsReadBackBitForBit() throws {
         let lists: [[Double]] = [
-            [0.5, -0.0, .infinity], [0.1], [1e300, 5e-324], [.signalingNaN, Double(nan: 7, signaling: false)],
+            [0.5, -0.0, .infinity], [0.1], [1e300, .leastNonzeroMagnitude],
+            [.signalingNaN, Double(nan: 7, signaling: false)],
         ]
         let documents = try Documents()
         try documents.change {

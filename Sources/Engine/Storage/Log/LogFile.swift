@@ -128,9 +128,9 @@ struct LogFile {
     /// Reads and verifies all entries, and calls `visit` with each. Also sets ``offsets`` and ``endOffset``. Returns
     /// the last valid position, and the damage that ended the scan, if any.
     mutating func scan(
-        visit: (LogEntryHeader, ArraySlice<UInt8>) throws(GraphError) -> Void
+        repairs: Bool = false, visit: (LogEntryHeader, ArraySlice<UInt8>) throws(GraphError) -> Void
     ) throws(GraphError) -> (last: LogPosition, damage: Damage?) {
-        let bytes: [UInt8]
+        var bytes: [UInt8]
         do throws(FileError) {
             var content = [UInt8](repeating: 0, count: Int(try file.byteCount()))
             let count = try file.read(at: 0, into: &content)
@@ -170,6 +170,7 @@ struct LogFile {
             } catch let error as GraphError {
                 throw error
             } catch {
+                if repairs, try restoreLastBit(ofEntryAt: offset, in: &bytes) { continue }
                 damage = Damage(
                     offset: UInt64(offset), expected: last.transactionID.next, detail: "\(error)",
                     laterCommitPoint: Self.laterCommitPoint(in: bytes, from: offset + 1, after: last),
@@ -180,6 +181,27 @@ struct LogFile {
         offsets = found
         endOffset = UInt64(offset)
         return (last, damage)
+    }
+
+    /// A write that is torn a few bytes before its end may lose a single set bit. That looks like a flipped bit in an
+    /// acknowledged entry. Restoring the bit is right in both cases. Returns whether there was such a bit.
+    private func restoreLastBit(ofEntryAt offset: Int, in bytes: inout [UInt8]) throws(GraphError) -> Bool {
+        guard LogEntryHeader.isOneBitOff(bytes[offset...]) else { return false }
+        let length = bytes.withUnsafeBytes {
+            UInt32(littleEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
+        }
+        let zeros = bytes[offset...].prefix(Int(length)).indices.suffix(32).reversed().prefix { bytes[$0] == 0 }
+        for place in zeros {
+            for bit in 0..<8 {
+                bytes[place] = 1 << bit
+                if (try? LogEntryHeader.decode(bytes[offset...])) == nil { continue }
+                try translatingErrors(of: file.write([bytes[place]], at: UInt64(place)))
+                try translatingErrors(of: file.sync())
+                return true
+            }
+            bytes[place] = 0
+        }
+        return false
     }
 
     /// Searches for valid entries behind a damaged place. Their commit point shows whether the damaged entry was

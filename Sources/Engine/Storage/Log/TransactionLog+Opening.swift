@@ -68,7 +68,8 @@ extension TransactionLog {
                     )
                 }
                 var records: [LogRecord] = []
-                let (end, damage) = try files[index].scan { header, bytes in
+                let (end, damage) = try files[index].scan(repairs: !tailMayBeCut && index == files.count - 1) {
+                    header, bytes in
                     if header.position.transactionID == checkpoint.transactionID {
                         seenCheckpoint = header.position.checksum == checkpoint.checksum
                     }
