@@ -75,7 +75,10 @@ def test_a_cluster_writes_deltas_once_all_read_them_and_repairs_what_the_scrub_f
         master = members.master().connect()
         master.rows(DOCUMENTS)
         if not pinned:
-            until("all agree", lambda: all('"cluster_version":5' in m.connect().ask("/hastatus")[1].replace(" ", "") for m in members))
+            until(
+                "all agree",
+                lambda: all('"cluster_version":5' in m.connect().ask("/hastatus")[1].replace(" ", "") for m in members),
+            )
 
         def checkpointed():
             master.rows("MATCH (n:D {i: 1}) SET n.seen = rand()")

@@ -295,6 +295,27 @@ final class Base: @unchecked Sendable {
         id >> nodeShift < rangeCount && adjacencies[Int(id >> nodeShift) * 2 + (isIncoming ? 1 : 0)].delta != nil
     }
 
+    /// Writes degrees as long as the nodes are in the range of the first, which must be verified. Returns the next row.
+    func degreesWithDeltas(
+        of nodes: UnsafeBufferPointer<UInt64>, from first: Int, isIncoming: Bool, type: TokenID?,
+        into target: UnsafeMutablePointer<Int64>
+    ) -> Int {
+        let (mask, firstID) = (nodeMask, nodes[first] & ~nodeMask)
+        let newest = UnsafePointer<Adjacency>(adjacencies + Int(firstID >> nodeShift) * 2 + (isIncoming ? 1 : 0))
+        var row = first
+        while row < nodes.count, nodes[row] &- firstID <= mask {
+            var count = 0
+            if let (adjacency, slot) = newest.locate(Int(truncatingIfNeeded: nodes[row] &- firstID)) {
+                count =
+                    if let type, type != adjacency.pointee.onlyType {
+                        adjacency.pointee.run(slot, type: type).count
+                    } else { adjacency.pointee.run(slot).count }
+            }
+            (target[row], row) = (Int64(count), row &+ 1)
+        }
+        return row
+    }
+
     /// The adjacency that has a node's run in one direction, and the node's slot in it. Valid while this object exists.
     @inline(__always)
     func adjacency(_ id: UInt64, isIncoming: Bool) -> (UnsafePointer<Adjacency>, slot: Int)? {

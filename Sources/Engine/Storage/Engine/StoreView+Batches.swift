@@ -97,8 +97,7 @@ extension Base {
                 continue
             }
             if hasDeltaRuns(around: nodes[row], isIncoming: isIncoming) {
-                let run = type.map { pointer.pointee.run(slot, type: $0) } ?? pointer.pointee.run(slot)
-                (target[row], row) = (Int64(run.count), row + 1)
+                row = degreesWithDeltas(of: nodes, from: row, isIncoming: isIncoming, type: type, into: target)
                 continue
             }
             let (first, slotCount) = (nodes[row] - UInt64(slot), UInt64(pointer.pointee.slotCount))

@@ -226,7 +226,16 @@ extension Transaction {
         guard !hasOwnAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
         nodes.withUnsafeBufferPointer { nodes in
             base.degrees(of: nodes, isIncoming: direction == .incoming, type: types.first, into: cells.words)
-            for layer in view.layers where hasChangedAdjacency { layer.nodes.forEachPossible(among: nodes, ask) }
+            for layer in view.layers where hasChangedAdjacency {
+                layer.nodes.forEachPossible(among: nodes) { row in
+                    if row + 16 < nodes.count { layer.nodes.prefetch(nodes[row + 16]) }
+                    if layer.node(nodes[row])?.pointee.withDelta(isIncoming: direction == .incoming, { $0.isEmpty })
+                        == false
+                    {
+                        ask(row)
+                    }
+                }
+            }
         }
     }
 }
