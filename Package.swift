@@ -110,11 +110,18 @@ var targets: [Target] = [
         exclude: ["DESIGN.md"]),
     module("Engine/Cypher", ["GraphModel"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
+    module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher"]),
+    module(
+        "Engine/APOC",
+        [
+            "GraphModel", "FileSystem", "JSON", "Cryptography", "MartletText", "MartletTime", "Storage", "Cypher",
+            "ProcedureAPI",
+        ]),
     module(
         "Engine/QueryEngine",
         [
             "GraphModel", "FileSystem", "MartletText", "MartletTime", "Security", "LuceneQuery", "Storage", "Cypher",
-            "Traversal", "CMartlet", "CWords",
+            "Traversal", "ProcedureAPI", "APOC", "CMartlet", "CWords",
         ], exclude: ["DESIGN.md"]),
     module("Engine/Gremlin", ["GraphModel", "JSON", "MartletText", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
 
@@ -152,9 +159,9 @@ var targets: [Target] = [
     module(
         "Server/RESTServer",
         [
-            "GraphModel", "FileSystem", "JSON", "Gzip", "MartletText", "Security", "LuceneQuery", "Storage", "Cypher",
-            "Traversal", "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer", "Transfer", "Authentication",
-            "CWebAdmin", "NIOCore", "NIOPosix",
+            "GraphModel", "FileSystem", "JSON", "Gzip", "MartletText", "MartletTime", "Security", "LuceneQuery",
+            "Storage", "Cypher", "Traversal", "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer",
+            "Transfer", "Authentication", "CWebAdmin", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/BoltServer",

@@ -7,6 +7,11 @@ package enum Crypto {
     /// For protocols that detect damage with it. Empty where the system forbids MD5.
     package static func md5(_ bytes: [UInt8]) -> [UInt8] { digest(bytes, EVP_md5()) }
 
+    /// By its name in OpenSSL, such as `sha1`. Empty where the system lacks or forbids it.
+    package static func digest(_ bytes: [UInt8], named name: String) -> [UInt8] {
+        digest(bytes, EVP_get_digestbyname(name))
+    }
+
     private static func digest(_ bytes: [UInt8], _ kind: OpaquePointer?) -> [UInt8] {
         var (digest, count) = ([UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE)), UInt32(0))
         if EVP_Digest(bytes, bytes.count, &digest, &count, kind, nil) != 1 { ERR_clear_error() }

@@ -34,6 +34,8 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
         "Neo.ClientError.Statement.SemanticError", httpStatus: 400, legacyException: "SemanticException")
     public static let procedureNotFound = ErrorCode(
         "Neo.ClientError.Procedure.ProcedureNotFound", httpStatus: 400, legacyException: "ProcedureNotFoundException")
+    package static let procedureCallFailed = ErrorCode(
+        "Neo.ClientError.Procedure.ProcedureCallFailed", httpStatus: 400, legacyException: "BadInputException")
     public static let typeError = ErrorCode(
         "Neo.ClientError.Statement.TypeError", httpStatus: 400, legacyException: "CypherTypeException")
     public static let argumentError = ErrorCode(

@@ -177,3 +177,15 @@ public final class Path: Sendable, Hashable {
         hasher.combine(relationships)
     }
 }
+
+extension Path {
+    /// Nodes and relationships in turn.
+    package var elements: [Value] {
+        var result: [Value] = []
+        for (index, node) in nodes.enumerated() {
+            result.append(.node(node))
+            if index < relationships.count { result.append(.relationship(relationships[index])) }
+        }
+        return result
+    }
+}

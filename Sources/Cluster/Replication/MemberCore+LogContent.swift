@@ -10,7 +10,7 @@ extension LogContent {
         case .graph: 2
         case .users: 3
         case .capturedChanges: 4
-        case .segmentFormat3: 5
+        case .schemaVariants, .segmentFormat3: 5
         }
     }
 }
@@ -38,9 +38,11 @@ extension MemberCore {
         let old = register.members.filter { $0.protocolVersion < version }.map { "\($0.id.rawValue)" }
         guard old.isEmpty else {
             let (code, problem): (ErrorCode, String) =
-                content == .users
-                ? (.usersUnsupported, "users cannot be made or changed")
-                : (.captureUnsupported, "changes cannot be captured")
+                switch content {
+                case .users: (.usersUnsupported, "users cannot be made or changed")
+                case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
+                default: (.invalidRequest, "this kind of index or constraint cannot be created")
+                }
             return GraphError(
                 code,
                 "\(problem) yet: the programs of members \(old.joined(separator: ", ")) are too old, or ha.protocol_version is below \(version) there. Upgrade them, or take them out of the cluster"

@@ -23,6 +23,8 @@ package enum GraphLine {
         package let label: String
         package let properties: [String]
         package let name: String
+        /// TEXT or POINT, or the type that a constraint requires.
+        package let variant: String?
     }
 
     case beginning(nodeCount: Int, relationshipCount: Int)
@@ -47,7 +49,8 @@ package enum GraphLine {
                     Rule(
                         kind: try Self.text(map, "kind"), entity: try Self.text(map, "entity"),
                         label: try Self.text(map, "label"),
-                        properties: try Self.texts(map, "properties"), name: try Self.text(map, "name")))
+                        properties: try Self.texts(map, "properties"), name: try Self.text(map, "name"),
+                        variant: Self.text(map["variant"])))
             case "graph":
                 guard case .integer(1)? = map["version"] else {
                     throw BadField(text: "only version 1 of this format is known here")

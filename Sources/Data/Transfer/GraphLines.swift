@@ -82,7 +82,10 @@ package struct GraphLines {
             keys[rule.token] = rule.keys[0]
         }
         beginLine("schema")
-        json.field("kind", "\(rule.kind)")
+        json.field("kind", rule.variant.propertyType == nil ? "\(rule.kind)" : "propertyType")
+        if rule.variant != .plain {
+            json.field("variant", rule.variant.propertyType?.description ?? rule.variant.indexType)
+        }
         json.field("entity", "\(rule.entity)")
         json.field("label", transaction.name(rule.entity == .node ? .label : .relationshipType, rule.token))
         json.field("properties", rule.keys.map { transaction.name(.propertyKey, $0) })

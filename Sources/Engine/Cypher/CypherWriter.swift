@@ -7,7 +7,7 @@ package enum CypherWriter {
     /// As `apoc.export.cypher` writes; clients compare its output.
     case apoc
 
-    package enum Requirement { case unique, notNull, key }
+    package enum Requirement { case unique, notNull, key, type(String) }
 
     package func name(_ name: String) -> String {
         guard self == .apoc, let first = name.first, first.isLetter || first == "_",
@@ -20,17 +20,21 @@ package enum CypherWriter {
     ///
     /// - Parameter token: the label or relationship type.
     package func schemaStatement(
-        _ ruleName: String, token: String, isForNodes: Bool, keys: [String], requires requirement: Requirement?
+        _ ruleName: String, token: String, isForNodes: Bool, keys: [String], requires requirement: Requirement?,
+        indexType: String = "RANGE"
     ) -> String {
         let variable = self == .script ? "x" : !isForNodes ? "rel" : requirement == nil ? "n" : "node"
         let pattern = isForNodes ? "(\(variable):\(name(token)))" : "()-[\(variable):\(name(token))]-()"
         let target = "\(name(ruleName))\(self == .script ? " IF NOT EXISTS" : "") FOR \(pattern)"
         let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
-        guard let requirement else { return "CREATE \(self == .apoc ? "RANGE " : "")INDEX \(target) ON (\(list))" }
+        guard let requirement else {
+            return "CREATE \(self == .apoc || indexType != "RANGE" ? indexType + " " : "")INDEX \(target) ON (\(list))"
+        }
         let predicate =
             switch requirement {
             case .unique: "UNIQUE"
             case .notNull: "NOT NULL"
+            case .type(let type): ":: " + type
             case .key: isForNodes ? "NODE KEY" : "RELATIONSHIP KEY"
             }
         let subject = self == .apoc || keys.count > 1 ? "(\(list))" : list

@@ -9,6 +9,9 @@ package protocol PartialCommits: AnyObject {
     func commit(_ body: (Transaction) throws(GraphError) -> Void) throws(GraphError)
     /// A read transaction that sees everything that was committed so far. It is valid until the next commit.
     func latest() throws(GraphError) -> Transaction
+    /// The same as a new transaction, which stays valid until the caller closes it.
+    func beginRead() throws(GraphError) -> Transaction
+
     /// Sleeps, and lets others use the processor.
     func pause(nanoseconds: UInt64)
 }

@@ -165,7 +165,7 @@ public final class PreparedQuery: Sendable {
         if isWrite && transaction.isReadOnly {
             throw GraphError(.readOnly, "this query writes, it cannot run in a read transaction")
         }
-        if commitsParts && commits == nil { throw .needsImplicitTransaction }
+        if commitsParts, commits == nil, plan.needsCommits || transaction.isReadOnly { throw .needsImplicitTransaction }
         var heldByteCount = 0
         // Memory that was freed in many small pieces goes back to the system only on request.
         defer { if heldByteCount > Self.greatByteCount { returnFreeMemory() } }

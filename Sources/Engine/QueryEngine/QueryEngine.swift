@@ -163,6 +163,12 @@ public final class QueryEngine: Sendable {
         return known(Key(text, dialect), transaction)
     }
 
+    /// Returns how many there were.
+    func clearPlans() -> Int {
+        let dropped = cache.withLock { exchange(&$0, with: Cache()) }
+        return dropped.young.count + dropped.old.count
+    }
+
     private func known(_ key: Key, _ transaction: Transaction) -> PreparedQuery? {
         guard let query = cache.withLock({ find(key, in: &$0) }), isCurrent(query, transaction) else { return nil }
         return query

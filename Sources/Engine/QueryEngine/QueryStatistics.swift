@@ -29,6 +29,17 @@ public struct QueryStatistics: Sendable, Equatable {
         }
     }
 
+    /// By Neo4j's names.
+    package var counts: [(name: String, count: Int)] {
+        [
+            ("nodesCreated", nodesCreated), ("nodesDeleted", nodesDeleted),
+            ("relationshipsCreated", relationshipsCreated), ("relationshipsDeleted", relationshipsDeleted),
+            ("propertiesSet", propertiesSet), ("labelsAdded", labelsAdded), ("labelsRemoved", labelsRemoved),
+            ("indexesAdded", indexesAdded), ("indexesRemoved", indexesRemoved), ("constraintsAdded", constraintsAdded),
+            ("constraintsRemoved", constraintsRemoved),
+        ]
+    }
+
     public var containsUpdates: Bool {
         var changes = self
         changes.plan = nil

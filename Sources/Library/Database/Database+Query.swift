@@ -233,7 +233,7 @@ extension Database {
                 throw error
             }
             try transaction.requireIntact()
-            if query.isWrite {
+            if query.changesGraph, !transaction.isReadOnly {
                 try access.requireNames(of: transaction)
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
             }

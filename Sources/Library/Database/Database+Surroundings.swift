@@ -1,3 +1,4 @@
+internal import FileSystem
 public import GraphModel
 public import QueryEngine
 public import Storage
@@ -61,6 +62,8 @@ extension Database: QueryHelping {
 
 extension Database: OperatedSurroundings {
     package var operations: ServerOperations { options.operations }
+
+    package func pause(nanoseconds: UInt64) { whileBlocked { pauseThread(nanoseconds: nanoseconds) } }
 
     package func checkpoint() throws(GraphError) {
         let store = try pipeline.readableStore()

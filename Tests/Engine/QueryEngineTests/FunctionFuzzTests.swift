@@ -74,7 +74,8 @@ import Testing
     private func answers(_ graph: Graph, _ query: String, _ arguments: [Value], _ comment: Comment) {
         var parameters: [String: Value] = [:]
         for (index, value) in arguments.enumerated() { parameters["p\(index)"] = value }
-        if let error = graph.error(query, parameters) {
+        // To fail is the purpose of apoc.util.validatePredicate.
+        if let error = graph.error(query, parameters), error.code != .procedureCallFailed {
             #expect(error.code.name.hasPrefix("Neo.ClientError.Statement."), "\(query) \(error.message), \(comment)")
         }
     }

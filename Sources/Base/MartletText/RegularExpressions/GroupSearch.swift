@@ -69,6 +69,13 @@ struct GroupSearch {
         return try find(program.instructions, program.neededGroups, from: 0, to: text.scalars.count, groups) != nil
     }
 
+    /// The preferred match that begins at a place.
+    mutating func match(at start: Int) throws(GraphError) -> (end: Int, groups: [Range<Int>?])? {
+        try find(program.instructions, [], from: start, to: nil, Groups(count: program.groupCount)).map {
+            ($0.position, (0..<program.groupCount).map($0.groups.range))
+        }
+    }
+
     /// Finds the first way that matches from `start`, up to `end` if that is given. Returns its end; nil when there
     /// is none.
     private mutating func find(

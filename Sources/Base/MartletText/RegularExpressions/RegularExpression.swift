@@ -1,8 +1,8 @@
 package import GraphModel
 
-/// A regular expression in Java's notation. It must match a whole string.
+/// A regular expression in Java's notation.
 ///
-/// Nobody asks where its groups match. So it runs as a set of states over the text, and the time is proportional to the
+/// To match a whole string, it runs as a set of states over the text, and the time is proportional to the
 /// length of the text times that of the pattern. No pattern can run away. Look-aheads and look-behinds are tested
 /// beforehand for all places of the text at once. Only back-references and atomic groups need backtracking, which has
 /// limits (``GroupSearch``).
@@ -73,10 +73,11 @@ package final class RegularExpression {
     package private(set) lazy var requiredTexts: (prefix: [UInt8], inner: [UInt8]) = Self.requiredTexts(
         of: program.instructions)
 
-    package init(_ pattern: String) throws(GraphError) {
+    /// - Parameter capturesAll: whether ``forEachMatch(in:_:_:)`` gives the groups.
+    package init(_ pattern: String, capturesAll: Bool = false) throws(GraphError) {
         self.pattern = pattern
         var parser = RegularExpressionParser(pattern)
-        program = try parser.program()
+        program = try parser.program(capturesAll: capturesAll)
     }
 
     /// The first and the longest other series of characters that no branch leads around.
@@ -103,11 +104,7 @@ package final class RegularExpression {
     ///
     /// - Throws: `.executionLimit` when the query must end, `.argumentError` when back-references take too many steps.
     package func matchesAll(of text: String, _ control: any Interruptible) throws(GraphError) -> Bool {
-        var text = SearchedText(text)
-        for look in program.looks {
-            let found = try places(of: look, text, control)
-            text.places.append(found)
-        }
+        let text = try prepare(text, control)
         if program.groupCount > 0 || !program.searches.isEmpty {
             var search = GroupSearch(program, text, control, pattern)
             return try search.matchesAll()
@@ -122,7 +119,31 @@ package final class RegularExpression {
         return machine.isMatched
     }
 
-    /// The same for UTF-8 bytes. It is much faster from the first few texts on.
+    /// Finds matches from left to right, as Java's `Matcher.find` does, by backtracking.
+    ///
+    /// - Parameter body: gets the range of the match and of each group, counted in code points.
+    package func forEachMatch(
+        in text: String, _ control: any Interruptible, _ body: (Range<Int>, [Range<Int>?]) throws(GraphError) -> Void
+    ) throws(GraphError) {
+        let text = try prepare(text, control)
+        var (search, start) = (GroupSearch(program, text, control, pattern), 0)
+        while start <= text.scalars.count {
+            let match = try search.match(at: start)
+            if let match { try body(start..<match.end, match.groups) }
+            start = max(start + 1, match?.end ?? 0)
+        }
+    }
+
+    private func prepare(_ text: String, _ control: any Interruptible) throws(GraphError) -> SearchedText {
+        var text = SearchedText(text)
+        for look in program.looks {
+            let found = try places(of: look, text, control)
+            text.places.append(found)
+        }
+        return text
+    }
+
+    /// Whether all of some UTF-8 bytes match. It is much faster from the first few texts on.
     package func matchesAll(of bytes: UnsafeRawBufferPointer, _ control: any Interruptible) throws(GraphError) -> Bool {
         if let matches = automaton?.matchesAll(of: bytes) { return matches }
         return try matchesAll(of: String(decoding: bytes, as: UTF8.self), control)

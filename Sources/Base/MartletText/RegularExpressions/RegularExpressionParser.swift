@@ -36,10 +36,12 @@ struct RegularExpressionParser {
         scalars = pattern.unicodeScalars.map(\.value)
     }
 
-    mutating func program() throws(GraphError) -> RegularExpression.Program {
+    /// - Parameter capturesAll: whether the program records every group.
+    mutating func program(capturesAll: Bool = false) throws(GraphError) -> RegularExpression.Program {
         let node = try choice()
         guard index == scalars.count else { throw fail("unmatched )") }
         if let last = references.max(), last > groupCount { throw fail("there is no group \(last) to refer to") }
+        if capturesAll { references = Set(1..<groupCount + 1) }
         let parser = self
         var layout = RegularExpressionLayout(references: references) { parser.fail($0) }
         return try layout.layOut(node)

@@ -126,6 +126,7 @@ extension GraphLine.Rule {
     var statement: String {
         CypherWriter.script.schemaStatement(
             name, token: label, isForNodes: entity == "node", keys: properties,
-            requires: kind == "index" ? nil : kind == "uniqueness" ? .unique : .notNull)
+            requires: kind == "index" ? nil : kind == "uniqueness" ? .unique : variant.map { .type($0) } ?? .notNull,
+            indexType: variant ?? "RANGE")
     }
 }

@@ -10,6 +10,7 @@ public struct AccountCommand: Sendable {
         public var isEncrypted = false
         public var mustChangePassword: Bool?
         public var isSuspended: Bool?
+        package var name: Text?
     }
 
     public enum Action: Sendable {

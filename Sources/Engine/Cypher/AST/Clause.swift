@@ -20,13 +20,19 @@ public struct Clause: Sendable {
         case subquery(QueryBody, imports: [String]?)
         /// `CALL { … } IN TRANSACTIONS`, which commits after every so many rows.
         case inTransactions(QueryBody, imports: [String]?, TransactionBatches)
+        /// Without columns it is FINISH.
         case `return`(Projection)
     }
     public let kind: Kind
     /// Byte offset in the source.
     public let offset: Int
 
-    package init(kind: Kind, offset: Int) { (self.kind, self.offset) = (kind, offset) }
+    /// Whether it is an OPTIONAL CALL.
+    package var isOptional: Bool
+
+    package init(kind: Kind, offset: Int, isOptional: Bool = false) {
+        (self.kind, self.offset, self.isOptional) = (kind, offset, isOptional)
+    }
 }
 
 /// One starting point of a START clause, such as `n=node(1, 2)`.
@@ -115,4 +121,15 @@ public struct ProcedureCall: Sendable {
 
     /// Whether it is LOAD CSV. Its arguments are the address, whether there is a header, and the separator.
     public var loadsCSV: Bool { command == ["LOAD", "CSV"] }
+}
+
+extension Projection {
+    /// `*`
+    static let all = Projection([], includesAll: true)
+
+    init(_ columns: [(name: String, value: Expression)], includesAll: Bool = false, isDistinct: Bool = false) {
+        self.init(
+            isDistinct: isDistinct, includesAll: includesAll,
+            items: columns.map { Item(expression: $1, name: $0, hasAlias: true) }, order: [], skip: nil, limit: nil)
+    }
 }

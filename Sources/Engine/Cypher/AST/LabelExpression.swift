@@ -64,7 +64,7 @@ public indirect enum LabelExpression: Sendable {
     public func condition(onNode node: Expression) -> Expression {
         func at(_ kind: Expression.Kind) -> Expression { Expression(kind, at: node.offset) }
         if let names = namesOfAll { return at(.hasLabels(node, names)) }
-        let labels = at(.function("labels", distinct: false, [node]))
+        let labels = at(Intrinsic.labelsOrType.call(node))
         return condition(node.offset, of: { at(.hasLabels(node, [$0])) }, among: labels) {
             at(.compare(.greater, at(.function("size", distinct: false, [labels])), at(.literal(.integer(0)))))
         }

@@ -24,6 +24,8 @@ public struct PatternPart: Sendable {
     /// Where the planner has joined several MATCH clauses, the one that it comes from, counted from 0. Only the
     /// relationships of one clause must differ.
     package var matchNumber = 0
+    /// Whether its match mode is REPEATABLE ELEMENTS.
+    package var allowsRepeats = false
 
     public init(
         pathVariable: String?, shortest: Shortest, nodes: [PatternNode], relationships: [PatternRelationship],

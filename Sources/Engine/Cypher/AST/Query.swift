@@ -1,3 +1,5 @@
+package import GraphModel
+
 /// A parsed statement: the root of the syntax tree.
 public struct Query: Sendable {
     public enum Mode: Sendable { case run, explain, profile }
@@ -62,6 +64,7 @@ public struct SchemaCommand: Sendable {
     }
 
     public enum Action: Sendable {
+        /// A LOOKUP index has no keys.
         case create(name: String?, Rule, on: Target, keys: [String], ifNotExists: Bool)
         case drop(name: String, ifExists: Bool, isConstraint: Bool)
         /// The older form of DROP. It describes the rule instead of naming it.
@@ -72,4 +75,7 @@ public struct SchemaCommand: Sendable {
     public let offset: Int
     /// Whether it is written with ON in place of FOR. Programs that do so know one code for all rules that exist.
     package var hasLegacySyntax = false
+    /// The parameter that gives the name, if one does.
+    package var nameParameter: String?
+    package var variant = SchemaVariant.plain
 }

@@ -84,6 +84,10 @@ struct Lexer {
         guard index < bytes.count else { return Token(kind: .end, keyword: .none, start: start, end: start) }
         let byte = bytes[index]
         if Self.isWordStart(byte) {
+            if isAtArrowDash {
+                index += 3
+                return Token(kind: .minus, keyword: .none, start: start, end: index)
+            }
             if byte >= 0x80 { try requireLetter() }
             index += 1
             while isAtWordPart || peek() == UInt8(ascii: "$") { index += 1 }
@@ -161,20 +165,21 @@ struct Lexer {
             while isAtWordPart { index += 1 }
             return Token(kind: .integer, keyword: .none, start: start, end: index)
         }
-        while Self.isDigit(peek()) { index += 1 }
+        skipDigits()
         if peek() == UInt8(ascii: "."), Self.isDigit(peek(1)) {
             kind = .float
             index += 1
-            while Self.isDigit(peek()) { index += 1 }
+            skipDigits()
         }
         if peek() | 0x20 == UInt8(ascii: "e") {
             let sign = peek(1) == UInt8(ascii: "-") || peek(1) == UInt8(ascii: "+") ? 1 : 0
             if Self.isDigit(peek(1 + sign)) {
                 kind = .float
                 index += 1 + sign
-                while Self.isDigit(peek()) { index += 1 }
+                skipDigits()
             }
         }
+        if kind == .float, peek() | 0x20 == UInt8(ascii: "f") || peek() | 0x20 == UInt8(ascii: "d") { index += 1 }
         if isAtWordPart {
             while isAtWordPart { index += 1 }
             let text = String(decoding: bytes[start..<index], as: UTF8.self)
@@ -183,6 +188,17 @@ struct Lexer {
             )
         }
         return Token(kind: kind, keyword: .none, start: start, end: index)
+    }
+
+    /// An underscore may stand before a digit.
+    private mutating func skipDigits() {
+        while Self.isDigit(peek()) || peek() == UInt8(ascii: "_") && Self.isDigit(peek(1)) { index += 1 }
+    }
+
+    /// Whether one of U+2010 to U+2015 is part of an arrow here. Word processors put them in place of hyphens.
+    private var isAtArrowDash: Bool {
+        peek() == 0xE2 && peek(1) == 0x80 && (0x90...0x95).contains(peek(2))
+            && (peek(3) == 0xE2 || "[(>-".utf8.contains(peek(3)))
     }
 
     private mutating func skipQuoted(_ quote: UInt8, hasEscapes: Bool, _ unclosed: String) throws(GraphError) {

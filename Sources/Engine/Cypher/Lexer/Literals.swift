@@ -26,6 +26,12 @@ enum Literals {
         } else if text.hasPrefix("0o") {
             (digits, radix) = (text.dropFirst(2), 8)
         }
+        // Neo4j reads a leading 0 as octal, and takes no underscores there.
+        if digits.utf8.contains(UInt8(ascii: "_")), radix != 10 || digits.first != "0", digits.last != "_",
+            !digits.contains("__")
+        {
+            digits.removeAll { $0 == "_" }
+        }
         if let value = Int64((isNegated ? "-" : "") + digits, radix: radix) { return value }
         let isNumber = !digits.isEmpty && digits.allSatisfy { $0.hexDigitValue.map { $0 < radix } ?? false }
         throw .syntax(
@@ -35,7 +41,8 @@ enum Literals {
 
     static func float(_ token: Token, _ source: [UInt8]) throws(GraphError) -> Double {
         let text = String(decoding: source[token.start..<token.end], as: UTF8.self)
-        guard let value = Double(text.hasPrefix(".") ? "0" + text : text), value.isFinite else {
+        let digits = String(decoding: text.utf8.filter { !"_fFdD".utf8.contains($0) }, as: UTF8.self)
+        guard let value = Double(digits.hasPrefix(".") ? "0" + digits : digits), value.isFinite else {
             throw .syntax("\(text) does not fit a 64-bit float", at: token.start, in: source)
         }
         return value

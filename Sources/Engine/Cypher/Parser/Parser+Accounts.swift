@@ -32,6 +32,12 @@ extension Parser {
                 let (name, ifExists) = (try name(&texts), try acceptIfExists())
                 action = .alter(name, try settings(&texts), ifExists: ifExists)
             }
+        case "rename":
+            position += 1
+            try expect("USER")
+            let (old, ifExists) = (try name(&texts), try acceptIfExists())
+            try expect("TO")
+            action = .alter(old, AccountCommand.Settings(name: try name(&texts)), ifExists: ifExists)
         case "drop":
             try refuseRole(1)
             guard isWord("USER", 1) else { return nil }
@@ -60,7 +66,9 @@ extension Parser {
         let adjective = isNext(.all) || isWord("POPULATED") ? 1 : 0
         if isWord("USERS"), !isNameOfAccount(1) {
             position += 1
-            return "dbms.security.showUsers"
+            guard accept(.with) else { return "dbms.security.showUsers" }
+            try expect("AUTH")
+            return "dbms.security.showUsersWithAuth"
         }
         if isWord("ROLES", adjective), !isNameOfAccount(adjective + 1) {
             arguments = [Expression(.literal(.boolean(isWord("POPULATED"))), at: current.start)]
@@ -144,8 +152,19 @@ extension Parser {
     /// `SET PASSWORD 'secret' CHANGE NOT REQUIRED SET STATUS ACTIVE`
     private mutating func settings(_ texts: inout [Expression]) throws(GraphError) -> AccountCommand.Settings {
         var settings = AccountCommand.Settings()
+        var isInAuth = false
         repeat {
             try expect(.set)
+            if !isInAuth, acceptWord("AUTH") {
+                _ = acceptWord("PROVIDER")
+                guard isNext(.string), try Literals.string(current, source) == "native" else {
+                    throw expected("'native', the only provider")
+                }
+                position += 1
+                try expect(.openBrace)
+                isInAuth = true
+                continue
+            }
             if isWord("PLAINTEXT") || isWord("ENCRYPTED") {
                 settings.isEncrypted = isWord("ENCRYPTED")
                 position += 1
@@ -164,7 +183,8 @@ extension Parser {
             } else {
                 throw expected("PASSWORD, STATUS or HOME DATABASE")
             }
-        } while isNext(.set)
+            if isInAuth, accept(.closeBrace) { isInAuth = false }
+        } while isNext(.set) || isInAuth
         return settings
     }
 

@@ -17,10 +17,12 @@ extension Parser {
         case .optional, .match:
             let optional = accept(.optional)
             if optional, isNext(.call) {
-                throw fail("OPTIONAL CALL is not supported: let the subquery match optionally")
+                var clauses = try callClause(offset)
+                clauses[0].isOptional = true
+                return clauses
             }
             try expect(.match)
-            return try [clause(.match(try patterns(), optional: optional))] + filter()
+            return try [clause(.match(try matchPatterns(), optional: optional))] + filter()
         case .unwind:
             position += 1
             let list = try expression()
@@ -34,9 +36,9 @@ extension Parser {
             return [clause(.return(try projection(needsAliases: false)))]
         case .call: return try callClause(offset)
         case .load: return [clause(.call(try loadCSV()))]
-        case .finish, .use: throw fail("\(keyword.text) is not supported")
         default: break
         }
+        if dialect == .cypher9, let clauses = try shortProjection(offset) { return clauses }
         if dialect == .cypher18, isNext(.equal), isNext(.equal, 1), isNext(.equal, 2) { return try oldWith(offset) }
         if let updating = try updatingClause(offset) { return [updating] }
         let start = position
@@ -51,6 +53,29 @@ extension Parser {
             dialect == .cypher18
                 ? "START, MATCH, WHERE, WITH, CREATE, SET, DELETE, FOREACH or RETURN"
                 : "MATCH, WITH, UNWIND, CREATE, MERGE, SET, REMOVE, DELETE, FOREACH, CALL or RETURN")
+    }
+
+    /// Parses a clause that stands for a WITH or RETURN; nil when another one comes next.
+    private mutating func shortProjection(_ offset: Int) throws(GraphError) -> [Clause]? {
+        switch current.keyword {
+        case .finish:
+            position += 1
+            return [Clause(kind: .return(Projection([])), offset: offset)]
+        case .order, .skip, .offset, .limit:
+            return [Clause(kind: .with(try ordered(isDistinct: false, includesAll: true, items: [])), offset: offset)]
+        case .filter:
+            position += 1
+            _ = accept(.where)
+            return Clause.filter(try expression())
+        case .none where acceptWord("LET"):
+            return try list { parser throws(GraphError) in
+                let name = try parser.name("a variable")
+                try parser.expect(.equal)
+                let value = try parser.expression()
+                return try parser.binding(name, to: value)
+            }
+        default: return nil
+        }
     }
 
     /// Parses a clause that changes the graph; nil when the next clause does not.
@@ -70,8 +95,10 @@ extension Parser {
         case .remove:
             position += 1
             return clause(.remove(try list { parser throws(GraphError) in try parser.removeItem() }))
-        case .detach, .delete:
+        case .none where acceptWord("INSERT"): return clause(.create(try creatableParts()))
+        case .none where isWord("NODETACH"), .detach, .delete:
             let detach = accept(.detach)
+            if !isNext(.delete), !detach { position += 1 }
             try expect(.delete)
             return clause(.delete(try list { parser throws(GraphError) in try parser.expression() }, detach: detach))
         case .foreach:
@@ -81,7 +108,7 @@ extension Parser {
         }
     }
 
-    private mutating func filter() throws(GraphError) -> [Clause] {
+    mutating func filter() throws(GraphError) -> [Clause] {
         let offset = current.start
         guard accept(.where) else { return [] }
         return [Clause(kind: .filter(try expression()), offset: offset)]
@@ -192,9 +219,7 @@ extension Parser {
             position += 1
             return SetItem(kind: .all(variable: variable, map: try expression(), adds: adds), offset: offset)
         }
-        let (entity, key) = try propertyTarget("a property, a variable or a label to set")
-        try expect(.equal)
-        return SetItem(kind: .property(entity, key: key, value: try expression()), offset: offset)
+        return try propertyItem(isRemoval: false)
     }
 
     private mutating func removeItem() throws(GraphError) -> SetItem {
@@ -202,24 +227,36 @@ extension Parser {
         if isName(), isNext(.colon, 1) || isNext(.is, 1) && dialect == .cypher9 {
             return SetItem(kind: try changedLabels(of: try name("a variable")), offset: offset)
         }
-        let (entity, key) = try propertyTarget("a property or a label to remove")
-        return SetItem(
-            kind: .property(entity, key: key, value: Expression(.literal(.null), at: offset)), offset: offset)
+        return try propertyItem(isRemoval: true)
     }
 
-    private mutating func propertyTarget(_ wanted: String) throws(GraphError) -> (Expression, String) {
+    /// `n.key` or `n[key]`; in SET with its value.
+    private mutating func propertyItem(isRemoval: Bool) throws(GraphError) -> SetItem {
         let offset = current.start
-        let target = try postfix()
-        guard case .property(let entity, let key, _) = target.kind else {
-            throw fail("expected \(wanted)", at: offset)
+        func value() throws(GraphError) -> Expression {
+            if isRemoval { return Expression(.literal(.null), at: offset) }
+            try expect(.equal)
+            return try expression()
         }
-        return (entity, key)
+        let target = try postfix()
+        if case .property(let entity, let key, _) = target.kind {
+            return SetItem(kind: .property(entity, key: key, value: try value()), offset: offset)
+        }
+        guard case .subscripted(let entity, let key) = target.kind, case .variable(let name) = entity.kind else {
+            throw fail(
+                isRemoval
+                    ? "expected a property or a label to remove" : "expected a property, a variable or a label to set",
+                at: offset)
+        }
+        let entry = Intrinsic.mapEntry.call(key, try value())
+        return SetItem(kind: .all(variable: name, map: try bounded(entry, at: offset), adds: true), offset: offset)
     }
 
     // MARK: WITH, RETURN
 
     mutating func projection(needsAliases: Bool) throws(GraphError) -> Projection {
         let isDistinct = acceptPrefix(.distinct)
+        if isCypher25, !isDistinct, !isNext(.openParenthesis, 1) { _ = acceptPrefix(.all) }
         var includesAll = false
         var items: [Projection.Item] = []
         repeat {
@@ -276,60 +313,6 @@ extension Parser {
         return .init(expression: item, name: name, hasAlias: false)
     }
 
-    // MARK: CALL
-
-    private mutating func callClause(_ offset: Int) throws(GraphError) -> [Clause] {
-        try expect(.call)
-        if isNext(.openBrace) || isNext(.openParenthesis) {
-            var imports: [String]?
-            if accept(.openParenthesis) {
-                imports = []
-                if !accept(.star), !isNext(.closeParenthesis) {
-                    imports = try list { parser throws(GraphError) in try parser.name("a variable to import") }
-                } else if tokens[position - 1].kind == .star {
-                    imports = ["*"]
-                }
-                try expect(.closeParenthesis)
-            }
-            let body = try bracedBody()
-            if let batches = try transactionBatches() {
-                return [Clause(kind: .inTransactions(body, imports: imports, batches), offset: offset)]
-            }
-            return [Clause(kind: .subquery(body, imports: imports), offset: offset)]
-        }
-        var name = try symbolicName("the name of a procedure")
-        while accept(.dot) { name += "." + (try symbolicName("the name of a procedure")) }
-        var arguments: [Expression]?
-        if accept(.openParenthesis) {
-            arguments = []
-            if !isNext(.closeParenthesis) {
-                arguments = try list { parser throws(GraphError) in try parser.expression() }
-            }
-            try expect(.closeParenthesis)
-        }
-        var yields: [ProcedureCall.Yield]?
-        if accept(.yield) { yields = try self.yields() }
-        let call = ProcedureCall(name: name, arguments: arguments, yields: yields, offset: offset)
-        return try [Clause(kind: .call(call), offset: offset)] + (yields == nil ? [] : filter())
-    }
-
-    /// Parses the fields after YIELD; empty for `*`.
-    mutating func yields() throws(GraphError) -> [ProcedureCall.Yield] {
-        if accept(.star) { return [] }
-        return try list { parser throws(GraphError) in
-            let offset = parser.current.start
-            let field = try parser.alias("a field of the procedure")
-            let variable = parser.accept(.as) ? try parser.name("a variable") : field
-            return ProcedureCall.Yield(field: field, variable: variable, offset: offset)
-        }
-    }
-
-    mutating func bracedBody() throws(GraphError) -> QueryBody {
-        try expect(.openBrace)
-        let body = try nested { parser throws(GraphError) in try parser.queryBody(isSubquery: true) }
-        try expect(.closeBrace)
-        return body
-    }
 }
 
 extension Expression {

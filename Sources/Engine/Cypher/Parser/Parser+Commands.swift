@@ -6,10 +6,22 @@ extension Parser {
     mutating func command() throws(GraphError) -> QueryBody? {
         guard dialect == .cypher9, isNext(.show) || isNext(.terminate) else { return nil }
         let offset = current.start
+        var clauses: [Clause] = []
+        while isNext(.show) || isNext(.terminate) { clauses += try commandClauses(isFirst: clauses.isEmpty) }
+        let returnOffset = current.start
+        let returned = accept(.return) ? try projection(needsAliases: false) : .all
+        clauses.append(Clause(kind: .return(returned), offset: returnOffset))
+        return QueryBody(branches: [clauses], unionIsDistinct: true, offset: offset, text: text(from: offset))
+    }
+
+    private mutating func commandClauses(isFirst: Bool) throws(GraphError) -> [Clause] {
+        let offset = current.start
         var words: [String] = []
         var arguments: [Expression] = []
         let table = try isNext(.show) ? accountCommand(&arguments) : nil
         while table == nil, current.kind == .word || current.kind == .quotedName, !isAtRows {
+            // Behind the noun of a later command, a word is a variable.
+            if !isFirst, words.count == 2 { break }
             words.append(Literals.name(current, source))
             position += 1
         }
@@ -28,10 +40,7 @@ extension Parser {
         clauses.insert(Clause(kind: .call(call), offset: offset), at: 0)
         let filterOffset = current.start
         if accept(.where) { clauses.append(Clause(kind: .filter(try expression()), offset: filterOffset)) }
-        let returnOffset = current.start
-        let returned = accept(.return) ? try projection(needsAliases: false) : .all
-        clauses.append(Clause(kind: .return(returned), offset: returnOffset))
-        return QueryBody(branches: [clauses], unionIsDistinct: true, offset: offset, text: text(from: offset))
+        return clauses
     }
 
     /// Parses SHOW with users, roles or privileges up to its rows. Returns the procedure behind it; nil for other words.
@@ -79,10 +88,4 @@ extension Parser {
         guard others.allSatisfy({ if case .filter = $0.kind { true } else { false } }) else { return nil }
         return Clause(kind: .return(.all), offset: call.offset)
     }
-}
-
-extension Projection {
-    /// `*`
-    fileprivate static let all = Projection(
-        isDistinct: false, includesAll: true, items: [], order: [], skip: nil, limit: nil)
 }

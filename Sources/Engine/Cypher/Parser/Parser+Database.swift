@@ -1,6 +1,14 @@
 internal import GraphModel
 
 extension Parser {
+    /// Parses `USE name`, if it comes next. There is one database, so it only checks the name.
+    mutating func useClause() throws(GraphError) {
+        guard dialect == .cypher9, accept(.use) else { return }
+        var name = try symbolicName("the name of a database")
+        while accept(.dot) { name += "." + (try symbolicName("the name of a database")) }
+        try DatabaseName.require(name)
+    }
+
     /// Throws for a command that manages databases, with the code of Neo4j's Community Edition.
     func refuseDatabaseCommand() throws(GraphError) {
         guard isNext(.create) || isNext(.drop) || isNext(.start) || isWord("STOP") else { return }

@@ -62,7 +62,7 @@ extension Parser {
         return try nested { parser throws(GraphError) in try parser.bounded(.not(try parser.negation()), at: offset) }
     }
 
-    private func comparisonOperator() -> Expression.Comparison? {
+    func comparisonOperator() -> Expression.Comparison? {
         switch current.kind {
         case .equal:
             // In Cypher 1.8, `=== a, b ===` ends the expression before it.
@@ -96,10 +96,14 @@ extension Parser {
     }
 
     /// Parses IS NULL, IN, =~, STARTS WITH and similar predicates.
-    private mutating func predicated() throws(GraphError) -> Expression {
-        var left = try additive()
+    mutating func predicated(_ subject: Expression? = nil) throws(GraphError) -> Expression {
+        var left = if let subject { subject } else { try additive() }
         while true {
             let offset = current.start
+            if isNext(.is) || isNext(.colon), let test = try typePredicate(left) {
+                left = test
+                continue
+            }
             switch (current.kind, current.keyword) {
             case (.word, .is):
                 if let test = try isPredicate(left) {

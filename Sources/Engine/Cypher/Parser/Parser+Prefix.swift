@@ -14,7 +14,7 @@ extension Parser {
             let version = text(current)
             switch version {
             case "1.6", "1.7", "1.8": dialect = .cypher18
-            case "5", "9", "25": dialect = .cypher9
+            case "5", "9", "25": (dialect, isCypher25) = (.cypher9, version == "25")
             default: throw fail("unknown version \(version); known are 1.6, 1.7, 1.8, 5, 9 and 25")
             }
             position += 1

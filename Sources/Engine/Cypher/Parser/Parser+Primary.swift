@@ -115,6 +115,7 @@ extension Parser {
             try expect(.closeParenthesis)
             return Expression(.countAll, at: offset)
         }
+        if function == "trim", dialect == .cypher9 { return try trim(offset) }
         let isDistinct = acceptPrefix(.distinct)
         if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = acceptPrefix(.all) }
         var arguments: [Expression] = []
@@ -129,6 +130,23 @@ extension Parser {
             arguments[1] = Expression(.literal(.string(form)), at: arguments[1].offset)
         }
         return try bounded(.function(function, distinct: isDistinct, arguments), at: offset)
+    }
+
+    /// The arguments of `trim([BOTH | LEADING | TRAILING] [characters] FROM text)`, or ordinary ones.
+    private mutating func trim(_ offset: Int) throws(GraphError) -> Expression {
+        var name = "trim"
+        // A variable may have one of these names.
+        if [.word, .quotedName, .string, .dollar].contains(ahead(1).kind) {
+            name =
+                ["BOTH": "btrim", "LEADING": "ltrim", "TRAILING": "rtrim"].first { acceptWord($0.key) }?.value ?? name
+        }
+        var arguments: [Expression] = []
+        if !isPrefix(.from), !isNext(.closeParenthesis) {
+            arguments = try list { parser throws(GraphError) in try parser.expression() }
+        }
+        if accept(.from) { arguments.insert(try expression(), at: 0) } else if name != "trim" { throw expected("FROM") }
+        try expect(.closeParenthesis)
+        return try bounded(.function(name, distinct: false, arguments), at: offset)
     }
 
     private mutating func subquery(_ kind: Expression.Subquery) throws(GraphError) -> Expression {
@@ -154,19 +172,4 @@ extension Parser {
         return try bounded(.subquery(kind, body), at: offset)
     }
 
-    private mutating func conditional() throws(GraphError) -> Expression {
-        let offset = current.start
-        position += 1
-        let subject = isPrefix(.when) ? nil : try expression()
-        var branches: [Expression.Branch] = []
-        while accept(.when) {
-            let condition = try expression()
-            try expect(.then)
-            branches.append(.init(condition: condition, result: try expression()))
-        }
-        guard !branches.isEmpty else { throw expected("WHEN") }
-        let otherwise = accept(.else) ? try expression() : nil
-        try expect(Keyword.end)
-        return try bounded(.conditional(subject: subject, branches: branches, otherwise: otherwise), at: offset)
-    }
 }

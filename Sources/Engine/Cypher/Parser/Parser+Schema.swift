@@ -6,47 +6,67 @@ extension Parser {
     mutating func schemaCommand() throws(GraphError) -> SchemaCommand? {
         guard dialect == .cypher9 || isNext(.create) || isNext(.drop) else { return nil }
         let offset = current.start
+        var variant = SchemaVariant.plain
         switch (current.keyword, ahead(1).keyword) {
         case (.create, .index), (.create, .constraint): break
         case (.create, .range), (.create, .text), (.create, .point), (.create, .lookup), (.create, .fulltext),
             (.create, .vector):
             guard isNext(.index, 2) else { return nil }
-            guard isNext(.range, 1) else {
-                throw fail(
-                    "\(ahead(1).keyword.text) indexes are not offered: a plain INDEX serves equality, ranges and prefixes",
-                    at: ahead(1).start)
-            }
             position += 1
+            if isNext(.fulltext) || isNext(.vector) {
+                throw fail(
+                    "\(current.keyword.text) indexes are not offered: a plain INDEX serves equality, ranges and prefixes"
+                )
+            }
+            variant = isNext(.text) ? .text : isNext(.point) ? .point : .plain
         case (.drop, .index), (.drop, .constraint): return try drop(offset)
         case (.drop, _): throw fail("expected INDEX or CONSTRAINT after DROP", at: ahead(1).start)
         default: return nil
         }
-        position += 1
-        let isIndex = isNext(.index)
-        position += 1
-        if isIndex, accept(.on) {
+        let (isLookup, isIndex) = (isNext(.lookup), isNext(.index, 1))
+        position += 2
+        if isIndex, variant == .plain, accept(.on) {
             let (label, keys) = try oldTarget()
             return SchemaCommand(
                 action: .create(name: nil, .index, on: .label(label), keys: keys, ifNotExists: false), offset: offset,
                 hasLegacySyntax: true)
         }
-        let name = isNext(.for) || isNext(.on) || isNext(.if) && isNext(.not, 1) ? nil : try symbolicName("a name")
-        var ifNotExists = false
-        if accept(.if) {
+        let hasName = !(isNext(.for) || isNext(.on) || isNext(.if) && isNext(.not, 1))
+        let isParameter = accept(.dollar)
+        let name = hasName ? try symbolicName("a name") : nil
+        let ifNotExists = accept(.if)
+        if ifNotExists {
             try expect(.not)
             try expect(.exists)
-            ifNotExists = true
         }
-        let hasLegacySyntax = isNext(.on)
-        let action =
-            isIndex
-            ? SchemaCommand.Action.create(
-                name: name, .index, on: try target(.for).target, keys: try indexKeys(), ifNotExists: ifNotExists)
-            : try constraint(name, ifNotExists)
-        if isNext(.word), text(current).lowercased() == "options" {
-            throw fail("OPTIONS are not supported")
+        let hasLegacySyntax = !isIndex && isNext(.on)
+        let target = isLookup ? try lookupTarget() : try target(hasLegacySyntax ? .on : .for).target
+        let (rule, keys) = isIndex ? (.index, isLookup ? [] : try indexKeys()) : try requirement(&variant)
+        guard variant == .plain || keys.count == 1 else {
+            throw fail(
+                "this kind of \(isIndex ? "index" : "constraint") takes one property, not \(keys.count)", at: offset)
         }
-        return SchemaCommand(action: action, offset: offset, hasLegacySyntax: hasLegacySyntax)
+        // Options choose and tune Neo4j's index providers.
+        if acceptWord("OPTIONS") {
+            guard isNext(.openBrace) || isNext(.dollar) else { throw expected("a map of options") }
+            _ = try primary()
+        }
+        return SchemaCommand(
+            action: .create(name: name, rule, on: target, keys: keys, ifNotExists: ifNotExists), offset: offset,
+            hasLegacySyntax: hasLegacySyntax, nameParameter: isParameter ? name : nil, variant: variant)
+    }
+
+    /// `FOR (n) ON EACH labels(n)` or `FOR ()-[r]-() ON EACH type(r)`.
+    private mutating func lookupTarget() throws(GraphError) -> SchemaCommand.Target {
+        try expect(.for)
+        let isOfNodes = try chain(nil, current.start).relationships.isEmpty
+        try expect(.on)
+        _ = accept(.each)
+        try expectWord(isOfNodes ? "LABELS" : "TYPE")
+        try expect(.openParenthesis)
+        _ = try name("a variable")
+        try expect(.closeParenthesis)
+        return isOfNodes ? .label("") : .relationshipType("")
     }
 
     /// `FOR (n:Label)` or `FOR ()-[r:TYPE]-()`.
@@ -89,7 +109,7 @@ extension Parser {
     }
 
     /// `:Label(a, b)`, the older form.
-    private mutating func oldTarget() throws(GraphError) -> (String, [String]) {
+    mutating func oldTarget() throws(GraphError) -> (String, [String]) {
         try expect(.colon)
         let label = try symbolicName("a label")
         try expect(.openParenthesis)
@@ -98,14 +118,10 @@ extension Parser {
         return (label, keys)
     }
 
-    private mutating func constraint(_ name: String?, _ ifNotExists: Bool) throws(GraphError) -> SchemaCommand.Action {
-        let (target, _) = try target(isNext(.on) ? .on : .for)
-        let (rule, keys) = try requirement()
-        return .create(name: name, rule, on: target, keys: keys, ifNotExists: ifNotExists)
-    }
-
     /// `REQUIRE n.a IS UNIQUE`, `… IS NOT NULL`, `… IS NODE KEY`, or the older `ASSERT exists(n.a)`.
-    private mutating func requirement() throws(GraphError) -> (SchemaCommand.Rule, [String]) {
+    private mutating func requirement(_ variant: inout SchemaVariant) throws(GraphError) -> (
+        SchemaCommand.Rule, [String]
+    ) {
         guard accept(.require) || accept(.assert) else { throw expected("REQUIRE") }
         if accept(.exists) {
             try expect(.openParenthesis)
@@ -114,14 +130,24 @@ extension Parser {
             return (.exists, [key])
         }
         let keys = try self.keys()
+        let offset = current.start
+        if let test = try typeTest() {
+            guard !test.isNegated, let type = PropertyType(test.type) else {
+                throw fail(
+                    "a constraint takes property types such as STRING or LIST<FLOAT NOT NULL>, or a union of them",
+                    at: offset)
+            }
+            variant = .propertyType(type)
+            return (.exists, keys)
+        }
         try expect(.is)
-        if accept(.unique) { return (.unique, keys) }
         if accept(.not) {
             try expect(.null)
             guard keys.count == 1 else { throw fail("IS NOT NULL is said of one property") }
             return (.exists, keys)
         }
         _ = accept(.node) || accept(.relationship) || accept(.rel)
+        if accept(.unique) { return (.unique, keys) }
         guard accept(.key) else { throw expected("UNIQUE, NOT NULL or NODE KEY") }
         return (.key, keys)
     }
@@ -137,15 +163,19 @@ extension Parser {
         }
         if isNext(.on), isConstraint {
             let (target, _) = try target(.on)
-            let (rule, keys) = try requirement()
-            return SchemaCommand(action: .dropRule(rule, on: target, keys: keys), offset: offset)
+            var variant = SchemaVariant.plain
+            let (rule, keys) = try requirement(&variant)
+            return SchemaCommand(action: .dropRule(rule, on: target, keys: keys), offset: offset, variant: variant)
         }
+        let isParameter = accept(.dollar)
         let name = try symbolicName("a name")
         var ifExists = false
         if accept(.if) {
             try expect(.exists)
             ifExists = true
         }
-        return SchemaCommand(action: .drop(name: name, ifExists: ifExists, isConstraint: isConstraint), offset: offset)
+        return SchemaCommand(
+            action: .drop(name: name, ifExists: ifExists, isConstraint: isConstraint), offset: offset,
+            nameParameter: isParameter ? name : nil)
     }
 }

@@ -20,6 +20,7 @@ public struct Parser {
     /// The keywords that the query has declared as variables, as it spells them.
     var declaredKeywords: Set<String> = []
     var dialect: Dialect
+    var isCypher25 = false
     static let depthMaximum = 200
     static let expressionDepthMaximum = 250
     /// The longest query that is accepted, in bytes.
@@ -124,6 +125,7 @@ public struct Parser {
         if mode != .run { try prefix() }
         let statement: Query.Statement
         var shown = source
+        try useClause()
         try refuseDatabaseCommand()
         if let body = try alterDatabase() {
             statement = .query(body)
@@ -142,37 +144,21 @@ public struct Parser {
         return Query(dialect: dialect, mode: mode, statement: statement, source: shown)
     }
 
-    /// Parses clauses up to the end, a `}` or a `;`, and further ones behind UNION.
-    mutating func queryBody(isSubquery: Bool) throws(GraphError) -> QueryBody {
-        let offset = current.start
-        let outside = deepest
-        deepest = 0
-        defer { deepest = max(deepest, outside) }
-        var branches = [try clauses(isSubquery: isSubquery)]
-        var unionIsDistinct: Bool?
-        while isNext(.union) {
-            let at = current.start
-            position += 1
-            let isDistinct = !accept(.all)
-            if isDistinct { _ = accept(.distinct) }
-            guard unionIsDistinct == nil || unionIsDistinct == isDistinct else {
-                throw fail("UNION and UNION ALL cannot be mixed in one query", at: at)
-            }
-            unionIsDistinct = isDistinct
-            branches.append(try clauses(isSubquery: isSubquery))
-        }
-        return QueryBody(
-            branches: branches, unionIsDistinct: unionIsDistinct ?? true, offset: offset, text: text(from: offset),
-            depth: deepest)
+    private var isAtEnd: Bool {
+        isNext(Token.Kind.end) || isNext(.semicolon) || isNext(.closeBrace) || isNext(.union) || isNext(.when)
+            || isNext(.else) || isAtNext
     }
 
-    private var isAtEnd: Bool { isNext(Token.Kind.end) || isNext(.semicolon) || isNext(.closeBrace) || isNext(.union) }
-
-    private mutating func clauses(isSubquery: Bool) throws(GraphError) -> [Clause] {
+    mutating func clauses(isSubquery: Bool) throws(GraphError) -> [Clause] {
+        try useClause()
         var clauses: [Clause] = []
         var returned = false
         while !isAtEnd {
-            if returned { throw fail("nothing may follow RETURN and its ORDER BY, SKIP and LIMIT") }
+            if returned {
+                throw fail(
+                    tokens[position - 1].keyword == .finish
+                        ? "nothing may follow FINISH" : "nothing may follow RETURN and its ORDER BY, SKIP and LIMIT")
+            }
             let parsed = try clause(isFirst: clauses.isEmpty)
             try checkOrder(parsed[0], after: clauses.last)
             clauses.append(contentsOf: parsed)
@@ -186,8 +172,9 @@ public struct Parser {
 
     /// Checks the order of clauses. openCypher requires a WITH between writing and reading.
     private func checkOrder(_ clause: Clause, after before: Clause?) throws(GraphError) {
-        guard dialect == .cypher9, let before, before.isUpdating, !clause.isUpdating else { return }
+        guard dialect == .cypher9, !isCypher25, let before, before.isUpdating, !clause.isUpdating else { return }
         if case .inTransactions = before.kind { return }
+        if case .subquery = before.kind { return }
         switch clause.kind {
         case .match, .unwind, .call, .subquery, .start:
             throw fail("a WITH is required between an updating clause and what reads after it", at: clause.offset)

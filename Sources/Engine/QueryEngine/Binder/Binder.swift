@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 
@@ -56,7 +57,7 @@ final class Binder {
                 if call.yields == nil { columns = fields }
             default: kind = try bind(clause)
             }
-            bound.append(Clause(kind: kind, offset: clause.offset))
+            bound.append(Clause(kind: kind, offset: clause.offset, isOptional: clause.isOptional))
         }
         return (bound, columns)
     }
@@ -106,7 +107,17 @@ final class Binder {
 
     /// A pattern declares the names that are not in scope. The planner checks that the others have the right kind.
     func bind(_ parts: [PatternPart]) throws(GraphError) -> [PatternPart] {
-        for name in parts.flatMap(\.writtenNames) where names[CodeUnitKey(name)] == nil { _ = try declare(name, at: 0) }
+        for name in parts.flatMap(\.writtenNames) where names[CodeUnitKey(name)] == nil {
+            let symbol = try declare(name, at: 0)
+            context.symbols.patternElements.insert(symbol)
+        }
+        for node in parts.flatMap(\.nodes) where !context.symbols.propertyValues.isEmpty {
+            guard let symbol = node.variable.flatMap({ names[CodeUnitKey($0)] }),
+                context.symbols.propertyValues.contains(symbol)
+            else { continue }
+            throw context.fail(
+                "Type mismatch: `\(symbol)` is the value of a property, it cannot be a node", at: node.offset)
+        }
         return try parts.map(expressions.bind)
     }
 

@@ -13,7 +13,9 @@ struct BoundProjection {
         let context = outer.context
         // A subquery does not return what it has imported.
         var columns = written.includesAll ? outer.names.filter { !isReturn || imports[$0.key] == nil } : [:]
-        if columns.isEmpty, written.items.isEmpty { columns = outer.names }
+        if written.includesAll, columns.isEmpty, written.items.isEmpty { columns = outer.names }
+        // An item replaces the variable of its name in `*`.
+        for item in written.items where context.dialect == .cypher9 { columns[CodeUnitKey(item.name)] = nil }
         var items: [Projection.Item] = []
         for item in written.items {
             let (key, expression) = (CodeUnitKey(item.name), try outer.bind(item.expression))
@@ -30,6 +32,11 @@ struct BoundProjection {
             let symbol =
                 columns[key] ?? (item.passesOn ? outer.names[key] : nil) ?? context.symbols.makeSymbol(for: item.name)
             columns[key] = symbol
+            if case .property(let subject, _, _) = expression.kind, case .variable(let name) = subject.kind,
+                context.symbols.patternElements.contains(name)
+            {
+                context.symbols.propertyValues.insert(symbol)
+            }
             items.append(.init(expression: expression, name: symbol, hasAlias: item.hasAlias))
         }
         let binder = Self.binder(behind: written, items, isReturn: isReturn, outer)

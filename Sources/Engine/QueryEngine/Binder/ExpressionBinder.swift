@@ -12,6 +12,9 @@ struct ExpressionBinder {
     /// Replaces the message for an undefined name.
     var undefinedMessage: String?
 
+    /// A variable of such a name hides the constant.
+    private static let constants: [String: Double] = ["INF": .infinity, "INFINITY": .infinity, "NAN": .nan]
+
     func resolve(_ name: String, at offset: Int) throws(GraphError) -> String {
         if let symbol = names[CodeUnitKey(name)] { return symbol }
         throw context.fail(undefinedMessage ?? context.undefinedMessage(name), at: offset)
@@ -21,6 +24,11 @@ struct ExpressionBinder {
         switch expression.kind {
         case .literal, .parameter, .countAll: return expression
         case .variable(let name):
+            if names[CodeUnitKey(name)] == nil, context.dialect == .cypher9,
+                let number = Self.constants[name.uppercased()]
+            {
+                return Expression(.literal(.float(number)), at: expression.offset)
+            }
             return Expression(.variable(try resolve(name, at: expression.offset)), at: expression.offset)
         default: break
         }
@@ -59,7 +67,8 @@ struct ExpressionBinder {
                 list: try bind(list), result: try inner.bind(result))
         case .pattern(let part): return .pattern(try ExpressionBinder(context: context, names: names).bind(part))
         case .patternComprehension(let part, let predicate, let result):
-            let binder = Binder(context, names: names)
+            if let path = part.pathVariable { inner.names[CodeUnitKey(path)] = nil }
+            let binder = Binder(context, names: inner.names)
             let bound = try binder.bind([part])[0]
             inner = ExpressionBinder(context: context, names: binder.names)
             return .patternComprehension(

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 
@@ -5,13 +6,18 @@ internal import GraphModel
 extension Expression {
     /// Whether it calls a function that returns another value each time.
     var isRandom: Bool {
-        if case .function(let name, _, _) = kind { name == "rand" || name == "randomuuid" } else { false }
+        if case .function(let name, _, _) = kind {
+            name == "rand" || name == "randomuuid" || Function.traits(of: name).contains(.volatile)
+        } else {
+            false
+        }
     }
 
     /// Whether it searches the graph for patterns.
     var looksAround: Bool {
         switch kind {
         case .pattern, .patternComprehension, .subquery: true
+        case .function(let name, _, _): Function.traits(of: name).contains(.searchesGraph)
         default: false
         }
     }
@@ -20,7 +26,9 @@ extension Expression {
     var readsEntities: Bool {
         switch kind {
         case .property, .subscripted, .hasLabels, .mapProjection: true
-        case .function(let name, _, _): ["properties", "keys", "labels"].contains(name)
+        case .function(let name, _, _):
+            ["properties", "keys", "labels", Intrinsic.labelsOrType.rawValue].contains(name)
+                || Function.traits(of: name).contains(.readsEntities)
         default: false
         }
     }

@@ -1,3 +1,5 @@
+internal import ProcedureAPI
+internal import LuceneQuery
 internal import Cypher
 internal import GraphModel
 
@@ -8,8 +10,9 @@ extension PlanContext {
 
     private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
         if let procedure = Procedure.find(call.name) { return procedure }
+        let hint = Procedure.all.map(\.name).nearest(to: call.name).map { "did you mean \($0)? " } ?? ""
         throw GraphError.syntax(
-            "There is no procedure with the name `\(call.name)` registered for this database instance: SHOW PROCEDURES lists them",
+            "There is no procedure with the name `\(call.name)` registered for this database instance: \(hint)SHOW PROCEDURES lists them",
             at: call.offset, in: source, code: .procedureNotFound)
     }
 
@@ -34,5 +37,17 @@ extension Procedure {
         fields.enumerated().filter { $1.visibility == .always || yieldingAll && $1.visibility == .yielded }.map {
             ($0, $1.name)
         }
+    }
+}
+
+extension [String] {
+    /// The name with the least edit distance, if that is small for its length.
+    func nearest(to name: String) -> String? {
+        let wanted = [Unicode.Scalar](name.lowercased().unicodeScalars)
+        return compactMap { known in
+            FuzzyTerm.distance(
+                [Unicode.Scalar](known.lowercased().unicodeScalars), wanted, atMost: Swift.max(2, wanted.count / 3)
+            ).map { (distance: $0, name: known) }
+        }.min { $0 < $1 }?.name
     }
 }

@@ -4,6 +4,10 @@ struct SymbolTable {
     private var used: Set<String> = []
     private var names: [String: String] = [:]
 
+    /// The symbols that patterns declare, and those that hold a property of one.
+    var patternElements: Set<String> = []
+    var propertyValues: Set<String> = []
+
     /// A noncharacter. It stands between a name and its number.
     private static let separator: Unicode.Scalar = "\u{FFFF}"
 

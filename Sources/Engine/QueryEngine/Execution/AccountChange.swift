@@ -41,6 +41,14 @@ private final class AccountChangeOperator: Operator {
                     if let mustChange = settings.mustChangePassword { account.mustChangePassword = mustChange }
                     if let isSuspended = settings.isSuspended { account.isSuspended = isSuspended }
                 }
+                // As after a new password, logins and tokens of the old name end.
+                if let newName = try settings.name.map(text), let old = accounts[name] {
+                    try accounts.create(
+                        Account(
+                            newName, password: old.password, mustChangePassword: old.mustChangePassword,
+                            isSuspended: old.isSuspended, roles: old.roles))
+                    try accounts.drop(name)
+                }
             }
         case .drop(let user, let ifExists):
             let name = try text(user)

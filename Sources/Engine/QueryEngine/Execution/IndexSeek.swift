@@ -27,6 +27,7 @@ private final class IndexSeekOperator: BatchingOperator {
         case list(Evaluator)
         case range(Bound?, Bound?)
         case prefix(Evaluator)
+        case search(IndexSearch, Evaluator, Evaluator?)
     }
 
     private let plan: IndexSeekPlan
@@ -64,6 +65,8 @@ private final class IndexSeekOperator: BatchingOperator {
                 .range(
                     lower.map { ($0.value.evaluate, $0.isIncluded) }, upper.map { ($0.value.evaluate, $0.isIncluded) })
             case .prefix(let text): .prefix(text.evaluate)
+            case .search(let search, let operands):
+                .search(search, operands[0].evaluate, operands.dropFirst().first?.evaluate)
             }
         wantedCounts = plan.seek.wantedCounts.map { Count(evaluate: $0.evaluate) }
         skippedCount = plan.seek.skipped?.evaluate
@@ -193,6 +196,9 @@ private final class IndexSeekOperator: BatchingOperator {
             let bounds = IndexBounds(from, to)
             isExact = isExact && bounds.isExact
             return try walk(.between(bounds.lower, bounds.upper, after: leading), isExact, batch, row)
+        case .search(let search, let first, let second):
+            let (range, isExact) = search.range(try first(frame, row), try second?(frame, row) ?? .null)
+            return try walk(range, isExact, batch, row)
         case .prefix(let text):
             guard case .string(let prefix) = try text(frame, row) else { return true }
             return try walk(.prefix(prefix.text, after: leading), isExact, batch, row)
@@ -226,6 +232,7 @@ private final class IndexSeekOperator: BatchingOperator {
             if try !emit(isExact, batch, row) { return false }
             // The first rows may be enough. So they do not wait until a batch is full.
             if order != nil, try !flush() { return false }
+            if hasMore { try frame.checkControl() }
             limit = min(2 * limit, limitMaximum)
         }
         return true
@@ -323,7 +330,7 @@ extension Step.IndexSeek {
     fileprivate var hasLiteralRange: Bool {
         guard leading.allSatisfy(\.isLiteral) else { return false }
         return switch probe {
-        case .equal, .list: false
+        case .equal, .list, .search: false
         case .range(let lower, let upper): [lower, upper].allSatisfy { $0?.value.isLiteral ?? true }
         case .prefix(let text): text.isLiteral
         }

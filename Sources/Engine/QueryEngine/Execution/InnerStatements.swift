@@ -36,11 +36,9 @@ extension Frame {
     /// Runs a statement in the transaction of this one. It goes through the same operators, its changes count as changes
     /// of this statement, and what ends this one ends it.
     ///
-    /// - Parameter take: gets the names of the columns with each batch of rows.
     /// - Throws: also `.readOnly`, for a statement that writes where this one only reads, and `.forbidden`.
     func run(
-        statement text: String, _ parameters: [String: Value] = [:],
-        take: (_ columns: [String], ResultBatch) throws(GraphError) -> Void
+        _ text: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void
     ) throws(GraphError) {
         let plan = try innerStatements.plan(text, over: transaction, running)
         try control.access.require(plan.privilege, at: .innerStatement)
@@ -48,18 +46,15 @@ extension Frame {
         guard plan.isCacheable else {
             throw GraphError(.argumentError, "a procedure cannot change users: send the command by itself")
         }
+        if plan.changesGraph, !mayWrite {
+            throw GraphError(.readOnly, "a statement that writes cannot run within one that only reads")
+        }
         let changes = try plan.run(within: self, parameters) { batch throws(GraphError) in
-            try take(plan.columns, batch)
+            for row in 0..<batch.rowCount {
+                try take(MapValue(plan.columns.enumerated().map { ($1, batch.value(row: row, column: $0)) }))
+            }
         }
         statistics.add(changes)
     }
 
-    /// The same for a statement of which the first column is wanted.
-    func values(of text: String, _ parameters: [String: Value] = [:]) throws(GraphError) -> [Value] {
-        var values: [Value] = []
-        try run(statement: text, parameters) { _, batch in
-            for row in 0..<batch.rowCount { values.append(batch.value(row: row, column: 0)) }
-        }
-        return values
-    }
 }

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 
 /// Calls a procedure for each row. Passes on a row for each row that it returns, or the row itself if the procedure has
@@ -26,10 +27,12 @@ private final class CallOperator: BatchingOperator {
             var given: [Value] = []
             for argument in plan.arguments { given.append(try argument(frame, row)) }
             for case .node(let id) in given { try frame.transaction.requireAllocated(id.rawValue, isNode: true) }
-            let arguments = Arguments(plan.procedure, given)
+            let arguments = Arguments(plan.procedure.name, plan.procedure.parameters, given)
             var wantsMore = true
             switch plan.procedure.body {
-            case .rows(let body): wantsMore = try emit(all: try body(frame, arguments), row, of: batch)
+            case .rows(let body):
+                wantsMore = try emit(
+                    all: try readingCommitted { () throws(GraphError) in try body(frame, arguments) }, row, of: batch)
             case .stream(let body):
                 try body(frame, arguments) { values throws(GraphError) in
                     wantsMore = try emit(values, row, of: batch)
@@ -40,6 +43,16 @@ private final class CallOperator: BatchingOperator {
             if !wantsMore, !plan.procedure.isWrite { return false }
         }
         return true
+    }
+
+    override func finish() throws(GraphError) { try readingCommitted(super.finish) }
+
+    /// Later calls and clauses see the batches that the procedure has committed.
+    private func readingCommitted<Result>(_ body: () throws(GraphError) -> Result) throws(GraphError) -> Result {
+        guard plan.procedure.commitsBatches, frame.transaction.isReadOnly else { return try body() }
+        let around = frame.exchange(try frame.requireCommits().beginRead())
+        defer { frame.exchange(around).close() }
+        return try body()
     }
 
     private func emit(all found: [[Value]], _ row: Int, of batch: Batch) throws(GraphError) -> Bool {

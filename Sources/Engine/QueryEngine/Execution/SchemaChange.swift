@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 internal import Storage
@@ -17,10 +18,22 @@ private final class SchemaChangeOperator: Operator {
         super.init(frame, next: next)
     }
 
+    private func resolve(_ name: String) throws(GraphError) -> String {
+        guard command.nameParameter != nil else { return name }
+        guard case .string(let text) = frame.parameters[0] else {
+            throw GraphError(
+                .typeError, "$\(name) must be a string, not a value of type \(frame.parameters[0].kindName)")
+        }
+        return text.text
+    }
+
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let changes = SchemaChanges(frame: frame)
+        let changes = SchemaChanges(frame: frame, variant: command.variant)
         switch command.action {
+        // A LOOKUP index: labels and types are always indexed.
+        case .create(_, _, _, keys: [], _): break
         case .create(let name, let rule, let target, let keys, let ifNotExists):
+            let name = try name.map(resolve)
             do throws(GraphError) {
                 try changes.create(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
             } catch  where error.code == .schemaRuleExists {
@@ -30,6 +43,7 @@ private final class SchemaChangeOperator: Operator {
                 throw command.hasLegacySyntax ? error : GraphError(code, error.message)
             }
         case .drop(let name, let ifExists, let isConstraint):
+            let name = try resolve(name)
             guard let rule = frame.transaction.schemaRule(named: name), (rule.kind == .index) != isConstraint else {
                 if ifExists { return true }
                 throw GraphError(
@@ -44,8 +58,9 @@ private final class SchemaChangeOperator: Operator {
 }
 
 /// Creates and drops indexes and constraints for a statement, and counts that.
-struct SchemaChanges {
+private struct SchemaChanges {
     let frame: Frame
+    let variant: SchemaVariant
 
     /// - Throws: `.schemaRuleExists` when there is one with the same name or over the same properties.
     func create(
@@ -53,9 +68,7 @@ struct SchemaChanges {
         ifNotExists: Bool = false
     ) throws(GraphError) {
         switch rule {
-        case .index: try createIndex(target, keys, name)
-        case .unique: try createUniqueness(target, keys, name)
-        case .exists: try createExistence(target, keys, name)
+        case .index, .unique, .exists: try add(rule.storedKind, target, keys, name)
         case .key: guard try createKey(target, keys, name, ifNotExists: ifNotExists) else { return }
         }
         if rule == .index { frame.statistics.indexesAdded += 1 } else { frame.statistics.constraintsAdded += 1 }
@@ -70,10 +83,12 @@ struct SchemaChanges {
         let namesake = name.flatMap(frame.transaction.schemaRule(named:))
         let kinds: [SchemaRule.Kind] = kind == .existence ? [.existence] : [.index, .uniqueness]
         let covering = kinds.lazy.compactMap { find($0, target, keys, inForce: true) }.first
+        if let covering, covering.variant != variant { return .constraintExists }
         let others = [namesake, covering].compactMap(\.self)
         if ifNotExists, others.contains(where: { $0.kind != (kind == .index ? .existence : .index) }) { return nil }
         if let covering, covering.kind == kind,
-            name == nil ? covering.name.hasPrefix(kind.generatedName(target.name, keys)) : namesake?.id == covering.id
+            name == nil
+                ? covering.name.hasPrefix(kind.generatedName(target.name, keys, variant)) : namesake?.id == covering.id
         {
             return .schemaRuleExists
         }
@@ -90,42 +105,18 @@ struct SchemaChanges {
         if ifNotExists, find(.uniqueness, target, keys, inForce: true) != nil {
             if hasExistence { return false }
         } else {
-            try createUniqueness(target, keys, name)
+            try add(.uniqueness, target, keys, name)
         }
         guard !hasExistence, let unique = find(.uniqueness, target, keys, inForce: true) else { return true }
-        try createExistence(target, keys, SchemaRule.partnerName(of: unique.name))
+        try add(.existence, target, keys, SchemaRule.partnerName(of: unique.name))
         return true
     }
 
-    private func createIndex(
-        _ target: SchemaCommand.Target, _ keys: [String], _ name: String?
-    ) throws(GraphError) {
-        switch target {
-        case .label(let label): try frame.transaction.createIndex(label: label, keys: keys, name: name)
-        case .relationshipType(let type):
-            try frame.transaction.createIndex(relationshipType: type, keys: keys, name: name)
-        }
-    }
-
-    private func createUniqueness(
-        _ target: SchemaCommand.Target, _ keys: [String], _ name: String?
-    ) throws(GraphError) {
-        switch target {
-        case .label(let label):
-            try frame.transaction.createUniquenessConstraint(label: label, keys: keys, name: name)
-        case .relationshipType(let type):
-            try frame.transaction.createUniquenessConstraint(relationshipType: type, keys: keys, name: name)
-        }
-    }
-
-    private func createExistence(
-        _ target: SchemaCommand.Target, _ keys: [String], _ name: String?
-    ) throws(GraphError) {
-        switch target {
-        case .label(let label): try frame.transaction.createExistenceConstraint(label: label, keys: keys, name: name)
-        case .relationshipType(let type):
-            try frame.transaction.createExistenceConstraint(relationshipType: type, keys: keys, name: name)
-        }
+    private func add(_ kind: SchemaRule.Kind, _ target: SchemaCommand.Target, _ keys: [String], _ name: String?)
+        throws(GraphError)
+    {
+        try frame.transaction.create(
+            kind, target == .label(target.name) ? .node : .relationship, target.name, keys, name, variant: variant)
     }
 
     /// Drops an index or a constraint; of a key both rules.
@@ -166,7 +157,7 @@ struct SchemaChanges {
         let numbers = keys.map { transaction.token(.propertyKey, $0) }
         return transaction.schemaRules.first { rule in
             rule.kind == kind && (rule.entity == .node) == isNode && rule.token == token && rule.keys == numbers
-                && !(inForce && rule.state == .failed)
+                && rule.variant.excludes(variant) && !(inForce && rule.state == .failed)
         }
     }
 }

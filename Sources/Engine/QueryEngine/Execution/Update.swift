@@ -94,7 +94,7 @@ extension Frame {
         return names
     }
 
-    fileprivate func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) {
+    func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) {
         switch entity {
         case .null: return
         case .node(let id):

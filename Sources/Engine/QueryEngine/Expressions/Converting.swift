@@ -2,27 +2,10 @@ internal import GraphModel
 
 /// Conversions between kinds of values.
 enum Converting {
-    /// A scalar as text, as `toString` and the concatenation of strings write it.
-    static func text(_ value: Value) -> String {
-        switch value {
-        case .string(let text): text.text
-        case .integer(let number): String(number)
-        case .float(let number): text(number)
-        case .boolean(let flag): flag ? "true" : "false"
-        case .temporal(let temporal): temporal.content.text(omitsZeroSeconds: false)
-        case .point(let point): text(point)
-        default: ""
-        }
-    }
+    static func text(_ value: Value) -> String { value.scalarText }
 
     /// Writes a number as Java does: 1.0E10, where Swift writes 1e+10.
     static func text(_ number: Double) -> String { number.javaString }
-
-    private static func text(_ point: PointValue) -> String {
-        let names = point.system.isGeographic ? ["longitude", "latitude", "height"] : ["x", "y", "z"]
-        let parts = zip(names, point.coordinates).map { "\($0): \(text($1))" }
-        return "point({\(parts.joined(separator: ", ")), crs: '\(point.system.name)'})"
-    }
 
     static func string(_ value: Value) throws(GraphError) -> Value {
         switch value {

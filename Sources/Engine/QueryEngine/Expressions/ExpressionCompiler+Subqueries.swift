@@ -185,7 +185,7 @@ extension ExpressionCompiler {
     }
 
     private func plan(_ body: QueryBody) throws(GraphError) -> (planner: Planner, locals: [Subplan.Local]) {
-        guard !body.isUpdating else {
+        guard !body.branches.joined().contains(where: \.writes) else {
             throw context.fail("a subquery in an expression only reads", at: body.offset)
         }
         let (scope, locals) = inside()

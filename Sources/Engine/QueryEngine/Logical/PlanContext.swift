@@ -40,6 +40,8 @@ final class PlanContext {
     var privilege = Privilege.anybody
     /// Whether a part of the statement commits by itself, and whether such a part writes.
     var commitsParts = false
+    /// Whether it must do so. A procedure's batches may also run in an open transaction.
+    var needsCommits = false
     var partsWrite = false
     /// Behind LOAD CSV, the slots with the results of `linenumber()` and `file()`, by these names.
     var loadedRow: [String: Slot] = [:]

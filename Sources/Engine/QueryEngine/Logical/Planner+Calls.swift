@@ -1,9 +1,10 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 
 extension Planner {
     /// Plans the call of a procedure, or a command such as SHOW INDEXES.
-    func call(_ call: ProcedureCall) throws(GraphError) {
+    func call(_ call: ProcedureCall, isOptional: Bool = false) throws(GraphError) {
         let procedure = try context.procedure(for: call)
         let arguments = try arguments(call, procedure)
         let (fields, symbols) = (procedure.fields, context.fieldSymbols[call.offset] ?? [])
@@ -24,8 +25,15 @@ extension Planner {
         }
         if procedure.isWrite { context.isWrite = true }
         context.randomCallCount += 1
+        let (step, slots) = (
+            Step.call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)),
+            outputs.map(\.slot)
+        )
         steps.append(
-            .call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)))
+            isOptional && !slots.isEmpty
+                ? .apply(
+                    [.optional([step], nulls: slots, row: context.slot(.node))], outputs: slots, isUnit: false,
+                    isSameForAllRows: false) : step)
         if call.yields == nil { standAlone(zip(symbols, outputs).map { ($0, $1.slot) }) }
     }
 
@@ -69,6 +77,10 @@ extension Planner {
 }
 
 extension Clause {
+    var commitsBatches: Bool {
+        if case .call(let call) = kind { Procedure.find(call.name)?.commitsBatches ?? false } else { false }
+    }
+
     /// Whether it changes the graph, by itself or through a procedure.
     var writes: Bool {
         switch kind {

@@ -57,7 +57,10 @@ extension Planner {
             guard !visible.isEmpty || !projection.items.isEmpty || !isReturn else {
                 throw fail("RETURN * needs at least one variable in scope", at: offset)
             }
-            items = visible.map {
+            let replaced = Set(projection.items.map { CodeUnitKey(context.symbols.name(of: $0.name)) })
+            items = visible.filter {
+                context.dialect == .cypher18 || !replaced.contains(CodeUnitKey(context.symbols.name(of: $0.name)))
+            }.map {
                 Item(expression: Expression(.variable($0.name), at: offset), name: $0.name, offset: offset)
             }
         }

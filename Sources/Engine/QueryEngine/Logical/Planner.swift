@@ -58,6 +58,7 @@ final class Planner {
         switch context.query.statement {
         case .schema(let command):
             context.isWrite = true
+            if let name = command.nameParameter { _ = context.references.parameter(name) }
             planner.steps = [.schema(command)]
         case .accounts(let command):
             context.isWrite = true
@@ -186,6 +187,10 @@ final class Planner {
         let loadedOutside = context.loadedRow
         defer { context.loadedRow = loadedOutside }
         while index < clauses.count {
+            if isOutermost, let count = try planCommitting(clauses[index...]) {
+                index += count
+                continue
+            }
             let clause = clauses[index]
             index += 1
             // CREATE clauses that follow one another become one: long statements have thousands of them.
@@ -199,11 +204,6 @@ final class Planner {
             }
             try context.countClause(at: clause.offset)
             let writes = clause.writes && !clause.commitsParts
-            if writes, isOutermost, context.commitsParts {
-                throw fail(
-                    "a clause that writes cannot follow CALL { … } IN TRANSACTIONS: let another such subquery write",
-                    at: clause.offset)
-            }
             let searched = try searchBeforeSetting(clause, afterWriting: wroteBefore)
             if searched != nil { readsPending = true }
             // All reading ends before writing begins, and all writing ends before reading goes on.
@@ -282,14 +282,14 @@ final class Planner {
         case .forEach(let variable, let list, let clauses): try forEach(variable, list, clauses)
         case .call(let call) where call.loadsCSV: try loadCSV(call)
         case .call(let call):
-            try self.call(call)
+            try self.call(call, isOptional: clause.isOptional)
             readsPending = true
             if let filter { try add(filter: filter) }
         case .subquery(let body, let imports):
-            try subquery(body, imports, clause.offset)
+            try subquery(body, imports, clause)
             readsPending = true
         case .inTransactions(let body, let imports, let batches):
-            try inTransactions(body, imports, batches, clause.offset)
+            try inTransactions(body, imports, batches, clause)
         }
     }
 

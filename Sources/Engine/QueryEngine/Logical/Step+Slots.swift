@@ -26,6 +26,7 @@ extension Step {
             var slots = seek.leading.reduce(into: Set<Slot>()) { $0.formUnion($1.slots) }
             switch seek.probe {
             case .equal: break
+            case .search(_, let operands): slots.formUnion(operands.flatMap(\.slots))
             case .list(let value), .prefix(let value): slots.formUnion(value.slots)
             case .range(let lower, let upper):
                 slots.formUnion(lower?.value.slots ?? [])

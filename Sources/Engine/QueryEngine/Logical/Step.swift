@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 internal import Storage
@@ -209,6 +210,7 @@ indirect enum Step: Sendable {
             case list(Compiled)
             case range(Bound?, Bound?)
             case prefix(Compiled)
+            case search(IndexSearch, [Compiled])
         }
         let slot: Slot
         /// The label or type.

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 internal import Security
@@ -43,6 +44,7 @@ struct Plan: Sendable {
     let isWrite: Bool
     /// Whether it commits by itself, and changes nothing in the transaction that it runs in.
     let commitsParts: Bool
+    let needsCommits: Bool
     let changesSchema: Bool
     let changesAccounts: Bool
     /// What a client needs to run the plan.
@@ -74,7 +76,7 @@ struct Plan: Sendable {
         isWrite = logical.isWrite
         // A statement that writes may introduce the names itself.
         notifications = logical.context.notifications.filter { !logical.isWrite || $0.subject == .cartesianProduct }
-        commitsParts = logical.context.commitsParts
+        (commitsParts, needsCommits) = (logical.context.commitsParts, logical.context.needsCommits)
         changesAccounts = logical.steps.contains { if case .accounts = $0 { true } else { false } }
         privilege = max(logical.steps.privilege, logical.context.privilege)
         changesSchema = logical.steps.contains { step in

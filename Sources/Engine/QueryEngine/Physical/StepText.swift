@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 internal import Storage

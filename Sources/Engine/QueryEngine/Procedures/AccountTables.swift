@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Security
 internal import Storage
@@ -150,6 +151,15 @@ extension Procedure {
         Procedure(
             "dbms.security.showUsers", gives: AccountTables.userFields, mode: .dbms, needs: .manageUsers, "All users."
         ) { frame, _ in AccountTables.users(frame) },
+        Procedure(
+            "dbms.security.showUsersWithAuth", [],
+            Field.list(AccountTables.userFields) + Field.list(["provider": .string, "auth": .map]), .dbms,
+            needs: .manageUsers, "All users, with how they log in.",
+            .rows { frame, _ in
+                AccountTables.users(frame).map {
+                    $0 + [.string("native"), .map(["password": .string("***"), "changeRequired": $0[2]])]
+                }
+            }),
         Procedure(
             "dbms.security.showCurrentUser", gives: AccountTables.userFields, mode: .dbms, "Who has logged in."
         ) { frame, _ in AccountTables.currentUser(frame) },

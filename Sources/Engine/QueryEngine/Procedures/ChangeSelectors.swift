@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 package import GraphModel
 package import Storage
 

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 package import GraphModel
 internal import Security
 package import Storage
@@ -14,14 +15,11 @@ extension Procedure {
         "LOAD CSV", [Parameter("address", .string), Parameter("headers", .boolean), Parameter("separator", .string)],
         Field.list(["row": .any, "line": .integer, "file": .string]), .read, "The rows of a CSV file.",
         .stream { frame, arguments, emit throws(GraphError) in
-            guard let documents = frame.control.surroundings as? any DocumentOpening else {
-                throw GraphError(.externalResource, "LOAD CSV has no directory to read from")
-            }
             let (address, hasHeaders) = (try arguments.string(0), try arguments.boolean(1))
             // The query of an address often holds a signature.
             let name = String(address.prefix { $0 != "?" })
             var records = try CSVRecords(
-                try documents.open(address, frame.control), name: name,
+                try frame.open(address), name: name,
                 separator: try arguments.string(2).unicodeScalars.first ?? ",")
             var header: CSVHeader?
             let file = Value.string(name)

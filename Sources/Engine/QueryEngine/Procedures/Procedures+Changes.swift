@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 package import GraphModel
 internal import Security
 package import Storage

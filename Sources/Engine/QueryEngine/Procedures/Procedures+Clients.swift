@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 
 // What Neo4j's tools ask when they log in, and what they note about transactions.
@@ -58,20 +59,6 @@ extension Procedure {
             "Notes something about the transaction, for SHOW TRANSACTIONS. Only clients of Bolt have such notes."
         ) { frame, arguments throws(GraphError) in
             frame.control.origin?.note(try arguments.map(0))
-            return []
-        },
-        Procedure(
-            "db.create.setNodeVectorProperty",
-            [Parameter("node", .node), Parameter("key", .string), Parameter("vector", .list)], gives: [:],
-            mode: .write, "Sets a property of a node to a list of floats."
-        ) { frame, arguments throws(GraphError) in
-            let key = try arguments.string(1).cypherName
-            let vector = try arguments.list(2)
-            guard !vector.isEmpty, vector.allSatisfy({ (try? Function.number("vector", $0))?.isFinite ?? false }) else {
-                throw GraphError(.argumentError, "the vector for \(key) must be a list of one or more finite numbers")
-            }
-            let parameters = ["n": Value.node(try arguments.node(0)), "v": .list(vector)]
-            _ = try frame.values(of: "WITH $n AS n SET n.\(key) = [x IN $v | toFloat(x)] RETURN n", parameters)
             return []
         },
     ]

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
@@ -32,11 +33,6 @@ extension Procedure {
             "A node for each label, and a relationship for each type that leads from one label to another. Reads every relationship."
         ) { frame, _ throws(GraphError) in try visualization(frame) },
     ]
-
-    /// Sorts names of one kind as the database has first seen them.
-    static func inOrderOfCreation(_ names: [String], _ kind: TokenKind, _ frame: Frame) -> [String] {
-        names.compactMap { frame.transaction.token(kind, $0) }.sorted().map { frame.transaction.name(kind, $0) }
-    }
 
     static func labelsInUse(_ frame: Frame) -> [String] {
         names(frame, .label) { frame.transaction.nodeCount(label: $0) > 0 }
@@ -77,7 +73,7 @@ extension Procedure {
 
     private static func nodeTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
         var census: [[String]: PropertyCensus] = [:]
-        try forEachNode(frame) { id in
+        try frame.forEachNode { id in
             let labels = frame.transaction.labels(of: id).map { frame.transaction.name(.label, $0) }.sorted()
             census[labels, default: PropertyCensus()].add(frame.transaction.properties(ofNode: id))
         }
@@ -90,7 +86,7 @@ extension Procedure {
 
     private static func relationshipTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
         var census: [TokenID: PropertyCensus] = [:]
-        try forEachRelationship(frame) { id, record in
+        try frame.forEachRelationship { id, record in
             census[record.type, default: PropertyCensus()].add(frame.transaction.properties(ofRelationship: id))
         }
         return census.sorted { $0.key < $1.key }.flatMap { type, census in
@@ -107,7 +103,7 @@ extension Procedure {
     private static func visualization(_ frame: Frame) throws(GraphError) -> [[Value]] {
         let transaction = frame.transaction
         var links: Set<Link> = []
-        try forEachRelationship(frame) { _, record in
+        try frame.forEachRelationship { _, record in
             for from in transaction.labels(of: record.start) {
                 for to in transaction.labels(of: record.end) {
                     links.insert(Link(from: from, type: record.type, to: to))
@@ -155,32 +151,4 @@ extension Procedure {
         return [[.list(shown), .list(relationships)]]
     }
 
-    static func forEachNode(_ frame: Frame, label: TokenID? = nil, _ body: (NodeID) -> Void) throws(GraphError) {
-        var cursor: UInt64 = 0
-        var ids: ContiguousArray<UInt64> = []
-        var hasMore = true
-        while hasMore {
-            try frame.checkControl()
-            ids.removeAll(keepingCapacity: true)
-            hasMore = frame.transaction.scanNodes(label: label, cursor: &cursor, limit: 1024, into: &ids)
-            for id in ids { body(NodeID(id)) }
-        }
-    }
-
-    private static func forEachRelationship(
-        _ frame: Frame, _ body: (RelationshipID, RelationshipRecord) -> Void
-    ) throws(GraphError) {
-        var cursor: UInt64 = 0
-        var ids: ContiguousArray<UInt64> = []
-        var hasMore = true
-        while hasMore {
-            try frame.checkControl()
-            ids.removeAll(keepingCapacity: true)
-            hasMore = frame.transaction.scanRelationships(type: nil, cursor: &cursor, limit: 1024, into: &ids)
-            for id in ids {
-                guard let record = frame.transaction.relationship(RelationshipID(id)) else { continue }
-                body(RelationshipID(id), record)
-            }
-        }
-    }
 }

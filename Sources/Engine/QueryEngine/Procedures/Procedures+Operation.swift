@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 package import GraphModel
 
 /// What an operator can ask of the server around a database. A part is nil where no server offers it.
@@ -16,6 +17,9 @@ package protocol OperatedSurroundings: QuerySurroundings {
     var operations: ServerOperations { get }
     /// Blocks until this member has merged its recent changes into its files.
     func checkpoint() throws(GraphError)
+    var engine: QueryEngine { get }
+    /// Sleeps, and lets others use the processor.
+    func pause(nanoseconds: UInt64)
 }
 
 extension Procedure {
@@ -56,7 +60,7 @@ extension Procedure {
     private static func offered<Part>(_ part: Part?, by owner: String, _ arguments: Arguments) throws(GraphError)
         -> Part
     {
-        guard let part else { throw GraphError(.invalidRequest, "only \(owner) can run \(arguments.procedure.name)") }
+        guard let part else { throw GraphError(.invalidRequest, "only \(owner) can run \(arguments.name)") }
         return part
     }
 }

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 
 // Procedures about the product, its functions and procedures, and the running queries.

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 package import Security
 
 extension QueryEngine {

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
@@ -13,7 +14,6 @@ extension TableCommand {
         ],
         needs: .read,
         selection: { words in
-            // Plain indexes are range indexes; of the other kinds there are none.
             let kinds = ["FULLTEXT", "LOOKUP", "POINT", "RANGE", "TEXT", "VECTOR", "BTREE"]
             guard kinds.contains(words) else { return nil }
             return { $0["type"].map { Converting.text($0) == words } ?? false }
@@ -47,13 +47,13 @@ extension TableCommand {
             return [
                 "id": .integer(Int64(rule.id.rawValue)), "name": .string(rule.name),
                 "state": .string(schema.state), "populationPercent": .float(schema.isReadable ? 100 : 0),
-                "type": .string("RANGE"), "entityType": .string(schema.entityType),
+                "type": .string(rule.variant.indexType), "entityType": .string(schema.entityType),
                 "labelsOrTypes": .strings([schema.token]), "properties": .strings(schema.keys),
-                "indexProvider": .string(RuleText.provider),
-                "owningConstraint": isOwned ? .string(rule.name) : .null, "options": RuleText.options,
+                "indexProvider": .string(schema.provider),
+                "owningConstraint": isOwned ? .string(rule.name) : .null, "options": schema.options,
                 "failureMessage": .string(rule.failure), "createStatement": .string(statement),
                 // What version 4 of Neo4j called these.
-                "uniqueness": .string(isOwned ? "UNIQUE" : "NONUNIQUE"), "provider": .string(RuleText.provider),
+                "uniqueness": .string(isOwned ? "UNIQUE" : "NONUNIQUE"), "provider": .string(schema.provider),
             ]
         }
     }
@@ -63,15 +63,18 @@ extension TableCommand {
         return Constraint.all(in: transaction).map { constraint in
             let rule = constraint.rule
             let schema = RuleText(rule, transaction)
-            let hasIndex = constraint.kind != .existence
+            let hasIndex = rule.kind != .existence
             return [
                 "id": .integer(Int64(rule.id.rawValue)), "name": .string(rule.name),
-                "type": .string(constraint.typeName(frame.control.form)),
-                "kind": .string(constraint.typeName(.current)),
+                "type": .string(
+                    frame.control.form == .firstRelease && constraint.typeName == "UNIQUENESS"
+                        ? "NODE_UNIQUENESS" : constraint.typeName),
+                "kind": .string(constraint.typeName),
                 "entityType": .string(schema.entityType), "labelsOrTypes": .strings([schema.token]),
                 "properties": .strings(schema.keys), "ownedIndex": hasIndex ? .string(rule.name) : .null,
-                "options": hasIndex ? RuleText.options : .null,
+                "options": hasIndex ? schema.options : .null,
                 "createStatement": .string(schema.constraintCreation(constraint.kind)),
+                "propertyType": rule.variant.propertyType.map { .string($0.description) } ?? .null,
                 "state": .string(constraint.state),
                 "failureMessage": constraint.failure.isEmpty ? .null : .string(constraint.failure),
             ]
@@ -91,10 +94,9 @@ extension TableCommand {
         case "UNIQUE", "UNIQUENESS", "PROPERTY UNIQUE", "PROPERTY UNIQUENESS": kind = .uniqueness
         case "EXIST", "EXISTENCE", "PROPERTY EXIST", "PROPERTY EXISTENCE": kind = .existence
         case "KEY": kind = .key
-        // There are none of these.
-        case "PROPERTY TYPE": return []
+        case "PROPERTY TYPE": kind = .propertyType
         default: return nil
         }
-        return entities.map { Constraint.typeName(kind, $0, .current) }
+        return entities.map { Constraint.typeName(kind, $0) }
     }
 }

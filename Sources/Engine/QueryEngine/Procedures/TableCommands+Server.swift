@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import FileSystem
 internal import GraphModel
 internal import Storage

@@ -12,7 +12,7 @@ extension Transaction {
             var writer = ByteWriter()
             writer.write(UInt8(3))
             writer.write(string: rule.name)
-            writer.write(rule.kind.rawValue)
+            rule.encodeKind(into: &writer)
             writer.write(rule.entity.rawValue)
             writer.write(string: name(rule.tokenKind, rule.token))
             for key in rule.keys { writer.write(string: name(.propertyKey, key)) }

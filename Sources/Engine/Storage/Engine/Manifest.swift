@@ -18,7 +18,7 @@ struct Manifest: Sendable {
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
-        if hasFormat3 { return 7 }
+        if hasFormat3 || schema.hasVariants { return 7 }
         if schema.capture != ChangeCapture() { return 6 }
         return schema.accounts.isEmpty ? (requests.isEmpty ? 3 : 4) : 5
     }

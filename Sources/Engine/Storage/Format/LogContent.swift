@@ -6,6 +6,7 @@ package enum LogContent: Comparable, Sendable {
     case graph
     case users
     case capturedChanges
+    case schemaVariants
     /// No entry needs it, but a copy of the store does.
     case segmentFormat3
 }
@@ -15,6 +16,7 @@ extension Command {
         switch self {
         case .setAccount, .dropAccount: .users
         case .setCaptureMode, .noteChanges: .capturedChanges
+        case .createSchemaRule(let rule) where rule.variant != .plain: .schemaVariants
         default: .graph
         }
     }
@@ -24,6 +26,7 @@ extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
         if state.view.base.manifest.hasFormat3 { return .segmentFormat3 }
+        if state.view.schema.schema.hasVariants { return .schemaVariants }
         return state.capture.isOn ? .capturedChanges : accounts.isEmpty ? .graph : .users
     }
 }

@@ -128,13 +128,13 @@ package enum IndexKey {
         }
     }
 
-    private static func append(raw number: some FixedWidthInteger, to key: inout [UInt8]) {
+    static func append(raw number: some FixedWidthInteger, to key: inout [UInt8]) {
         withUnsafeBytes(of: number.bigEndian) { key.append(contentsOf: $0) }
     }
 
     /// Turns a double into bits that have the same order as unsigned numbers. -0 counts as 0, and all NaNs are one,
     /// after every number.
-    private static func ordered(_ number: Double) -> UInt64 {
+    static func ordered(_ number: Double) -> UInt64 {
         let bits = (number == 0 ? 0 : number).bitPattern
         return number.isNaN ? .max : bits >> 63 == 1 ? ~bits : bits | 1 << 63
     }

@@ -15,6 +15,8 @@ struct IndexMerge {
     private let isDescending: Bool
     private let lower: [UInt8]
     private let upper: [UInt8]?
+    /// Only ``take(_:into:)`` applies it.
+    private let filter: KeyFilter?
     private var place: IndexRun.Place?
     /// The layers, newest first. The newest one that knows an entry decides whether it is present.
     private var sources: [Source]
@@ -28,6 +30,7 @@ struct IndexMerge {
         self.isDescending = isDescending
         lower = range.lower
         upper = range.upper
+        filter = range.filter
         sources = layers.filter { $0.layer.count > 0 }.map { Source(layer: $0.layer, transaction: $0.transaction) }
         func begin(_ key: UnsafeRawBufferPointer?, _ id: UInt64) {
             if isDescending {
@@ -133,7 +136,7 @@ struct IndexMerge {
     ) -> (key: UnsafeRawBufferPointer, id: UInt64)? {
         if let last = takeFromRun(limit, into: &ids) { return last }
         guard let entry = next() else { return nil }
-        ids.append(entry.id)
+        if filter?.accepts(entry.key) ?? true { ids.append(entry.id) }
         return entry
     }
 
@@ -151,7 +154,7 @@ struct IndexMerge {
             let end = min(here.entries.upperBound, here.entry + left)
             guard here.entry < end else { break }
             let chunk = run[here.chunk]
-            chunk.append(here.entry..<end, to: &ids)
+            if filter?.accepts(key) ?? true { chunk.append(here.entry..<end, to: &ids) }
             left -= end - here.entry
             here.entry = end - 1
             last = (key, chunk.id(end - 1))

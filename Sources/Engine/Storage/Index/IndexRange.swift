@@ -18,6 +18,8 @@ public struct IndexRange: Sendable {
     /// The range as bytes of keys: from `lower` up to but not including `upper`. With a nil `upper` it has no end.
     let lower: [UInt8]
     let upper: [UInt8]?
+    /// A scan leaves out the entries that do not pass it.
+    var filter: KeyFilter?
 
     /// All entries of the index.
     public static let all = IndexRange(lower: [], upper: nil)

@@ -48,7 +48,18 @@ extension Transaction {
     }
 
     private func index(_ entity: SchemaRule.EntityKind, _ token: TokenID, _ keys: [TokenID]) -> SchemaRuleID? {
-        view.schema.indexes(entity, token).first { $0.isComplete && $0.keys == keys }?.id
+        // All variants have the same entries, but only a plain one can be that of a constraint.
+        var found: SchemaRuleID?
+        for index in view.schema.indexes(entity, token) where index.isComplete && index.keys == keys {
+            if found == nil || index.rule.variant == .plain { found = index.id }
+        }
+        return found
+    }
+
+    /// The variants of the readable indexes over exactly these properties.
+    package func indexVariants(_ entity: SchemaRule.EntityKind, _ token: TokenID, _ keys: [TokenID]) -> [SchemaVariant]
+    {
+        view.schema.indexes(entity, token).filter { $0.isComplete && $0.keys == keys }.map(\.rule.variant)
     }
 
     /// The index with this id. Throws `.schemaRuleNotFound` when it does not exist, and `.unavailable` while it is
@@ -225,7 +236,8 @@ extension Transaction {
                 return false
             }
             last = taken
-            left -= ids.count - before
+            // A filter may pass nothing for a long time, and the caller must be able to stop.
+            left -= max(1, ids.count - before)
         }
         if let last { cursor.last = (Array(last.key), last.id) }
         try requireIntact()
@@ -272,7 +284,7 @@ extension Transaction {
 
     /// The positions of a range in the run of an index; nil unless the run has all that this transaction can ever see.
     private func positions(of range: IndexRange, in index: IndexView) -> Range<Int>? {
-        isReadOnly && index.isMerged ? index.run?.positions(of: range) : nil
+        isReadOnly && index.isMerged && range.filter == nil ? index.run?.positions(of: range) : nil
     }
 
     func merge(

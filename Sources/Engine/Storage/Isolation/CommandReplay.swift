@@ -58,7 +58,8 @@ struct CommandReplay {
             try new.remove(entity, from: index, key, value)
         case .createSchemaRule(let rule):
             let keys = rule.keys.map { new.name(.propertyKey, $0) }
-            try new.create(rule.kind, rule.entity, new.name(rule.tokenKind, rule.token), keys, rule.name)
+            try new.create(
+                rule.kind, rule.entity, new.name(rule.tokenKind, rule.token), keys, rule.name, variant: rule.variant)
         case .dropSchemaRule(let id): try new.dropSchemaRule(id)
         case .setSchemaRuleState, .createManualIndex, .dropManualIndex, .setAutoIndexing, .setAccount, .dropAccount,
             .setCaptureMode:

@@ -56,6 +56,8 @@ struct Schema: Sendable, Equatable {
     /// not count.
     func rule(covering new: SchemaRule) -> SchemaRule? { rules.first { $0.covers(new) && $0.state != .failed } }
 
+    var hasVariants: Bool { rules.contains { $0.variant != .plain } }
+
     var hasConstraints: Bool { rules.contains { $0.kind != .index } }
 
     /// Carries out a command that changes the schema; ignores all others. Throws `.invalidRequest`, without changing

@@ -20,7 +20,7 @@ public struct SchemaRule: Sendable, Equatable {
         case index = 1
         /// No two entities have the same values for the properties. Such a constraint also has an index.
         case uniqueness
-        /// Every entity has the properties.
+        /// Every entity has the properties. Cypher's property type constraints have this kind too.
         case existence
     }
     public enum EntityKind: UInt8, Sendable {
@@ -51,6 +51,7 @@ public struct SchemaRule: Sendable, Equatable {
     public internal(set) var state: State
     /// Why the constraint failed, with the entities that violate it; empty in other states.
     public internal(set) var failure = ""
+    package let variant: SchemaVariant
 
     /// The most property keys that a rule can have.
     public static let keyCountMaximum = 16
@@ -65,8 +66,9 @@ public struct SchemaRule: Sendable, Equatable {
 
     init(
         id: SchemaRuleID, name: String, kind: Kind, entity: EntityKind, token: TokenID, keys: [TokenID], state: State,
-        failure: String = ""
+        failure: String = "", variant: SchemaVariant = .plain
     ) {
+        self.variant = variant
         self.id = id
         self.name = name
         self.kind = kind
@@ -88,20 +90,32 @@ public struct SchemaRule: Sendable, Equatable {
     /// Whether both rules are about the same properties of the same entities, so that one index would do for both.
     func covers(_ other: SchemaRule) -> Bool {
         entity == other.entity && token == other.token && keys == other.keys
-            && (kind == .existence) == (other.kind == .existence)
+            && (kind == .existence) == (other.kind == .existence) && variant.excludes(other.variant)
     }
 
     func with(id: SchemaRuleID, token: TokenID, keys: [TokenID]) -> SchemaRule {
         SchemaRule(
-            id: id, name: name, kind: kind, entity: entity, token: token, keys: keys, state: state, failure: failure)
+            id: id, name: name, kind: kind, entity: entity, token: token, keys: keys, state: state, failure: failure,
+            variant: variant)
     }
 
     // MARK: Bytes
 
+    func encodeKind(into writer: inout ByteWriter) {
+        switch variant {
+        case .plain: writer.write(kind.rawValue)
+        case .text: writer.write(UInt8(4))
+        case .point: writer.write(UInt8(5))
+        case .propertyType(let type):
+            writer.write(UInt8(6))
+            writer.write(type.rawValue)
+        }
+    }
+
     func encode(into writer: inout ByteWriter) {
         writer.write(id.rawValue)
         writer.write(string: name)
-        writer.write(kind.rawValue)
+        encodeKind(into: &writer)
         writer.write(entity.rawValue)
         writer.write(token)
         writer.write(UInt32(keys.count))
@@ -122,7 +136,16 @@ public struct SchemaRule: Sendable, Equatable {
         }
         id = SchemaRuleID(try reader.read())
         name = try reader.readString()
-        kind = try raw(Kind.self, "kind", &reader)
+        switch try reader.read(UInt8.self) {
+        case 4: (kind, variant) = (.index, .text)
+        case 5: (kind, variant) = (.index, .point)
+        case 6: (kind, variant) = (.existence, .propertyType(PropertyType(rawValue: try reader.read())))
+        case let number:
+            guard let plain = Kind(rawValue: number) else {
+                throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no kind of a schema rule")
+            }
+            (kind, variant) = (plain, .plain)
+        }
         entity = try raw(EntityKind.self, "kind of entity", &reader)
         token = try reader.read()
         let count = try reader.readCount(minimumByteCountOfElement: 4)

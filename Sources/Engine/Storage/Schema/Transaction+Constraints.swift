@@ -24,6 +24,13 @@ extension Transaction {
         _ rules: [SchemaRule], _ entity: SchemaRule.EntityKind, _ id: UInt64, _ content: IndexedContent
     ) -> GraphError? {
         for rule in rules where rule.entity == entity && content.tokens.contains(rule.token) {
+            if let type = rule.variant.propertyType {
+                guard let value = content.properties.value(rule.keys[0]), !type.contains(value) else { continue }
+                return GraphError(
+                    .constraintViolation,
+                    "\(describe(rule, id)) requires property `\(name(.propertyKey, rule.keys[0]))` to be of type \(type), but it is \(value.shortText) (constraint \"\(rule.name)\")"
+                )
+            }
             for key in rule.keys where content.properties.value(key) == nil {
                 return GraphError(
                     .constraintViolation,

@@ -4,6 +4,12 @@ extension Transaction {
     /// All indexes and constraints that this transaction sees, including its own changes, sorted by id.
     public var schemaRules: [SchemaRule] { (writes?.schema ?? view.schema.schema).rules }
 
+    /// The rules of its snapshot; nil unless it has created a constraint.
+    package var rulesBeforeNewConstraint: [SchemaRuleID]? {
+        writes?.schema?.rules.contains { $0.kind != .index && view.schema.schema.rule($0.id) == nil } == true
+            ? view.schema.schema.rules.map(\.id) : nil
+    }
+
     /// The index or constraint with this name; nil when there is none.
     public func schemaRule(named name: String) -> SchemaRule? {
         (writes?.schema ?? view.schema.schema).rule(named: name)
@@ -75,7 +81,7 @@ extension Transaction {
     /// What all of the above do.
     package func create(
         _ kind: SchemaRule.Kind, _ entity: SchemaRule.EntityKind, _ tokenName: String, _ keyNames: [String],
-        _ givenName: String?
+        _ givenName: String?, variant: SchemaVariant = .plain
     ) throws(GraphError) {
         try requireWritable()
         guard (1...SchemaRule.keyCountMaximum).contains(keyNames.count) else {
@@ -90,12 +96,12 @@ extension Transaction {
             if keys.contains(key) { throw GraphError(.argumentError, "property key \"\(name)\" is given twice") }
             keys.append(key)
         }
-        let name = givenName ?? unusedRuleName(kind.generatedName(tokenName, keyNames))
+        let name = givenName ?? unusedRuleName(kind.generatedName(tokenName, keyNames, variant))
         if name.isEmpty { throw GraphError(.argumentError, "the name of an index or constraint cannot be empty") }
         var schema = writes?.schema ?? view.schema.schema
         let rule = SchemaRule(
             id: SchemaRuleID(schema.nextID), name: name, kind: kind, entity: entity, token: token, keys: keys,
-            state: SchemaRule.initialState(kind))
+            state: SchemaRule.initialState(kind), variant: variant)
         // A rule that failed gives way to a new one.
         for failed in schema.rules
         where failed.state == .failed && (failed.covers(rule) || codeUnitsEqual(failed.name, name)) {
@@ -105,7 +111,7 @@ extension Transaction {
         if let other = schema.rule(covering: rule) ?? schema.rule(named: name) {
             throw GraphError(
                 .schemaRuleExists,
-                "\(kind == .index ? "Index" : "Constraint") already exists: \(kind.title) \"\(name)\" cannot be created: \(other.kind.title) \"\(other.name)\" \(codeUnitsEqual(other.name, name) ? "has this name" : "covers the same properties") already"
+                "\(kind == .index ? "Index" : "Constraint") already exists: \(rule.title) \"\(name)\" cannot be created: \(other.title) \"\(other.name)\" \(codeUnitsEqual(other.name, name) ? "has this name" : "covers the same properties") already"
             )
         }
         let command = Command.createSchemaRule(rule)
@@ -127,8 +133,9 @@ extension Transaction {
 
 extension SchemaRule.Kind {
     /// How the name of a rule begins that was given none.
-    package func generatedName(_ labelOrType: String, _ keys: [String]) -> String {
-        ([word, labelOrType] + keys).joined(separator: "_")
+    package func generatedName(_ labelOrType: String, _ keys: [String], _ variant: SchemaVariant) -> String {
+        let word = variant == .plain ? word : self == .index ? variant.indexType.lowercased() : "type"
+        return ([word, labelOrType] + keys).joined(separator: "_")
     }
 
     var word: String {
@@ -146,4 +153,8 @@ extension SchemaRule.Kind {
         case .existence: "existence constraint"
         }
     }
+}
+
+extension SchemaRule {
+    fileprivate var title: String { variant.propertyType == nil ? kind.title : "property type constraint" }
 }

@@ -14,10 +14,12 @@ package import GraphModel
 /// - from version 3 on: `UInt64` epoch of the snapshot
 /// - from version 6 on: `UInt32` number of named nodes, their ids
 ///
-/// A write set has the oldest version that can hold it, because older masters refuse later ones: 6 for captured
+/// A write set has the oldest version that can hold it, because older masters refuse later ones: 7 for schema
+/// variants, 6 for captured
 /// changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 6
+    static let formatVersion: UInt8 = 7
+    private static let formatVersionWithChanges: UInt8 = 6
     private static let formatVersionWithUsers: UInt8 = 5
     private static let formatVersionWithRequest: UInt8 = 4
     private static let formatVersionWithoutRequest: UInt8 = 3
@@ -73,9 +75,12 @@ package struct WriteSet: Sendable {
 
     func encode() -> [UInt8] {
         var writer = ByteWriter(reservingByteCount: 64 + commands.count * 48 + (changeNote?.approximateByteCount ?? 0))
-        let content = changeNote?.content ?? commands.reduce(LogContent.graph) { max($0, $1.content) }
+        let content = commands.reduce(changeNote?.content ?? .graph) { max($0, $1.content) }
         if content > .graph {
-            writer.write(content == .users ? Self.formatVersionWithUsers : Self.formatVersion)
+            writer.write(
+                content == .users
+                    ? Self.formatVersionWithUsers
+                    : content == .capturedChanges ? Self.formatVersionWithChanges : Self.formatVersion)
             writer.write(string: requestID?.text ?? "")
         } else if let requestID {
             writer.write(Self.formatVersionWithRequest)
@@ -99,7 +104,7 @@ package struct WriteSet: Sendable {
             writer.write(claim.keyHash)
         }
         writer.write(baseEpoch?.rawValue ?? 0)
-        if content == .capturedChanges {
+        if content >= .capturedChanges {
             writer.write(UInt32(namedNodes.count))
             for node in namedNodes { writer.write(node) }
         }
@@ -126,7 +131,12 @@ package struct WriteSet: Sendable {
 
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
-        bytes.first == formatVersion ? .capturedChanges : bytes.first == formatVersionWithUsers ? .users : .graph
+        switch bytes.first {
+        case formatVersion: .schemaVariants
+        case formatVersionWithChanges: .capturedChanges
+        case formatVersionWithUsers: .users
+        default: .graph
+        }
     }
 
     /// Throws `.conflict` when a write set does not name the epoch of its snapshot. Without it, nobody can tell whether

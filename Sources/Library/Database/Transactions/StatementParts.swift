@@ -39,10 +39,12 @@ final class StatementParts: PartialCommits {
 
     func latest() throws(GraphError) -> Transaction {
         if let reading { return reading }
-        let begun = try database.pipeline.readableStore().beginRead()
+        let begun = try beginRead()
         reading = begun
         return begun
     }
+
+    func beginRead() throws(GraphError) -> Transaction { try database.pipeline.readableStore().beginRead() }
 
     func pause(nanoseconds: UInt64) { database.workers.whileBlocked { pauseThread(nanoseconds: nanoseconds) } }
 }

@@ -25,7 +25,7 @@ extension BoltRequest {
             let parameters = try fields.map(1)
             return .run(
                 Query(
-                    text: try fields.string(0), parameters: try parameters.queryParameters(),
+                    text: try fields.checkedString(0), parameters: try parameters.queryParameters(),
                     transaction: try TransactionRequest(try fields.map(2))))
         case 0x11: return .begin(try TransactionRequest(try fields.map(0)))
         case 0x12: return .commit
@@ -57,7 +57,7 @@ struct MessageFields {
         return map
     }
 
-    func string(_ index: Int) throws(GraphError) -> String {
+    func checkedString(_ index: Int) throws(GraphError) -> String {
         guard index < values.count, case .string(let text) = values[index] else { throw wrong(index, "a string") }
         return text.text
     }
@@ -75,11 +75,11 @@ extension MapValue {
         return content
     }
 
-    fileprivate func string(_ key: String) throws(GraphError) -> String? {
+    fileprivate func checkedString(_ key: String) throws(GraphError) -> String? {
         try optional(key, "a string") { if case .string(let text) = $0 { text.text } else { nil } }
     }
 
-    fileprivate func integer(_ key: String) throws(GraphError) -> Int64? {
+    fileprivate func checkedInteger(_ key: String) throws(GraphError) -> Int64? {
         try optional(key, "an integer") { if case .integer(let number) = $0 { number } else { nil } }
     }
 
@@ -94,8 +94,8 @@ extension MapValue {
 
 extension Credentials {
     init(_ fields: MapValue) throws(GraphError) {
-        scheme = try fields.string("scheme") ?? "none"
-        principal = try fields.string("principal") ?? ""
+        scheme = try fields.checkedString("scheme") ?? "none"
+        principal = try fields.checkedString("principal") ?? ""
         // Some schemes have other things there.
         if case .string(let text)? = fields["credentials"] { credentials = text.text } else { credentials = "" }
     }
@@ -103,7 +103,7 @@ extension Credentials {
 
 extension Greeting {
     init(_ fields: MapValue, hasCredentials: Bool) throws(GraphError) {
-        userAgent = try fields.string("user_agent") ?? ""
+        userAgent = try fields.checkedString("user_agent") ?? ""
         credentials = hasCredentials ? try Credentials(fields) : nil
         wantsUTC =
             try fields.list("patch_bolt")?.contains {
@@ -115,7 +115,7 @@ extension Greeting {
 
 extension NotificationFilter {
     init(_ fields: MapValue) throws(GraphError) {
-        minimumSeverity = try fields.string("notifications_minimum_severity")
+        minimumSeverity = try fields.checkedString("notifications_minimum_severity")
         for key in ["notifications_disabled_categories", "notifications_disabled_classifications"] {
             guard let names = try fields.list(key) else { continue }
             disabledCategories = names.compactMap { if case .string(let name) = $0 { name.text } else { nil } }
@@ -127,10 +127,10 @@ extension TransactionRequest {
     init(_ fields: MapValue) throws(GraphError) {
         // Most statements say nothing about their transaction.
         if fields.entries.isEmpty { return }
-        database = databaseName(try fields.string("db"))
-        isReadOnly = try fields.string("mode") == "r"
+        database = databaseName(try fields.checkedString("db"))
+        isReadOnly = try fields.checkedString("mode") == "r"
         bookmark = try TransactionID(latestOf: try fields.list("bookmarks"))
-        if let limit = try fields.integer("tx_timeout") {
+        if let limit = try fields.checkedInteger("tx_timeout") {
             guard limit >= 0 else {
                 throw GraphError(.argumentError, "\"tx_timeout\" is \(limit): it may not be negative")
             }
@@ -148,34 +148,34 @@ private func databaseName(_ name: String?) -> String? { name == "" ? nil : name 
 
 /// Everybody works with the rights of the account that has logged on.
 private func refuseImpersonation(_ fields: MapValue) throws(GraphError) {
-    if let user = try fields.string("imp_user") {
+    if let user = try fields.checkedString("imp_user") {
         throw GraphError(.forbidden, "there is no impersonation here: log in as user \"\(user)\"")
     }
 }
 
 extension Demand {
     init(_ fields: MapValue) throws(GraphError) {
-        if let count = try fields.integer("n"), count != -1 {
+        if let count = try fields.checkedInteger("n"), count != -1 {
             guard count > 0 else { throw PackStreamReader.error("\"n\" is \(count); it must be -1 or above 0") }
             self.count = Int(count)
         }
-        if let id = try fields.integer("qid"), id != -1 { queryID = Int(id) }
+        if let id = try fields.checkedInteger("qid"), id != -1 { queryID = Int(id) }
     }
 }
 
 extension RouteRequest {
     init(_ fields: MessageFields, _ version: BoltVersion) throws(GraphError) {
-        address = try fields.map(0).string("address")
+        address = try fields.map(0).checkedString("address")
         if fields.values.count > 1, case .list(let bookmarks) = fields.values[1] {
             bookmark = try TransactionID(latestOf: bookmarks.elements)
         }
         guard fields.values.count > 2, !fields.values[2].isNull else { return }
         // Version 4.3 has the name alone.
         if version < BoltVersion(4, 4) {
-            database = databaseName(try fields.string(2))
+            database = databaseName(try fields.checkedString(2))
         } else {
             let extra = try fields.map(2)
-            database = databaseName(try extra.string("db"))
+            database = databaseName(try extra.checkedString("db"))
             try refuseImpersonation(extra)
         }
     }

@@ -86,7 +86,7 @@ struct SchemaRoutes: Sendable {
     ) throws(GraphError) -> SchemaRule {
         let keys = call.parameters[segment].split(separator: ",").map(String.init)
         let rule = transaction.schemaRules.first { rule in
-            rule.entity == .node && rule.kind == kind
+            rule.entity == .node && rule.variant == .plain && rule.kind == kind
                 && codeUnitsEqual(transaction.name(.label, rule.token), call.parameters[0])
                 && names(rule, transaction).elementsEqual(keys, by: codeUnitsEqual)
         }
@@ -107,7 +107,7 @@ struct SchemaRoutes: Sendable {
 
     private func list(_ call: Call, _ transaction: Transaction, _ kinds: [SchemaRule.Kind]) -> Answer {
         let rules = transaction.schemaRules.filter { rule in
-            rule.entity == .node && kinds.contains(rule.kind) && rule.state != .failed
+            rule.entity == .node && rule.variant == .plain && kinds.contains(rule.kind) && rule.state != .failed
                 && (call.parameters.first.map { codeUnitsEqual(transaction.name(.label, rule.token), $0) } ?? true)
         }
         return call.json(.ok) { json in

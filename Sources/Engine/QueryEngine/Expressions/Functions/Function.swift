@@ -92,7 +92,7 @@ struct Function: Sendable {
         Function(name, category, parameters, isVariadic, result, summary, body)
     }
 
-    private init(
+    init(
         _ name: String, _ category: Category, _ parameters: [Parameter], _ isVariadic: Bool, _ result: TypeSet,
         _ summary: String, _ body: Body
     ) {
@@ -136,11 +136,11 @@ extension Function {
     static let list: [Function] = [
         graphFunctions, listFunctions, scalarFunctions, numberFunctions, trigonometricFunctions, stringFunctions,
         positionFunctions(.codePoint), conversionFunctions, temporalFunctions, durationFunctions, spatialFunctions,
-        loadingFunctions, apocFunctions,
+        loadingFunctions, userFunctions, collectionFunctions, vectorFunctions,
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.
-    static let all: [String: Function] = table(list)
+    static let all: [String: Function] = table(list + intrinsics)
 
     private static func table(_ functions: [Function]) -> [String: Function] {
         var result: [String: Function] = [:]

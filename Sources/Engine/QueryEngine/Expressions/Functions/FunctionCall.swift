@@ -1,6 +1,5 @@
 internal import Cypher
 internal import GraphModel
-internal import LuceneQuery
 
 extension ExpressionCompiler {
     func wrongCount(_ name: String, _ wanted: String, _ found: Int, _ offset: Int) -> GraphError {
@@ -16,11 +15,9 @@ extension ExpressionCompiler {
             return { frame, row throws(GraphError) in try test(frame, row).value }
         }
         guard let function = Function.find(name, context.dialect) else {
-            let nearest = FunctionDescription.all.compactMap { known in
-                FuzzyTerm.distance(Array(known.name.lowercased().unicodeScalars), Array(name.unicodeScalars), atMost: 2)
-                    .map { (distance: $0, name: known.name) }
-            }.min { $0 < $1 }
-            let advice = nearest.map { "did you mean \($0.name)()?" } ?? "SHOW FUNCTIONS lists them"
+            let advice =
+                FunctionDescription.all.map(\.name).nearest(to: name).map { "did you mean \($0)()?" }
+                ?? "SHOW FUNCTIONS lists them"
             throw context.fail("Unknown function '\(name)': \(advice)", at: expression.offset)
         }
         if expression.isRandom || name.hasSuffix(".realtime") { context.randomCallCount += 1 }
@@ -35,6 +32,8 @@ extension ExpressionCompiler {
         for (index, argument) in arguments.enumerated() {
             let (found, wanted) = (types(of: argument), function.types(ofArgument: index))
             guard found.isDisjoint(with: wanted), !found.isEmpty else { continue }
+            // As in Neo4j, an entity passes for a map until the function runs.
+            if wanted.contains(.map), !found.isDisjoint(with: [.node, .relationship]) { continue }
             if case .variable(let variable) = argument.kind, let type = scope.find(variable)?.type, type != .any {
                 throw context.fail(
                     "\(function.name)() cannot take `\(variable)`, which is \(type.text)", at: argument.offset)

@@ -27,14 +27,29 @@ public struct FunctionDescription: Sendable, Equatable {
     /// The type of the result, in the same way.
     var result: String { signature.firstRange(of: ") :: ").map { String(signature[$0.upperBound...]) } ?? "ANY" }
 
-    /// All functions by name, including aggregates. Functions with a syntax of their own, such as `reduce`, are
-    /// missing.
+    /// All functions by name, including aggregates and those with a syntax of their own.
     public static let all: [FunctionDescription] =
-        (aggregates
+        (aggregates + special
         + Function.list.map {
             FunctionDescription(
                 name: $0.name, category: $0.category.rawValue, signature: $0.signature, summary: $0.summary)
         }).sorted { $0.name.lowercased() < $1.name.lowercased() }
+
+    private static let special: [FunctionDescription] =
+        [("all", "every"), ("any", "some"), ("none", "no"), ("single", "exactly one")].map {
+            FunctionDescription(
+                name: $0, category: "Predicate",
+                signature: "\($0)(variable :: ANY, list :: LIST, predicate :: BOOLEAN) :: BOOLEAN",
+                summary: "Whether a condition holds for \($1) element.")
+        } + [
+            FunctionDescription(
+                name: "exists", category: "Predicate", signature: "exists(input :: ANY) :: BOOLEAN",
+                summary: "Whether a pattern has a match."),
+            FunctionDescription(
+                name: "reduce", category: "List",
+                signature: "reduce(accumulator :: ANY, list :: LIST, expression :: ANY) :: ANY",
+                summary: "Folds a list into one value."),
+        ]
 
     private static let aggregates: [FunctionDescription] = [
         ("count", "input :: ANY", "INTEGER", "The number of values that are not null; count(*) of rows."),

@@ -40,6 +40,14 @@ extension Function {
             }),
         relationships, relationships.named("rels"),
         Function(
+            "db.nameFromElementId", .graph, ["elementId": .string], .string, "The name of the database.",
+            .unary { value throws(GraphError) in
+                guard UInt64(try text("db.nameFromElementId", value)) != nil else {
+                    throw GraphError(.argumentError, "\(value.notation) is no element id")
+                }
+                return .string(DatabaseName.standard)
+            }),
+        Function(
             "keys", .graph, ["entity": [.node, .relationship, .map]], .list,
             "The keys of the properties of a node or relationship, or of a map.",
             .reading { frame, value throws(GraphError) in
@@ -109,17 +117,5 @@ extension Function {
         default: throw wrong(function, "a node, a relationship or a map", value)
         }
         return stored.map { (frame.transaction.name(.propertyKey, $0.key), $0.value) }
-    }
-}
-
-extension Path {
-    /// Nodes and relationships in turn.
-    var elements: [Value] {
-        var result: [Value] = []
-        for (index, node) in nodes.enumerated() {
-            result.append(.node(node))
-            if index < relationships.count { result.append(.relationship(relationships[index])) }
-        }
-        return result
     }
 }

@@ -98,7 +98,7 @@ extension Function {
     }
 
     /// The radius of the earth that Neo4j uses.
-    private static let earthRadiusMetres = 6_378_140.0
+    static let earthRadiusMetres = 6_378_140.0
 
     /// The distance between the coordinates of two points.
     static func metres(_ a: SIMD3<Double>, _ b: SIMD3<Double>, isOnEarth: Bool) -> Double {

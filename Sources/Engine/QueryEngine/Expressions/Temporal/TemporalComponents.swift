@@ -53,14 +53,15 @@ enum TemporalComponents {
 }
 
 private enum TemporalComponent: String, Sendable {
-    case year, quarter, month, week, weekYear, day, ordinalDay, weekDay, dayOfWeek, dayOfQuarter
+    case year, quarter, month, week, weekYear, day, ordinalDay, weekDay, dayOfWeek, dayOfQuarter, quarterDay
     case hour, minute, second, millisecond, microsecond, nanosecond
     case timezone, offset, offsetMinutes, offsetSeconds, epochSeconds, epochMillis
 
     /// - Throws: `.arithmeticError` when milliseconds do not fit in 64 bits, 292 million years away.
     func value(of temporal: Temporal) throws(GraphError) -> Value? {
         switch self {
-        case .year, .quarter, .month, .week, .weekYear, .day, .ordinalDay, .weekDay, .dayOfWeek, .dayOfQuarter:
+        case .year, .quarter, .month, .week, .weekYear, .day, .ordinalDay, .weekDay, .dayOfWeek, .dayOfQuarter,
+            .quarterDay:
             return temporal.parts.days.map { .integer(number(days: $0)) }
         case .hour, .minute, .second, .millisecond, .microsecond, .nanosecond:
             return temporal.parts.nanoseconds.map { .integer(number(nanoseconds: $0)) }
@@ -91,7 +92,7 @@ private enum TemporalComponent: String, Sendable {
         case .weekYear: Calendar.weekYear(days)
         case .ordinalDay: Calendar.ordinalDay(days)
         case .weekDay, .dayOfWeek: Calendar.dayOfWeek(days)
-        case .dayOfQuarter: Calendar.dayOfQuarter(days)
+        case .dayOfQuarter, .quarterDay: Calendar.dayOfQuarter(days)
         default: CalendarDate.date(days).day
         }
     }

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import MartletTime
 internal import GraphModel
 

@@ -21,7 +21,7 @@ struct PatternGraph {
         let shortest: PatternPart.Shortest
         /// For a repeated pattern, its nodes and relationships: outside of it each is a list.
         var groups: [Variable] = []
-        /// The `matchNumber` of its part.
+        /// The `matchNumber` of its part; a number of its own if it may equal any other relationship.
         var matchNumber = 0
 
         /// The vertices at which a single relationship starts and ends; nil when the pattern does not tell.
@@ -74,7 +74,8 @@ extension Planner {
             for (index, relationship) in part.relationships.enumerated() {
                 edges.append(graph.edges.count)
                 try edge(relationship, from: vertices[index], to: vertices[index + 1], part.shortest, outer, &graph)
-                graph.edges[graph.edges.count - 1].matchNumber = part.matchNumber
+                graph.edges[graph.edges.count - 1].matchNumber =
+                    part.allowsRepeats ? -graph.edges.count : part.matchNumber
             }
             graph.conditions += part.conditions.flatMap(\.conjuncts)
             guard let name = part.pathVariable else { continue }

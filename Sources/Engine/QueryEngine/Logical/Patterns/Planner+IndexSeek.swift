@@ -21,6 +21,7 @@ struct SeekCandidate {
         case list(Expression)
         case range(lower: (Expression, isIncluded: Bool)?, upper: (Expression, isIncluded: Bool)?)
         case prefix(Expression)
+        case search(IndexSearch, [Expression])
     }
 }
 
@@ -31,6 +32,7 @@ private enum Demand {
     case lower(Expression, isIncluded: Bool)
     case upper(Expression, isIncluded: Bool)
     case prefix(Expression)
+    case search(IndexSearch, [Expression])
 }
 
 extension MatchPlanner {
@@ -63,7 +65,10 @@ extension MatchPlanner {
             guard let token = planner.transaction.token(kind, name) else { continue }
             for keys in indexes(token) {
                 let texts = keys.map { planner.transaction.name(.propertyKey, $0) }
-                guard var candidate = candidate(name, texts, demands) else { continue }
+                let variants = planner.transaction.indexVariants(kind == .label ? .node : .relationship, token, keys)
+                guard var candidate = candidate(name, texts, demands) ?? search(name, texts, demands, variants) else {
+                    continue
+                }
                 let index =
                     kind == .label
                     ? planner.transaction.index(label: token, keys: keys)
@@ -105,7 +110,7 @@ extension MatchPlanner {
             var bounds: [Int] = []
             for (_, demand, condition) in own {
                 switch demand {
-                case .equal: break
+                case .equal, .search: break
                 case .list(let list):
                     candidate.probe = .list(list)
                     candidate.conditions.append(condition)
@@ -131,6 +136,17 @@ extension MatchPlanner {
         return candidate
     }
 
+    private func search(
+        _ name: String, _ keys: [String], _ demands: [(key: String, demand: Demand, condition: Int)],
+        _ variants: [SchemaVariant]
+    ) -> SeekCandidate? {
+        for case (let key, .search(let search, let operands), let condition) in demands
+        where variants.contains(search.variant) && codeUnitsEqual(key, keys[0]) {
+            return SeekCandidate(name: name, keys: keys, probe: .search(search, operands), conditions: [condition])
+        }
+        return nil
+    }
+
     private func estimate(_ candidate: SeekCandidate, _ statistics: IndexStatistics) -> Double {
         let entries = Double(statistics.entryCount)
         let perKey = entries / Double(max(statistics.distinctKeyCount, 1))
@@ -141,7 +157,7 @@ extension MatchPlanner {
         case .range(let lower, let upper):
             let share = lower != nil && upper != nil ? 0.1 : 0.3
             return max(entries * share * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
-        case .prefix: return max(entries * 0.05 * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
+        case .prefix, .search: return max(entries * 0.05 * (candidate.leading.isEmpty ? 1 : 0.1), perKey)
         }
     }
 
@@ -157,7 +173,7 @@ extension MatchPlanner {
         let leading = candidate.leading.map(value)
         var range: IndexRange?
         switch candidate.probe {
-        case .equal, .list: return
+        case .equal, .list, .search: return
         case .range(let lower, let upper):
             let bounds = [lower, upper].map { $0.map { IndexRange.Bound(value($0.0), isIncluded: $0.isIncluded) } }
             range = .between(bounds[0], bounds[1], after: leading)
@@ -192,6 +208,11 @@ extension MatchPlanner {
                     return
                 }
                 result.append((key, demand, index))
+            }
+            for (search, subject, operands) in condition.expression.indexSearches {
+                add(subject, Expression(.list(operands), at: 0)) {
+                    $0.first(where: \.isRandom) == nil ? .search(search, operands) : nil
+                }
             }
             switch condition.expression.asMembership.kind {
             case .compare(let comparison, let left, let right):
@@ -238,6 +259,7 @@ extension MatchPlanner {
         let probe: Step.IndexSeek.Probe
         switch candidate.probe {
         case .equal: probe = .equal
+        case .search(let search, let operands): probe = .search(search, try planner.compile(operands))
         case .list(let list): probe = .list(try planner.compile(list))
         case .prefix(let text): probe = .prefix(try planner.compile(text))
         case .range(let lower, let upper): probe = .range(try bound(lower), try bound(upper))

@@ -16,7 +16,7 @@ extension Optimizer {
         }
         guard case .indexSeek(var seek)? = steps.first, seek.slot.holding == .node, seek.keys.count == 1 else { return }
         switch seek.probe {
-        case .equal, .list: return
+        case .equal, .list, .search: return
         case .range, .prefix: break
         }
         // The columns that have properties of the nodes, with the names of these.

@@ -31,7 +31,7 @@ extension MatchPlanner {
         guard let seek = seek(vertex: vertex) else { return nil }
         switch seek.probe {
         case .equal, .list: return (seek.rowCount, seek.conditions, false)
-        case .range, .prefix: return (seek.rowCount, seek.conditions, true)
+        case .range, .prefix, .search: return (seek.rowCount, seek.conditions, true)
         }
     }
 

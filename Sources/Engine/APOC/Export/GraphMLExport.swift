@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import MartletText
 internal import GraphModel
 internal import Storage
@@ -116,17 +117,17 @@ struct GraphMLExport {
         switch value {
         case .list(let list): "[\(list.elements.map(json).joined(separator: ","))]"
         case .bytes(let bytes): "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ","))]"
-        default: Converting.text(value)
+        default: value.scalarText
         }
     }
 
     private static func json(_ value: Value) -> String {
         switch value {
-        case .integer, .float, .boolean: return Converting.text(value)
+        case .integer, .float, .boolean: return value.scalarText
         case .null: return "null"
         default:
             var text = "\""
-            for scalar in Converting.text(value).unicodeScalars {
+            for scalar in value.scalarText.unicodeScalars {
                 switch scalar {
                 case "\"": text += "\\\""
                 case "\\": text += "\\\\"

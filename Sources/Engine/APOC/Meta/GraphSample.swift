@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
@@ -58,24 +59,24 @@ struct GraphSample {
     static let nodeCount: Int64 = 1000
 
     /// - Parameter sample: nodes of each label to look at, roughly; all for a negative number.
-    init(_ frame: Frame, sample: Int64?) throws(GraphError) {
-        types = Procedure.inOrderOfCreation(Procedure.typesInUse(frame), .relationshipType, frame).map { ($0, Items()) }
+    init(_ context: any ProcedureContext, sample: Int64?) throws(GraphError) {
+        types = context.counts(.relationshipType).map(\.name).map { ($0, Items()) }
         let places = Dictionary(types.enumerated().map { (CodeUnitKey($1.name), $0) }) { a, _ in a }
-        let rules = SampledRules(frame.transaction)
-        for label in Procedure.inOrderOfCreation(Procedure.labelsInUse(frame), .label, frame) {
-            guard let token = frame.transaction.token(.label, label) else { continue }
+        let rules = SampledRules(context.transaction)
+        for label in context.counts(.label).map(\.name) {
+            guard let token = context.transaction.token(.label, label) else { continue }
             var items = Items()
             let wanted = sample ?? Self.nodeCount
-            let step = wanted > 0 ? max(1, frame.transaction.nodeCount(label: token) / Int(clamping: wanted)) : 1
+            let step = wanted > 0 ? max(1, context.transaction.nodeCount(label: token) / Int(clamping: wanted)) : 1
             var number = 0
-            try Procedure.forEachNode(frame, label: token) { node in
+            try context.forEachNode(label: token) { node in
                 defer { number += 1 }
                 guard number.isMultiple(of: step) else { return }
-                addConnections(of: node, label, &items, places, rules, frame.transaction)
+                addConnections(of: node, label, &items, places, rules, context.transaction)
                 Self.addProperties(
-                    frame.transaction.properties(ofNode: node), of: label, isOfNode: true, &items, rules,
-                    frame.transaction
-                ) { frame.transaction.labels(of: node).map { frame.transaction.name(.label, $0) } }
+                    context.transaction.properties(ofNode: node), of: label, isOfNode: true, &items, rules,
+                    context.transaction
+                ) { context.transaction.labels(of: node).map { context.transaction.name(.label, $0) } }
             }
             labels.append((label, items))
         }
@@ -134,7 +135,7 @@ struct GraphSample {
     }
 
     /// The names that APOC has for types.
-    private static func typeName(_ value: Value) -> String {
+    static func typeName(_ value: Value) -> String {
         switch value {
         case .boolean: "BOOLEAN"
         case .integer: "INTEGER"
@@ -175,7 +176,7 @@ private struct SampledRules {
         where (rule.entity == .node) == item.isOfNode && codeUnitsEqual(name, item.owner) && rule.keys.contains(key) {
             if rule.kind != .existence { item.isIndexed = true }
             if rule.kind == .uniqueness { item.isUnique = true }
-            if rule.kind == .existence { item.isRequired = true }
+            if rule.kind == .existence, rule.variant == .plain { item.isRequired = true }
         }
     }
 }

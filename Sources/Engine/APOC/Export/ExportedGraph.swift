@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
@@ -8,19 +9,17 @@ struct ExportedGraph {
     private(set) var relationships: [RelationshipRecord] = []
 
     /// - Parameter query: must not write.
-    init(_ query: String, _ frame: Frame) throws(GraphError) {
-        transaction = frame.transaction
+    init(_ query: String, _ context: any ProcedureContext) throws(GraphError) {
+        transaction = context.transaction
         var found: (nodes: Set<NodeID>, relationships: Set<RelationshipID>) = ([], [])
-        try frame.run(statement: query) { columns, batch throws(GraphError) in
+        try context.run(query, [:], mayWrite: true) { row throws(GraphError) in
             let before = found.nodes.count + found.relationships.count
-            for row in 0..<batch.rowCount {
-                for column in columns.indices { Self.add(batch.value(row: row, column: column), to: &found) }
-            }
-            try frame.hold((found.nodes.count + found.relationships.count - before) * 32)
+            for (_, value) in row.entries { Self.add(value, to: &found) }
+            try context.hold((found.nodes.count + found.relationships.count - before) * 32)
         }
         nodes = found.nodes.sorted()
         relationships = found.relationships.sorted().compactMap { [transaction] in transaction.relationship($0) }
-        frame.release((found.nodes.count + found.relationships.count) * 32)
+        context.release((found.nodes.count + found.relationships.count) * 32)
     }
 
     private static func add(_ value: Value, to found: inout (nodes: Set<NodeID>, relationships: Set<RelationshipID>)) {

@@ -1,10 +1,11 @@
+internal import ProcedureAPI
 internal import FileSystem
 internal import GraphModel
 
 // apoc.export.*.query, which give their text as rows. Clients put the pieces together.
-extension Procedure {
-    static let apocExportProcedures: [Procedure] = [
-        Procedure(
+enum ExportProcedures {
+    static let all: [UserProcedure] = [
+        UserProcedure(
             "apoc.export.graphml.query",
             [Parameter("statement", .string), Parameter("file", .string), Parameter("config", .map)],
             Field.list([
@@ -12,10 +13,10 @@ extension Procedure {
                 "properties": .integer, "time": .integer, "rows": .integer, "batchSize": .integer,
                 "batches": .integer, "done": .boolean, "data": .any,
             ]), .read, "The nodes and relationships that a statement gives, as GraphML.",
-            .stream { frame, arguments, emit throws(GraphError) in
+            .stream { context, arguments, emit throws(GraphError) in
                 let config = try arguments.map(2)
                 try config.requireStream(arguments[1], "apoc.export.graphml.query")
-                let graph = try ExportedGraph(try arguments.string(0), frame)
+                let graph = try ExportedGraph(try arguments.string(0), context)
                 try withoutActuallyEscaping(emit) { emit throws(GraphError) in
                     var progress = ExportProgress(
                         "graphml", graph, batchSize: config.integer("batchSize") ?? 20_000,
@@ -28,7 +29,7 @@ extension Procedure {
                     }
                 }
             }),
-        Procedure(
+        UserProcedure(
             "apoc.export.cypher.query",
             [
                 Parameter("statement", .string), Parameter("file", .string, byDefault: .string("")),
@@ -40,10 +41,10 @@ extension Procedure {
                 "batches": .integer, "cypherStatements": .any, "nodeStatements": .any,
                 "relationshipStatements": .any, "schemaStatements": .any, "cleanupStatements": .any,
             ]), .read, "The nodes and relationships that a statement gives, as statements that make them.",
-            .stream { frame, arguments, emit throws(GraphError) in
+            .stream { context, arguments, emit throws(GraphError) in
                 let config = try arguments.map(2)
                 try config.requireStream(arguments[1], "apoc.export.cypher.query")
-                let graph = try ExportedGraph(try arguments.string(0), frame)
+                let graph = try ExportedGraph(try arguments.string(0), context)
                 let export = try CypherExport(graph, config)
                 try withoutActuallyEscaping(emit) { emit throws(GraphError) in
                     var progress = ExportProgress(

@@ -1,3 +1,4 @@
+internal import ProcedureAPI
 internal import Cypher
 internal import GraphModel
 internal import Storage
@@ -41,7 +42,7 @@ struct CypherExport {
         }
         batchSize = max(1, Int(clamping: config.integer("batchSize") ?? 20_000))
         unwindBatchSize = max(1, Int(clamping: optimizations.integer("unwindBatchSize") ?? 20))
-        for constraint in constraints where constraint.kind != .existence && constraint.rule.entity == .node {
+        for constraint in constraints where constraint.rule.kind != .existence && constraint.rule.entity == .node {
             let text = RuleText(constraint.rule, graph.transaction)
             // The constraint with the fewest properties.
             if identities[text.token].map({ $0.count > text.keys.count }) ?? true { identities[text.token] = text.keys }
@@ -96,7 +97,7 @@ struct CypherExport {
             let requirement: CypherWriter.Requirement =
                 switch constraint.kind {
                 case .uniqueness: .unique
-                case .existence: .notNull
+                case .existence, .propertyType: .notNull
                 case .key: .key
                 }
             statements.append(statement(constraint.rule, requires: requirement))
@@ -113,7 +114,9 @@ struct CypherExport {
     private func statement(_ rule: SchemaRule, requires requirement: CypherWriter.Requirement?) -> String {
         let text = RuleText(rule, graph.transaction)
         return writer.schemaStatement(
-            rule.name, token: text.token, isForNodes: rule.entity == .node, keys: text.keys, requires: requirement)
+            rule.name, token: text.token, isForNodes: rule.entity == .node, keys: text.keys,
+            requires: rule.variant.propertyType.map { .type($0.description) } ?? requirement,
+            indexType: rule.variant.indexType)
             + ";"
     }
 

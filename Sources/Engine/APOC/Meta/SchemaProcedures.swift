@@ -1,26 +1,27 @@
 internal import Cypher
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
 // apoc.schema.*: indexes and constraints as one table, and the wish for exactly these.
-extension Procedure {
-    static let apocSchemaProcedures: [Procedure] = [
-        Procedure(
+enum SchemaProcedures {
+    static let all: [UserProcedure] = [
+        UserProcedure(
             "apoc.schema.nodes", [Parameter("config", .map, byDefault: .noOptions)],
             gives: [
                 "name": .string, "label": .any, "properties": .strings, "status": .string, "type": .string,
                 "failure": .string, "populationProgress": .float, "size": .integer, "valuesSelectivity": .float,
                 "userDescription": .string,
             ], "The constraints and indexes of nodes."
-        ) { frame, arguments throws(GraphError) in
+        ) { context, arguments throws(GraphError) in
             let config = try arguments.map(0)
             let labels = config.strings("labels") ?? []
             let excluded = config.strings("excludeLabels") ?? []
-            return nodeRules(frame).filter { label, _ in
+            return nodeRules(context).filter { label, _ in
                 (labels.isEmpty || labels.contains(label)) && !excluded.contains(label)
             }.map(\.row)
         },
-        Procedure(
+        UserProcedure(
             "apoc.schema.assert",
             [
                 Parameter("indexes", .map), Parameter("constraints", .map),
@@ -28,21 +29,21 @@ extension Procedure {
             ],
             gives: ["label": .any, "key": .string, "keys": .strings, "unique": .boolean, "action": .string],
             mode: .schema, "Makes these indexes and constraints, and drops all others."
-        ) { frame, arguments throws(GraphError) in
-            var wish = SchemaWish(frame, dropsOthers: try arguments.boolean(2))
+        ) { context, arguments throws(GraphError) in
+            var wish = SchemaWish(context, dropsOthers: try arguments.boolean(2))
             try wish.assert(indexes: try arguments.map(0))
             try wish.assert(constraints: try arguments.map(1))
             return wish.rows
         },
     ]
 
-    private static func nodeRules(_ frame: Frame) -> [(label: String, row: [Value])] {
-        let transaction = frame.transaction
+    private static func nodeRules(_ context: any ProcedureContext) -> [(label: String, row: [Value])] {
+        let transaction = context.transaction
         let constraints = Constraint.all(in: transaction).filter { $0.rule.entity == .node }.map { constraint in
             let text = RuleText(constraint.rule, transaction)
             let row: [Value] = [
                 .string(name(text)), .string(text.token), .strings(text.keys), .string(""),
-                .string(constraint.typeName(.current)), .string("NO FAILURE"), .float(0), .integer(0), .float(0),
+                .string(constraint.typeName), .string("NO FAILURE"), .float(0), .integer(0), .float(0),
                 .string(text.constraintCreation(constraint.kind)),
             ]
             return (label: text.token, row: row)
@@ -52,7 +53,8 @@ extension Procedure {
             let figures = transaction.statistics(rule.id)
             let share = figures.entryCount > 0 ? Double(figures.distinctKeyCount) / Double(figures.entryCount) : 0
             let row: [Value] = [
-                .string(name(text)), .string(text.token), .strings(text.keys), .string(text.state), .string("RANGE"),
+                .string(name(text)), .string(text.token), .strings(text.keys), .string(text.state),
+                .string(rule.variant.indexType),
                 .string(rule.failure.isEmpty ? "NO FAILURE" : rule.failure), .float(text.isReadable ? 100 : 0),
                 .integer(Int64(figures.entryCount)), .float(share), .string(text.indexCreation),
             ]
@@ -72,16 +74,18 @@ private struct SchemaWish {
         let keys: [String]
         /// Whether the keys came as a list: a constraint over them is a key then.
         let isList: Bool
+
+        func keyList(_ prefix: String) -> String { keys.map { prefix + $0.cypherName }.joined(separator: ", ") }
     }
 
-    private let frame: Frame
-    private let changes: SchemaChanges
+    private let context: any ProcedureContext
+
     private let dropsOthers: Bool
     private(set) var rows: [[Value]] = []
 
-    init(_ frame: Frame, dropsOthers: Bool) {
-        self.frame = frame
-        changes = SchemaChanges(frame: frame)
+    init(_ context: any ProcedureContext, dropsOthers: Bool) {
+        self.context = context
+
         self.dropsOthers = dropsOthers
     }
 
@@ -120,35 +124,46 @@ private struct SchemaWish {
 
     mutating func assert(indexes: MapValue) throws(GraphError) {
         var missing = try rules(indexes)
-        for rule in frame.transaction.schemaRules where rule.kind == .index {
-            let text = RuleText(rule, frame.transaction)
+        for rule in context.transaction.schemaRules where rule.kind == .index && rule.variant == .plain {
+            let text = RuleText(rule, context.transaction)
             let place = missing.firstIndex {
                 codeUnitsEqual($0.label, text.token) && $0.keys.elementsEqual(text.keys, by: codeUnitsEqual)
             }
-            if let place { missing.remove(at: place) } else if dropsOthers { try changes.drop(rule) }
+            if let place {
+                missing.remove(at: place)
+            } else if dropsOthers {
+                try context.values(of: "DROP INDEX \(rule.name.cypherName)")
+            }
             record(text.token, text.keys, isUnique: false, place == nil && dropsOthers ? "DROPPED" : "KEPT")
         }
         for rule in missing {
-            try changes.create(.index, on: .label(rule.label), rule.keys)
+            try context.values(of: "CREATE INDEX ON :\(rule.label.cypherName)(\(rule.keyList("")))")
             record(rule.label, rule.keys, isUnique: false, "CREATED")
         }
     }
 
     mutating func assert(constraints: MapValue) throws(GraphError) {
         var missing = try rules(constraints)
-        for constraint in Constraint.all(in: frame.transaction) {
-            let text = RuleText(constraint.rule, frame.transaction)
+        for constraint in Constraint.all(in: context.transaction) {
+            let text = RuleText(constraint.rule, context.transaction)
             let place = missing.firstIndex {
                 codeUnitsEqual($0.label, text.token) && $0.keys.elementsEqual(text.keys, by: codeUnitsEqual)
-                    && constraint.kind != .existence && $0.isList == constraint.isKey
+                    && constraint.rule.kind != .existence && $0.isList == constraint.isKey
             }
-            if let place { missing.remove(at: place) } else if dropsOthers { try changes.drop(constraint.rule) }
+            if let place {
+                missing.remove(at: place)
+            } else if dropsOthers {
+                try context.values(of: "DROP CONSTRAINT \(constraint.rule.name.cypherName)")
+            }
             record(
-                text.token, text.keys, isUnique: constraint.kind != .existence,
+                text.token, text.keys, isUnique: constraint.rule.kind != .existence,
                 place == nil && dropsOthers ? "DROPPED" : "KEPT")
         }
         for rule in missing {
-            try changes.create(rule.isList ? .key : .unique, on: .label(rule.label), rule.keys)
+            try context.values(
+                of:
+                    "CREATE CONSTRAINT ON (n:\(rule.label.cypherName)) ASSERT (\(rule.keyList("n."))) IS \(rule.isList ? "NODE KEY" : "UNIQUE")"
+            )
             record(rule.label, rule.keys, isUnique: true, "CREATED")
         }
     }

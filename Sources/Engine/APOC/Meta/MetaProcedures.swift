@@ -1,32 +1,37 @@
+internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
 
 // apoc.meta.*, by which tools learn what a graph looks like.
-extension Procedure {
-    static let apocMetaProcedures: [Procedure] = [
-        Procedure(
+enum MetaProcedures {
+    static let all: [UserProcedure] = [
+        UserProcedure(
             "apoc.meta.data", [Parameter("config", .map, byDefault: .noOptions)],
             gives: [
                 "label": .string, "property": .string, "count": .integer, "unique": .boolean, "index": .boolean,
                 "existence": .boolean, "type": .string, "array": .boolean, "sample": .list, "left": .integer,
                 "right": .integer, "other": .strings, "otherLabels": .strings, "elementType": .string,
             ], "The properties and connections of labels and types, from a sample of the nodes."
-        ) { frame, arguments throws(GraphError) in
-            let sample = try GraphSample(frame, sample: try arguments.map(0).integer("sample"))
+        ) { context, arguments throws(GraphError) in
+            let sample = try GraphSample(context, sample: try arguments.map(0).integer("sample"))
             return (sample.types + sample.labels).flatMap { $0.items.all.map(row) }
         },
-        Procedure(
+        UserProcedure(
             "apoc.meta.schema", [Parameter("config", .map, byDefault: .noOptions)], gives: ["value": .map],
             "The same as a map with an entry for each label and type."
-        ) { frame, arguments throws(GraphError) in
-            let sample = try GraphSample(frame, sample: try arguments.map(0).integer("sample"))
-            return [[.map(MapValue(SchemaMap(sample, frame).entries))]]
+        ) { context, arguments throws(GraphError) in
+            let sample = try GraphSample(context, sample: try arguments.map(0).integer("sample"))
+            return [[.map(MapValue(SchemaMap(sample, context).entries))]]
         },
-        Procedure(
+        UserProcedure(
             "apoc.meta.subGraph", [Parameter("config", .map)],
             gives: ["nodes": .nodes, "relationships": .relationships],
             "A node for each label, and a relationship for each type that leads from one label to another."
-        ) { frame, arguments throws(GraphError) in try subGraph(frame, try arguments.map(0)) },
+        ) { context, arguments throws(GraphError) in try subGraph(context, try arguments.map(0)) },
+        UserProcedure(
+            "apoc.meta.graph", [.config], gives: ["nodes": .nodes, "relationships": .relationships],
+            "The same as apoc.meta.subGraph."
+        ) { context, arguments throws(GraphError) in try subGraph(context, arguments.map(0)) },
     ]
 
     private static func row(_ item: GraphSample.Item) -> [Value] {
@@ -39,14 +44,14 @@ extension Procedure {
         ]
     }
 
-    private static func subGraph(_ frame: Frame, _ config: MapValue) throws(GraphError) -> [[Value]] {
+    private static func subGraph(_ context: any ProcedureContext, _ config: MapValue) throws(GraphError) -> [[Value]] {
         func names(_ keys: String...) -> Set<String>? {
             keys.lazy.compactMap { config.strings($0) }.first { !$0.isEmpty }.map { Set($0) }
         }
         let (labels, types) = (names("includeLabels", "labels"), names("includeRels", "rels"))
         let excluded = names("excludeLabels", "excludes") ?? []
-        let transaction = frame.transaction
-        let sample = try GraphSample(frame, sample: config.integer("sample"))
+        let transaction = context.transaction
+        let sample = try GraphSample(context, sample: config.integer("sample"))
         var nodes: [String: NodeID] = [:]
         var shown: [Value] = []
         for (label, _) in sample.labels where !excluded.contains(label) && labels?.contains(label) ?? true {
@@ -87,8 +92,8 @@ private struct SchemaMap {
     }
     private(set) var entries: [(key: String, value: Value)] = []
 
-    init(_ sample: GraphSample, _ frame: Frame) {
-        let transaction = frame.transaction
+    init(_ sample: GraphSample, _ context: any ProcedureContext) {
+        let transaction = context.transaction
         var typeProperties: [String: Value] = [:]
         var types: [(key: String, value: Value)] = []
         for (type, items) in sample.types {

@@ -1,18 +1,19 @@
-internal import GraphModel
-internal import Storage
+internal import Cypher
+package import Storage
+package import GraphModel
 
 /// A constraint as Cypher knows it: one rule of the store, or the two that make a key.
 ///
 /// A key has a uniqueness rule and an existence rule over the same properties. The second has the name of the first with
 /// `_exists` behind it. Over several properties the names do not matter: Cypher makes such existence rules only for keys.
-struct Constraint {
-    enum Kind { case uniqueness, existence, key }
+package struct Constraint {
+    package enum Kind: Sendable { case uniqueness, existence, key, propertyType }
 
-    enum Entity: CaseIterable {
+    package enum Entity: CaseIterable, Sendable {
         case node, relationship
 
         /// The entity that a word of a command means.
-        init?(word: String) {
+        package init?(word: String) {
             switch word {
             case "NODE": self = .node
             case "REL", "RELATIONSHIP": self = .relationship
@@ -22,15 +23,17 @@ struct Constraint {
     }
 
     /// Its name is that of the constraint.
-    let rule: SchemaRule
+    package let rule: SchemaRule
     /// The existence rule of a key.
-    let partner: SchemaRule?
+    package let partner: SchemaRule?
 
-    var isKey: Bool { partner != nil }
-    var kind: Kind { isKey ? .key : rule.kind == .uniqueness ? .uniqueness : .existence }
-    var rules: [SchemaRule] { [rule] + (partner.map { [$0] } ?? []) }
+    package var isKey: Bool { partner != nil }
+    package var kind: Kind {
+        isKey ? .key : rule.kind == .uniqueness ? .uniqueness : rule.variant == .plain ? .existence : .propertyType
+    }
+    package var rules: [SchemaRule] { [rule] + (partner.map { [$0] } ?? []) }
 
-    static func all(in transaction: Transaction) -> [Constraint] {
+    package static func all(in transaction: Transaction) -> [Constraint] {
         let rules = transaction.schemaRules
         let keys = rules.filter { $0.kind == .uniqueness }.map { rule in
             Constraint(rule: rule, partner: rules.first { $0.isPartner(of: rule) })
@@ -40,23 +43,25 @@ struct Constraint {
         return (keys + others.map { Constraint(rule: $0, partner: nil) }).sorted { $0.rule.id < $1.rule.id }
     }
 
-    var state: String {
+    package var state: String {
         if rules.contains(where: { $0.state == .failed }) { return "FAILED" }
         return rules.allSatisfy { $0.state == .online } ? "ONLINE" : "POPULATING"
     }
 
-    var failure: String { rules.first { !$0.failure.isEmpty }?.failure ?? "" }
+    package var failure: String { rules.first { !$0.failure.isEmpty }?.failure ?? "" }
 
-    func typeName(_ form: AnswerForm) -> String {
-        Self.typeName(kind, rule.entity == .node ? .node : .relationship, form)
+    package var typeName: String {
+        Self.typeName(kind, rule.entity == .node ? .node : .relationship)
     }
 
-    static func typeName(_ kind: Kind, _ entity: Entity, _ form: AnswerForm) -> String {
+    package static func typeName(_ kind: Kind, _ entity: Entity) -> String {
         switch (kind, entity) {
-        case (.uniqueness, .node): form == .current ? "UNIQUENESS" : "NODE_UNIQUENESS"
+        case (.uniqueness, .node): "UNIQUENESS"
         case (.uniqueness, .relationship): "RELATIONSHIP_UNIQUENESS"
         case (.existence, .node): "NODE_PROPERTY_EXISTENCE"
         case (.existence, .relationship): "RELATIONSHIP_PROPERTY_EXISTENCE"
+        case (.propertyType, .node): "NODE_PROPERTY_TYPE"
+        case (.propertyType, .relationship): "RELATIONSHIP_PROPERTY_TYPE"
         case (.key, .node): "NODE_KEY"
         case (.key, .relationship): "RELATIONSHIP_KEY"
         }
@@ -66,36 +71,36 @@ struct Constraint {
 extension SchemaRule {
     /// Whether both rules make one key.
     fileprivate func isPartner(of rule: SchemaRule) -> Bool {
-        kind == .existence && entity == rule.entity && token == rule.token && keys == rule.keys
+        kind == .existence && variant == .plain && entity == rule.entity && token == rule.token && keys == rule.keys
             && (keys.count > 1 || codeUnitsEqual(name, SchemaRule.partnerName(of: rule.name)))
     }
 }
 
 /// What people read about an index or constraint.
-struct RuleText {
+package struct RuleText {
     private let rule: SchemaRule
-    let token: String
-    let keys: [String]
+    package let token: String
+    package let keys: [String]
     /// Whether its index can be used.
-    let isReadable: Bool
+    package let isReadable: Bool
 
-    static let provider = "range-1.0"
-    static let options = Value.map(["indexProvider": .string(provider), "indexConfig": .noOptions])
+    package var provider: String {
+        rule.variant == .text ? "text-2.0" : rule.variant == .point ? "point-1.0" : "range-1.0"
+    }
+    package var options: Value { .map(["indexProvider": .string(provider), "indexConfig": .noOptions]) }
 
-    init(_ rule: SchemaRule, _ transaction: Transaction) {
+    package init(_ rule: SchemaRule, _ transaction: Transaction) {
         self.rule = rule
         let isNode = rule.entity == .node
         token = transaction.name(isNode ? .label : .relationshipType, rule.token)
         keys = rule.keys.map { transaction.name(.propertyKey, $0) }
         isReadable =
-            isNode
-            ? transaction.index(label: rule.token, keys: rule.keys) != nil
-            : transaction.index(relationshipType: rule.token, keys: rule.keys) != nil
+            transaction.indexVariants(rule.entity, rule.token, rule.keys).contains(rule.variant)
     }
 
-    var entityType: String { rule.entity == .node ? "NODE" : "RELATIONSHIP" }
+    package var entityType: String { rule.entity == .node ? "NODE" : "RELATIONSHIP" }
 
-    var state: String {
+    package var state: String {
         switch rule.state {
         case .failed: "FAILED"
         case .online: isReadable ? "ONLINE" : "POPULATING"
@@ -107,13 +112,16 @@ struct RuleText {
     private var pattern: String { rule.entity == .node ? "(n:\(token.cypherName))" : "()-[r:\(token.cypherName)]-()" }
     private var properties: String { "(\(keys.map { "\(variable).\($0.cypherName)" }.joined(separator: ", ")))" }
 
-    var indexCreation: String { "CREATE RANGE INDEX \(rule.name.cypherName) FOR \(pattern) ON \(properties)" }
+    package var indexCreation: String {
+        "CREATE \(rule.variant.indexType) INDEX \(rule.name.cypherName) FOR \(pattern) ON \(properties)"
+    }
 
-    func constraintCreation(_ kind: Constraint.Kind) -> String {
+    package func constraintCreation(_ kind: Constraint.Kind) -> String {
         let requirement =
             switch kind {
             case .uniqueness: "IS UNIQUE"
             case .existence: "IS NOT NULL"
+            case .propertyType: "IS :: \(rule.variant.propertyType?.description ?? "")"
             case .key: rule.entity == .node ? "IS NODE KEY" : "IS RELATIONSHIP KEY"
             }
         return "CREATE CONSTRAINT \(rule.name.cypherName) FOR \(pattern) REQUIRE \(properties) \(requirement)"

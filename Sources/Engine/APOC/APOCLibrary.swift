@@ -1,0 +1,16 @@
+package import ProcedureAPI
+
+/// The procedures and functions of Neo4j's APOC library that applications use, with its names and signatures.
+package enum APOCLibrary {
+    package static let procedures: [UserProcedure] = [
+        CollectionFunctions.procedures, CreateProcedures.all, CypherProcedures.all, ExportProcedures.all,
+        JSONFunctions.procedures, MergeProcedures.all, MetaProcedures.all, PathProcedures.all,
+        PeriodicProcedures.all, RefactorProcedures.all, SchemaProcedures.all, StatisticsProcedures.all,
+        UtilityFunctions.procedures,
+    ].flatMap(\.self)
+
+    package static let functions: [UserFunction] = [
+        CollectionFunctions.all, CypherProcedures.functions, DateFunctions.all, EntityFunctions.all, JSONFunctions.all,
+        MapFunctions.all, RegexFunctions.all, TextFunctions.all, UtilityFunctions.all,
+    ].flatMap(\.self)
+}

@@ -1,0 +1,197 @@
+internal import GraphModel
+internal import ProcedureAPI
+
+/// `apoc.coll.*`. Where APOC returns a set in any order, these keep the order of the input.
+enum CollectionFunctions {
+    static let all = sets + searches + shapes + numbers
+
+    private static let toSet =
+        UserFunction("apoc.coll.toSet", [.list("coll")], .list, "A list without its repetitions.") {
+            _, arguments throws(GraphError) in .list(try arguments.list(0).distinct)
+        }
+
+    private static let sets: [UserFunction] = [
+        toSet, toSet.named("apoc.convert.toSet"),
+        combining("union", "The distinct elements of two lists.") { ($0 + $1).distinct },
+        combining("unionAll", "Two lists, one after the other.", +),
+        combining("intersection", "The distinct elements that both lists have.") {
+            $0.distinct.filter(Set($1).contains)
+        },
+        combining("subtract", "The distinct elements that only the first list has.") { $0.distinct.without($1) },
+        combining("removeAll", "The elements that only the first list has.") { $0.without($1) },
+        combining("disjunction", "The distinct elements that only one list has.") {
+            ($0.without($1) + $1.without($0)).distinct
+        },
+        UserFunction(
+            "apoc.coll.duplicates", [.list("coll")], .list, traits: .takesNull,
+            "The elements that occur more than once."
+        ) { _, arguments throws(GraphError) in
+            .list(try arguments.list(0).frequencies.filter { $0.count > 1 }.map(\.item))
+        },
+        UserFunction(
+            "apoc.coll.frequencies", [.list("coll")], .list, traits: .takesNull,
+            "Each distinct `item` with its `count`."
+        ) { _, arguments throws(GraphError) in
+            .list(try arguments.list(0).frequencies.map { .map(["item": $0, "count": .count($1)]) })
+        },
+        UserFunction(
+            "apoc.coll.frequenciesAsMap", [.list("coll")], .map, traits: .takesNull, "How often each element occurs."
+        ) { _, arguments throws(GraphError) in
+            .merged(try arguments.list(0).frequencies.map { ($0.javaText, .count($1)) })
+        },
+    ]
+
+    private static let searches: [UserFunction] = [
+        UserFunction(
+            "apoc.coll.contains", [.list("coll"), .any("value")], .boolean, traits: .takesNull,
+            "Whether a list has a value."
+        ) { _, arguments throws(GraphError) in .boolean(try arguments.list(0).contains(arguments[1])) },
+        UserFunction(
+            "apoc.coll.containsAll", [.list("coll1"), .list("coll2")], .boolean, traits: .takesNull,
+            "Whether a list has all elements of another."
+        ) { _, arguments throws(GraphError) in
+            let (list, wanted) = (try arguments.list(0), try arguments.list(1))
+            return .boolean(!list.isEmpty && !arguments[1].isNull && wanted.without(list).isEmpty)
+        },
+        UserFunction(
+            "apoc.coll.containsDuplicates", [.list("coll")], .boolean, traits: .takesNull,
+            "Whether an element occurs more than once."
+        ) { _, arguments throws(GraphError) in .boolean(try arguments.list(0).frequencies.contains { $0.count > 1 }) },
+        UserFunction(
+            "apoc.coll.indexOf", [.list("coll"), .any("value")], .integer, traits: .takesNull,
+            "The first index of a value, or -1."
+        ) { _, arguments throws(GraphError) in .count(try arguments.list(0).firstIndex(of: arguments[1]) ?? -1) },
+        UserFunction(
+            "apoc.coll.occurrences", [.list("coll"), .any("item")], .integer, traits: .takesNull,
+            "How often a value occurs."
+        ) { _, arguments throws(GraphError) in .count(try arguments.list(0).count { $0 == arguments[1] }) },
+        UserFunction("apoc.coll.randomItem", [.list("coll")], .any, traits: .volatile, "A random element.") {
+            _, arguments throws(GraphError) in try arguments.list(0).randomElement() ?? .null
+        },
+    ]
+
+    private static let shapes: [UserFunction] = [
+        UserFunction("apoc.coll.sort", [.list("coll")], .list, "A list in ascending order.") {
+            _, arguments throws(GraphError) in .list(try arguments.list(0).sorted(by: Value.ascending))
+        },
+        sorting("sortMaps"), sorting("sortNodes"),
+        UserFunction(
+            "apoc.coll.shuffle", [.list("coll")], .list, traits: [.volatile, .takesNull], "A list in random order."
+        ) { _, arguments throws(GraphError) in .list(try arguments.list(0).shuffled()) },
+        UserFunction(
+            "apoc.coll.flatten", [.list("coll"), .boolean("recursive", false)], .list, traits: .takesNull,
+            "A list with the elements of inner lists in their place."
+        ) { _, arguments throws(GraphError) in
+            .list(try arguments.list(0).flattened(depth: arguments.boolean(1) ? .max : 1))
+        },
+        UserFunction(
+            "apoc.coll.zip", [.list("list1"), .list("list2")], .list,
+            "Pairs of the elements at each index of the first list."
+        ) { _, arguments throws(GraphError) in
+            arguments[1].isNull ? .null : .list(try arguments.list(0).paired(with: arguments.list(1)[...]))
+        },
+        UserFunction("apoc.coll.pairs", [.list("list")], .list, "Each element with the next one; the last with null.") {
+            _, arguments throws(GraphError) in .list(try arguments.list(0).paired(with: arguments.list(0).dropFirst()))
+        },
+        UserFunction("apoc.coll.pairsMin", [.list("list")], .list, "Each element but the last with the next one.") {
+            _, arguments throws(GraphError) in
+            .list(try arguments.list(0).paired(with: arguments.list(0).dropFirst()).dropLast())
+        },
+        UserFunction(
+            "apoc.coll.partition", [.list("coll"), .integer("batchSize")], .list, traits: .takesNull,
+            "A list cut into lists of a size."
+        ) { _, arguments throws(GraphError) in .list(try partition(arguments)) },
+        UserFunction(
+            "apoc.coll.set", [.list("coll"), .integer("index"), .any("value")], .list,
+            "A list with one element replaced."
+        ) { _, arguments throws(GraphError) in try splice(arguments, removing: 1, [arguments[2]]) },
+        UserFunction(
+            "apoc.coll.insert", [.list("coll"), .integer("index"), .any("value")], .list,
+            "A list with another element at an index."
+        ) { _, arguments throws(GraphError) in try splice(arguments, removing: 0, [arguments[2]]) },
+        UserFunction(
+            "apoc.coll.remove", [.list("coll"), .integer("index"), .integer("length", 1)], .list,
+            "A list without the elements from an index."
+        ) { _, arguments throws(GraphError) in try splice(arguments, removing: arguments.count(2), []) },
+    ]
+
+    private static let numbers: [UserFunction] = [
+        UserFunction("apoc.coll.min", [.list("values")], .any, "The least element.") {
+            _, arguments throws(GraphError) in
+            try arguments.list(0).filter { !$0.isNull }.min(by: Value.ascending) ?? .null
+        },
+        UserFunction("apoc.coll.max", [.list("values")], .any, "The greatest element.") {
+            _, arguments throws(GraphError) in
+            try arguments.list(0).filter { !$0.isNull }.max(by: Value.ascending) ?? .null
+        },
+        summing("sum", "The sum of numbers, as a float.") { sum, _ in sum }, summing("avg", "The mean of numbers.", /),
+    ]
+
+    static let procedures = [
+        UserProcedure(
+            "apoc.coll.partition", [.list("coll"), .integer("batchSize")], gives: ["value": .list],
+            "A list cut into lists of a size."
+        ) { _, arguments throws(GraphError) in try partition(arguments).map { [$0] } }
+    ]
+
+    private static func combining(
+        _ name: String, _ summary: String, _ body: @escaping @Sendable ([Value], [Value]) -> [Value]
+    ) -> UserFunction {
+        UserFunction(
+            "apoc.coll.\(name)", [.list("list1"), .list("list2")], .list,
+            traits: ["subtract", "removeAll"].contains(name) ? [] : .takesNull, summary
+        ) { _, arguments throws(GraphError) in .list(try body(arguments.list(0), arguments.list(1))) }
+    }
+
+    private static func summing(
+        _ name: String, _ summary: String, _ body: @escaping @Sendable (Double, Double) -> Double
+    ) -> UserFunction {
+        UserFunction("apoc.coll.\(name)", [.list("coll")], .float, summary) { _, arguments throws(GraphError) in
+            let numbers = try arguments.numbers(0)
+            return numbers.isEmpty ? .null : .float(body(numbers.reduce(0, +), Double(numbers.count)))
+        }
+    }
+
+    private static func sorting(_ name: String) -> UserFunction {
+        UserFunction(
+            "apoc.coll.\(name)", [.list("coll"), .string("prop")], .list, traits: [.takesNull, .readsEntities],
+            "A list in descending order of a key; ascending with `^` before it."
+        ) { context, arguments throws(GraphError) in
+            let written = try arguments.string(1)
+            let (key, sign) = written.hasPrefix("^") ? (String(written.dropFirst()), 1) : (written, -1)
+            let keyed = try arguments.list(0).map { element throws(GraphError) in
+                (key: MapValue(try context.properties(of: element))[key] ?? .null, element: element)
+            }
+            return .list(keyed.sorted { $0.key.order($1.key) * sign < 0 }.map(\.element))
+        }
+    }
+
+    private static func partition(_ arguments: Arguments) throws(GraphError) -> [Value] {
+        let (list, size) = (try arguments.list(0), try arguments.count(1))
+        guard size > 0 else { throw arguments.invalid("`batchSize` must be 1 or more") }
+        return stride(from: 0, to: list.count, by: size).map { .list(Array(list[$0...].prefix(size))) }
+    }
+
+    /// An index outside of the list, or a null to put in, changes nothing.
+    private static func splice(_ arguments: Arguments, removing count: Int, _ new: [Value]) throws(GraphError) -> Value
+    {
+        let (list, index) = (try arguments.list(0), Int(try arguments.integer(1)))
+        guard index >= 0, index <= list.count - min(count, 1), !new.contains(where: \.isNull) else {
+            return arguments[0]
+        }
+        return .list(Array(list[..<index]) + new + list[index...].dropFirst(count))
+    }
+}
+
+extension [Value] {
+    fileprivate func without(_ others: [Value]) -> [Value] { filter { [others = Set(others)] in !others.contains($0) } }
+
+    fileprivate var frequencies: [(item: Value, count: Int)] {
+        let counts: [Value: Int] = reduce(into: [:]) { $0[$1, default: 0] += 1 }
+        return distinct.map { ($0, counts[$0] ?? 1) }
+    }
+
+    fileprivate func paired(with others: ArraySlice<Value>) -> [Value] {
+        enumerated().map { .list([$1, others.dropFirst($0).first ?? .null]) }
+    }
+}

@@ -1,0 +1,116 @@
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+/// Functions of nodes, relationships and paths, and of their schema.
+enum EntityFunctions {
+    static let all = entities + schema
+
+    private static let entities: [UserFunction] = [
+        UserFunction(
+            "apoc.any.property", [.any("entity"), .string("key")], .any, traits: .readsEntities,
+            "A property of a node or relationship, or the value of a map's key."
+        ) { context, arguments throws(GraphError) in
+            arguments[1].isNull
+                ? .null : try MapValue(context.properties(of: arguments[0]))[arguments.string(1)] ?? .null
+        },
+        UserFunction(
+            "apoc.any.properties", [.any("entity"), .strings("keys", .null)], .map, traits: .readsEntities,
+            "All or some properties of an entity or map."
+        ) { context, arguments throws(GraphError) in
+            let keys = Set(try arguments.list(1))
+            return .map(
+                MapValue(
+                    try context.properties(of: arguments[0]).filter {
+                        arguments[1].isNull || keys.contains(.string($0.key))
+                    }))
+        },
+        UserFunction(
+            "apoc.label.exists", [.node("node"), .string("label")], .boolean, traits: .readsEntities,
+            "Whether a node has a label."
+        ) { context, arguments throws(GraphError) in
+            .boolean(
+                try context.labels(of: arguments.node(0)).map(CodeUnitKey.init).contains(
+                    CodeUnitKey(arguments.string(1))))
+        },
+        degree("", .both), degree(".in", .incoming), degree(".out", .outgoing),
+        UserFunction(
+            "apoc.node.relationship.types", [.node("node"), .string("relTypes", "")], .strings, traits: .searchesGraph,
+            "The types of a node's relationships."
+        ) { context, arguments throws(GraphError) in
+            .list(
+                try RelationshipFilter(arguments.string(1), context).relationships(of: arguments.node(0)).map {
+                    Value.string(context.type(of: $0))
+                }.distinct)
+        },
+        UserFunction(
+            "apoc.nodes.connected", [.node("startNode"), .node("endNode"), .string("types", "")], .boolean,
+            traits: [.searchesGraph, .takesNull], "Whether a relationship joins two nodes."
+        ) { context, arguments throws(GraphError) in
+            if arguments[0].isNull || arguments[1].isNull { return .boolean(false) }
+            let (start, end) = (try arguments.node(0), try arguments.node(1))
+            return .boolean(
+                try RelationshipFilter(arguments.string(2), context).relationships(of: start).contains {
+                    ($0.start == start ? $0.end : $0.start) == end
+                })
+        },
+        UserFunction(
+            "apoc.path.elements", [Parameter("path", .path)], .list, "The nodes and relationships of a path in turn."
+        ) { _, arguments throws(GraphError) in
+            guard case .path(let path) = arguments[0] else { throw arguments.wrong(0, "a path", arguments[0]) }
+            return .list(path.elements)
+        },
+    ]
+
+    private static let schema: [UserFunction] = [
+        UserFunction(
+            "apoc.meta.cypher.type", [.any("value")], .string, traits: .takesNull, "The name of a value's type."
+        ) { _, arguments throws(GraphError) in typeName(arguments[0]) },
+        UserFunction(
+            "apoc.meta.cypher.isType", [.any("value"), .string("type")], .boolean, traits: .takesNull,
+            "Whether a value has the type of this name."
+        ) { _, arguments throws(GraphError) in
+            .boolean(try typeName(arguments[0]) == .string(arguments.string(1).uppercased()))
+        },
+        UserFunction(
+            "apoc.meta.cypher.types", [.any("props")], .map, traits: [.takesNull, .readsEntities],
+            "The name of the type of each property."
+        ) { context, arguments throws(GraphError) in
+            .map(MapValue(try context.properties(of: arguments[0]).map { ($0, typeName($1)) }))
+        },
+        hasRule(.node, "index"), hasRule(.node, "constraint"), hasRule(.relationship, "index"),
+        hasRule(.relationship, "constraint"),
+    ]
+
+    private static func degree(_ suffix: String, _ direction: Direction) -> UserFunction {
+        UserFunction(
+            "apoc.node.degree\(suffix)", [.node("node"), .string("relTypes", "")], .integer, traits: .searchesGraph,
+            "The number of a node's \(direction == .both ? "" : "\(direction) ")relationships."
+        ) { context, arguments throws(GraphError) in
+            .count(try RelationshipFilter(arguments[1].scalarText, context, direction).degree(of: arguments.node(0)))
+        }
+    }
+
+    private static func typeName(_ value: Value) -> Value {
+        guard case .list(let list) = value else { return .string(GraphSample.typeName(value)) }
+        let names = list.elements.map(GraphSample.typeName).distinct
+        return .string("LIST OF \(names.count == 1 ? names[0] : "ANY")")
+    }
+
+    private static func hasRule(_ entity: SchemaRule.EntityKind, _ kind: String) -> UserFunction {
+        UserFunction(
+            "apoc.schema.\(entity).\(kind)Exists",
+            [.string(entity == .node ? "labelName" : "type"), .strings("propertyName")], .boolean,
+            traits: .searchesGraph, "Whether any \(kind) is on these properties."
+        ) { context, arguments throws(GraphError) in
+            .boolean(
+                context.transaction.schemaRules.contains { rule in
+                    guard rule.entity == entity, rule.kind != (kind == "index" ? .existence : .index) else {
+                        return false
+                    }
+                    let text = RuleText(rule, context.transaction)
+                    return arguments[0] == .string(text.token) && arguments[1] == .strings(text.keys)
+                })
+        }
+    }
+}

@@ -1,0 +1,165 @@
+internal import GraphModel
+internal import ProcedureAPI
+
+/// `apoc.map.*`. A node or relationship stands for its properties.
+enum MapFunctions {
+    static let all = making + changing + reading
+
+    private static let making: [UserFunction] = [
+        UserFunction(
+            "apoc.map.fromPairs", [.list("pairs")], .map, traits: .takesNull,
+            "The map of a list of keys with their values."
+        ) { _, arguments throws(GraphError) in .merged(try pairs(arguments.list(0))) },
+        UserFunction(
+            "apoc.map.fromLists", [.strings("keys"), .list("values")], .map, traits: .takesNull,
+            "The map of a list of keys and a list of values."
+        ) { _, arguments throws(GraphError) in .merged(try arguments.entries(keys: 0)) },
+        UserFunction(
+            "apoc.map.fromValues", [.list("values")], .map, traits: .takesNull, "The map of keys and values in turn."
+        ) { _, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            return .merged(pairs(stride(from: 0, to: list.count, by: 2).map { .list(Array(list[$0...].prefix(2))) }))
+        },
+        UserFunction(
+            "apoc.map.mergeList", [.list("maps")], .map, traits: [.takesNull, .readsEntities],
+            "The entries of all maps; later ones win."
+        ) { context, arguments throws(GraphError) in .merged(try arguments.list(0).map(context.properties).joined()) },
+        grouping("groupBy", "For each value of a key, the last map that has it.") { $0.last ?? .null },
+        grouping("groupByMulti", "For each value of a key, the maps that have it.") { .list($0) },
+    ]
+
+    private static let changing: [UserFunction] = [
+        UserFunction(
+            "apoc.map.merge", [.any("map1"), .any("map2")], .map, traits: [.takesNull, .readsEntities],
+            "The entries of two maps; those of the second win."
+        ) { context, arguments throws(GraphError) in
+            .merged(try context.properties(of: arguments[0]) + context.properties(of: arguments[1]))
+        },
+        setKey, setKey.named("apoc.map.setEntry"),
+        ofMap("setPairs", [.list("pairs")], "A map with further entries.") { map, arguments throws(GraphError) in
+            .merged(try map.entries + pairs(arguments.list(1)))
+        },
+        ofMap("removeKey", [.string("key"), .config], "A map without a key; `recursive` includes inner maps.") {
+            map, arguments throws(GraphError) in try removing([arguments[1]], from: .map(map), arguments.map(2))
+        },
+        ofMap("removeKeys", [.strings("keys"), .config], "A map without some keys; `recursive` includes inner maps.") {
+            map, arguments throws(GraphError) in try removing(Set(arguments.list(1)), from: .map(map), arguments.map(2))
+        },
+        ofMap(
+            "clean", [.strings("keys"), .list("values")],
+            "A map without nulls, without these keys and without these values."
+        ) { map, arguments throws(GraphError) in
+            let (keys, values) = (Set(try arguments.list(1)), Set(try arguments.list(2)))
+            return .map(
+                MapValue(map.entries.filter { !$1.isNull && !keys.contains(.string($0)) && !values.contains($1) }))
+        },
+        ofMap("flatten", [.string("delimiter", ".")], "A map with the entries of inner maps under joined keys.") {
+            map, arguments throws(GraphError) in .merged(flattened(map, try arguments.string(1)))
+        },
+    ]
+
+    private static let reading: [UserFunction] = [
+        ofMap(
+            "get", [.string("key"), .any("value", .null), .boolean("fail", true)], result: .any,
+            "The value of a key, or a default."
+        ) { map, arguments throws(GraphError) in try value(arguments.string(1), of: map, or: arguments[2], arguments) },
+        ofMap(
+            "submap", [.strings("keys"), .list("values", .list([])), .boolean("fail", true)],
+            "The entries of some keys, with defaults."
+        ) { map, arguments throws(GraphError) in
+            .merged(
+                try arguments.strings(1).enumerated().map { index, key throws(GraphError) in
+                    (key, try value(key, of: map, or: arguments.list(2).dropFirst(index).first ?? .null, arguments))
+                })
+        },
+        ofMap(
+            "values", [.strings("keys", .list([])), .boolean("addNullsForMissing", false)], result: .list,
+            "The values of some keys."
+        ) { map, arguments throws(GraphError) in
+            let missing: Value? = try arguments.boolean(2) ? .null : nil
+            return .list(try arguments.strings(1).compactMap { map[$0] ?? missing })
+        },
+        ofMap(
+            "sortedProperties", [.boolean("ignoreCase", true)], result: .list,
+            "Pairs of key and value, in the order of the keys."
+        ) { map, arguments throws(GraphError) in
+            let fold: (String) -> String = try arguments.boolean(1) ? { $0.lowercased() } : { $0 }
+            return .list(
+                map.entries.sorted { codeUnitOrder(fold($0.key), fold($1.key)) < 0 }.map { .list([.string($0), $1]) })
+        },
+    ]
+
+    private static let setKey = ofMap("setKey", [.string("key"), .any("value")], "A map with another entry.") {
+        map, arguments throws(GraphError) in .merged(map.entries + [(try arguments.string(1), arguments[2])])
+    }
+
+    private static func ofMap(
+        _ name: String, _ others: [Parameter], result: SignatureType = .map, _ summary: String,
+        _ body: @escaping @Sendable (MapValue, Arguments) throws(GraphError) -> Value
+    ) -> UserFunction {
+        UserFunction("apoc.map.\(name)", [.map("map")] + others, result, traits: .readsEntities, summary) {
+            context, arguments throws(GraphError) in try body(MapValue(context.properties(of: arguments[0])), arguments)
+        }
+    }
+
+    private static func grouping(_ name: String, _ summary: String, _ result: @escaping @Sendable ([Value]) -> Value)
+        -> UserFunction
+    {
+        UserFunction("apoc.map.\(name)", [.list("values"), .string("key")], .map, traits: .readsEntities, summary) {
+            context, arguments throws(GraphError) in
+            var (keys, groups) = ([CodeUnitKey](), [CodeUnitKey: [Value]]())
+            for element in try arguments.list(0) {
+                guard let value = try MapValue(context.properties(of: element))[arguments.string(1)], !value.isNull
+                else { continue }
+                keys.append(CodeUnitKey(value.javaText))
+                groups[keys[keys.count - 1], default: []].append(element)
+            }
+            return .map(MapValue(keys.distinct.map { ($0.text, result(groups[$0] ?? [])) }))
+        }
+    }
+
+    private static func pairs(_ list: [Value]) -> [MapEntry] {
+        list.map(\.asList).compactMap { pair in pair.first.map { ($0.javaText, pair.dropFirst().first ?? .null) } }
+    }
+
+    private static func value(_ key: String, of map: MapValue, or other: Value, _ arguments: Arguments)
+        throws(GraphError) -> Value
+    {
+        if map[key] == nil, other.isNull, try arguments.boolean(3) {
+            throw arguments.invalid("the map has no key '\(key)': give a default")
+        }
+        return map[key] ?? other
+    }
+
+    private static func removing(_ keys: Set<Value>, from value: Value, _ config: MapValue) -> Value {
+        let isRecursive = config.boolean("recursive") ?? false
+        switch value {
+        case .list(let list): return .list(list.elements.map { removing(keys, from: $0, config) })
+        case .map(let map):
+            return .map(
+                MapValue(
+                    map.entries.filter { !keys.contains(.string($0.key)) }.map {
+                        ($0, isRecursive ? removing(keys, from: $1, config) : $1)
+                    }))
+        default: return value
+        }
+    }
+
+    private static func flattened(_ map: MapValue, _ delimiter: String) -> [MapEntry] {
+        map.entries.flatMap { key, value -> [MapEntry] in
+            guard case .map(let inner) = value else { return [(key, value)] }
+            return flattened(inner, delimiter).map { (key + delimiter + $0, $1) }
+        }
+    }
+}
+
+extension Arguments {
+    /// A list of keys with the list of values behind it.
+    func entries(keys index: Int) throws(GraphError) -> [MapEntry] {
+        let (keys, values) = (try strings(index), try list(index + 1))
+        guard keys.count == values.count else {
+            throw invalid("\(keys.count) keys need as many values, not \(values.count)")
+        }
+        return zip(keys, values).map { ($0, $1) }
+    }
+}

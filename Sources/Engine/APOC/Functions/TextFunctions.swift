@@ -1,0 +1,185 @@
+internal import GraphModel
+internal import MartletText
+internal import ProcedureAPI
+
+/// `apoc.text.*` without regular expressions.
+enum TextFunctions {
+    static let all = composing + cases + encodings + distances
+
+    private static let composing: [UserFunction] = [
+        UserFunction(
+            "apoc.text.join", [.strings("texts"), .string("delimiter")], .string,
+            "Strings with a delimiter between them."
+        ) { context, arguments throws(GraphError) in
+            if arguments[1].isNull { return .null }
+            let (texts, delimiter) = (try arguments.list(0), try arguments.string(1))
+            try context.requireRoom(forValueOf: texts.count * delimiter.utf8.count)
+            return .string(texts.map(\.javaText).joined(separator: delimiter))
+        },
+        UserFunction(
+            "apoc.text.format", [.string("text"), .list("params"), .string("language", "en")], .string,
+            "A string with values in the place of %s, %d and %f."
+        ) { _, arguments throws(GraphError) in arguments[1].isNull ? arguments[0] : .string(try arguments.formatted(0))
+        },
+        UserFunction("apoc.text.repeat", [.string("item"), .integer("count")], .string, "A string several times.") {
+            context, arguments throws(GraphError) in
+            let text = try arguments.string(0)
+            return .string(String(repeating: text, count: try repetitions(of: text, context, arguments)))
+        },
+        padding("lpad", atEnd: false), padding("rpad", atEnd: true),
+        UserFunction(
+            "apoc.text.indexOf", [.string("text"), .string("lookup"), .integer("from", 0), .integer("to", -1)],
+            .integer, "The first index of a string in another, or -1."
+        ) { _, arguments throws(GraphError) in
+            if arguments[1].isNull { return .integer(-1) }
+            let (text, part, end) = (
+                Array(try arguments.string(0).utf16), Array(try arguments.string(1).utf16), try arguments.integer(3)
+            )
+            let searched = text.prefix(end < 0 ? .max : Int(end)).dropFirst(try arguments.count(2))
+            return .count(part.isEmpty ? searched.startIndex : searched.firstRange(of: part)?.lowerBound ?? -1)
+        },
+        UserFunction(
+            "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string,
+            "The words of a string with a delimiter between them."
+        ) { context, arguments throws(GraphError) in
+            let (words, delimiter) = (
+                try arguments.string(0).split { !$0.isLetter && !$0.isNumber && $0 != "_" }, try arguments.string(1)
+            )
+            try context.requireRoom(forValueOf: words.count * delimiter.utf8.count)
+            return .string(words.joined(separator: delimiter))
+        },
+    ]
+
+    private static let cases: [UserFunction] = [
+        mapping("capitalize", "A string with a capital first letter.") { capitalized($0[...]) },
+        mapping("capitalizeAll", "A string with a capital first letter in each word.") {
+            $0.split(separator: " ", omittingEmptySubsequences: false).map(capitalized).joined(separator: " ")
+        },
+        mapping("decapitalize", "A string with a small first letter.", decapitalized),
+        mapping("swapCase", "A string with small and capital letters exchanged.") {
+            $0.map { $0.isUppercase ? $0.lowercased() : $0.uppercased() }.joined()
+        },
+        mapping("camelCase", "A string in camelCase.") { decapitalized(upperCamelCase($0)) },
+        mapping("upperCamelCase", "A string in UpperCamelCase.", upperCamelCase),
+        mapping("snakeCase", "The words of a string in lower case, with hyphens between them.") {
+            words($0).joined(separator: "-").lowercased()
+        },
+        mapping("toUpperCase", "A string in UPPER_CASE.") { words($0).joined(separator: "_").uppercased() },
+        mapping("clean", "The letters and digits of a string, in lower case and without accents.", clean),
+    ]
+
+    private static let encodings: [UserFunction] = [
+        mapping("base64Encode", "A string in Base64.") { Base64.encode(Array($0.utf8)) },
+        UserFunction("apoc.text.base64Decode", [.string("text")], .string, "The string that Base64 encodes.") {
+            _, arguments throws(GraphError) in
+            guard let bytes = Base64.decode(try arguments.string(0)) else {
+                throw arguments.invalid("the text is not Base64")
+            }
+            return .string(String(decoding: bytes, as: UTF8.self))
+        },
+        mapping("urlencode", "A string as HTML forms encode it.") {
+            percentEncoded($0).replacing("%20", with: "+").replacing("%2A", with: "*").replacing("~", with: "%7E")
+        },
+        UserFunction("apoc.text.urldecode", [.string("text")], .string, "The string that an HTML form encodes.") {
+            _, arguments throws(GraphError) in
+            let encoded = try arguments.string(0).replacing("+", with: " ")
+            guard let text = try? percentDecoded(encoded[...]) else {
+                throw arguments.invalid("the text is not percent-encoded UTF-8")
+            }
+            return .string(text)
+        },
+    ]
+
+    private static let distance = comparing("distance", .integer, "The Levenshtein distance of two strings.") {
+        distance, _ in .count(distance)
+    }
+
+    private static let distances: [UserFunction] = [
+        distance, distance.named("apoc.text.levenshteinDistance"),
+        comparing("levenshteinSimilarity", .float, "The Levenshtein distance as a similarity from 0 to 1.") {
+            distance, lengths in
+            let longest = max(lengths.0, lengths.1, 1)
+            return .float(Double(longest - distance) / Double(longest))
+        },
+        comparing("fuzzyMatch", .boolean, "Whether two strings differ by a typing error at most.") {
+            distance, lengths in .boolean(distance <= (lengths.0 < 3 ? 0 : lengths.0 < 5 ? 1 : 2))
+        },
+    ]
+
+    private static func mapping(_ name: String, _ summary: String, _ body: @escaping @Sendable (String) -> String)
+        -> UserFunction
+    {
+        UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) { _, arguments throws(GraphError) in
+            .string(body(try arguments.string(0)))
+        }
+    }
+
+    private static func padding(_ name: String, atEnd: Bool) -> UserFunction {
+        UserFunction(
+            "apoc.text.\(name)", [.string("text"), .integer("count"), .string("delimiter", " ")], .string,
+            "A string filled up to a width at its \(atEnd ? "end" : "start")."
+        ) { context, arguments throws(GraphError) in
+            let filler = try arguments.string(2).first ?? " "
+            return .string(
+                try arguments.string(0).padded(
+                    to: repetitions(of: String(filler), context, arguments), with: filler, atEnd: atEnd))
+        }
+    }
+
+    /// The second argument, if there is room for so many copies.
+    private static func repetitions(of text: String, _ context: any ProcedureContext, _ arguments: Arguments)
+        throws(GraphError) -> Int
+    {
+        let count = try arguments.count(1)
+        guard count <= (1 << 28) / max(1, text.utf8.count) else {
+            throw arguments.invalid("a `count` of \(count) makes more than 256 MiB")
+        }
+        try context.requireRoom(forValueOf: count * text.utf8.count)
+        return count
+    }
+
+    /// Wagner–Fischer with one row: after round i, `row[j]` is the distance of the prefixes of lengths i and j.
+    private static func comparing(
+        _ name: String, _ result: SignatureType, _ summary: String,
+        _ body: @escaping @Sendable (Int, (Int, Int)) -> Value
+    ) -> UserFunction {
+        UserFunction("apoc.text.\(name)", [.string("text1"), .string("text2")], result, summary) {
+            context, arguments throws(GraphError) in
+            if arguments[1].isNull { return .null }
+            let (a, b) = (Array(try arguments.string(0).utf16), Array(try arguments.string(1).utf16))
+            var row = Array(0...b.count)
+            for i in a.indices {
+                try context.step(b.count)
+                var diagonal = exchange(&row[0], with: i + 1)
+                for j in b.indices {
+                    (diagonal, row[j + 1]) = (
+                        row[j + 1], min(min(row[j], row[j + 1]) + 1, a[i] == b[j] ? diagonal : diagonal + 1)
+                    )
+                }
+            }
+            return body(row[b.count], (a.count, b.count))
+        }
+    }
+
+    private static func capitalized(_ text: Substring) -> String { text.prefix(1).uppercased() + text.dropFirst() }
+
+    private static func decapitalized(_ text: String) -> String { text.prefix(1).lowercased() + text.dropFirst() }
+
+    private static func upperCamelCase(_ text: String) -> String {
+        text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(capitalized).joined()
+    }
+
+    /// A capital behind a small letter begins a word too.
+    private static func words(_ text: String) -> [Substring] {
+        text.reduce(into: "") { $0 += $1.isUppercase && $0.last?.isLowercase == true ? " \($1)" : "\($1)" }.split {
+            !$0.isLetter && !$0.isNumber
+        }
+    }
+
+    private static func clean(_ text: String) -> String {
+        let spellings: [Character: String] = ["ä": "ae", "ö": "oe", "ü": "ue", "ß": "ss"]
+        let scalars = Normalizer.normalize(text.lowercased().map { spellings[$0] ?? String($0) }.joined(), .nfd)
+            .unicodeScalars
+        return String(scalars.filter { Character($0).isLetter || Character($0).isNumber })
+    }
+}

@@ -1,0 +1,119 @@
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+// Reading and writing entities by names instead of tokens.
+extension ProcedureContext {
+    /// The labels or types that are in use, in the order of their creation.
+    func counts(_ kind: TokenKind) -> [(name: String, count: Int)] {
+        transaction.names(kind).compactMap { transaction.token(kind, $0) }.sorted().map {
+            (
+                name: transaction.name(kind, $0),
+                count: kind == .label ? transaction.nodeCount(label: $0) : transaction.relationshipCount(type: $0)
+            )
+        }.filter { $0.count > 0 }
+    }
+
+    func labels(of node: NodeID) -> [String] { transaction.labels(of: node).map { transaction.name(.label, $0) } }
+
+    func type(of relationship: RelationshipRecord) -> String { transaction.name(.relationshipType, relationship.type) }
+
+    /// Of an entity or a map; none for null.
+    func properties(of value: Value) throws(GraphError) -> [MapEntry] {
+        let stored: [(key: TokenID, value: Value)]
+        switch value {
+        case .null: return []
+        case .map(let map): return map.entries
+        case .node(let id): stored = transaction.properties(ofNode: id)
+        case .relationship(let id): stored = transaction.properties(ofRelationship: id)
+        default:
+            throw GraphError(
+                .typeError, "expected a node, a relationship or a map, not a value of type \(value.kindName)")
+        }
+        return stored.map { (transaction.name(.propertyKey, $0.key), $0.value) }
+    }
+
+    func record(_ id: RelationshipID) throws(GraphError) -> RelationshipRecord {
+        guard let record = transaction.relationship(id) else {
+            throw GraphError(.entityNotFound, "there is no relationship \(id.rawValue)")
+        }
+        return record
+    }
+
+    /// Each once, in the order of their ids.
+    func relationships(of node: NodeID, _ direction: Direction = .both, types: [TokenID] = []) throws(GraphError)
+        -> [RelationshipRecord]
+    {
+        var (neighbours, ids) = (ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
+        transaction.expand(node, direction, types: types, neighbours: &neighbours, relationships: &ids)
+        try step(1 + ids.count)
+        return Set(ids).sorted().compactMap { transaction.relationship(RelationshipID($0)) }
+    }
+
+    /// APOC takes an entity, its id, its element id, or a list of these. Null stands for none.
+    func entities(_ value: Value, areNodes: Bool) throws(GraphError) -> [Value] {
+        let kind = areNodes ? "node" : "relationship"
+        switch value {
+        case .null: return []
+        case .node where areNodes, .relationship where !areNodes: return [value]
+        case .list(let list):
+            return try list.elements.map { element throws(GraphError) in try entities(element, areNodes: areNodes) }
+                .flatMap(\.self)
+        case .integer, .string:
+            guard let id = UInt64(value.scalarText),
+                areNodes ? transaction.nodeExists(NodeID(id)) : transaction.relationship(RelationshipID(id)) != nil
+            else {
+                throw GraphError(.entityNotFound, "no \(kind) has the id \(value.scalarText.prefix(40))")
+            }
+            return [areNodes ? .node(NodeID(id)) : .relationship(RelationshipID(id))]
+        default: throw GraphError(.typeError, "expected a \(kind) or its id, not a value of type \(value.kindName)")
+        }
+    }
+
+    func nodes(_ value: Value) throws(GraphError) -> [NodeID] {
+        try entities(value, areNodes: true).compactMap { if case .node(let id) = $0 { id } else { nil } }
+    }
+
+    @discardableResult
+    func createRelationship(_ type: String, from start: NodeID, to end: NodeID, _ properties: [MapEntry])
+        throws(GraphError) -> Value
+    {
+        try values(
+            of: "WITH $a AS a, $b AS b CREATE (a)-[r:$($type) $properties]->(b) RETURN r",
+            ["a": .node(start), "b": .node(end), "type": .string(type), "properties": .map(MapValue(properties))]
+        ).first ?? .null
+    }
+
+    func delete(_ entity: Value) throws(GraphError) {
+        try values(of: "WITH $entity AS entity DETACH DELETE entity", ["entity": entity])
+    }
+}
+
+extension Value {
+    static func count(_ number: Int) -> Value { .integer(Int64(number)) }
+
+    /// Of entries with one key, the last gives the value.
+    static func merged(_ entries: some Sequence<MapEntry>) -> Value {
+        var (result, places) = ([MapEntry](), [CodeUnitKey: Int]())
+        for entry in entries {
+            let place = places[CodeUnitKey(entry.key)] ?? result.count
+            places[CodeUnitKey(entry.key)] = place
+            if place == result.count { result.append(entry) } else { result[place] = entry }
+        }
+        return .map(MapValue(result))
+    }
+
+    /// The elements of a list, or the value alone.
+    var asList: [Value] { if case .list(let list) = self { list.elements } else { [self] } }
+}
+
+extension MapValue {
+    var parameters: [String: Value] { Dictionary(entries.map { ($0.key, $0.value) }) { $1 } }
+}
+
+extension Sequence where Element: Hashable {
+    var distinct: [Element] {
+        var seen: Set<Element> = []
+        return filter { seen.insert($0).inserted }
+    }
+}

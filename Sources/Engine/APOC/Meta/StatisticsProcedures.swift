@@ -1,0 +1,155 @@
+internal import Cypher
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+/// Counts of entities and of their properties.
+enum StatisticsProcedures {
+    static let all = [
+        UserProcedure(
+            "apoc.meta.stats",
+            gives: [
+                "labelCount": .integer, "relTypeCount": .integer, "propertyKeyCount": .integer, "nodeCount": .integer,
+                "relCount": .integer, "labels": .map, "relTypes": .map, "relTypesCount": .map, "stats": .map,
+            ],
+            "The numbers of entities by label and type. Reads every relationship."
+        ) { context, _ throws(GraphError) in
+            let entries = try statistics(context)
+            return [entries.map(\.value) + [.map(MapValue(entries))]]
+        },
+        UserProcedure(
+            "apoc.meta.nodeTypeProperties", [.config],
+            Field.list(["nodeType": .string, "nodeLabels": .strings]) + PropertyCensus.fields, .read,
+            "The properties of nodes by their labels. Reads every node.",
+            .rows { context, arguments throws(GraphError) in
+                var census = PropertyCensus(context: context)
+                try context.forEachNode {
+                    census.add(context.transaction.properties(ofNode: $0), to: [context.transaction.labels(of: $0)])
+                }
+                return census.rows(.node, try arguments.map(0), "Labels")
+            }),
+        UserProcedure(
+            "apoc.meta.relTypeProperties", [.config],
+            Field.list(["relType": .string, "sourceNodeLabels": .strings, "targetNodeLabels": .strings])
+                + PropertyCensus.fields, .read,
+            "The properties of relationships by their type and ends. Reads every relationship.",
+            .rows { context, arguments throws(GraphError) in
+                var census = PropertyCensus(context: context)
+                try context.forEachRelationship {
+                    census.add(
+                        context.transaction.properties(ofRelationship: $0),
+                        to: [[$1.type]] + [$1.start, $1.end].map(context.transaction.labels))
+                }
+                return census.rows(.relationship, try arguments.map(0), "Rels")
+            }),
+        UserProcedure(
+            "apoc.schema.properties.distinct", [.string("label"), .string("key")], gives: ["value": .list],
+            "The distinct values of a property."
+        ) { context, arguments throws(GraphError) in
+            [
+                try context.values(
+                    of:
+                        "MATCH (n:\(arguments.string(0).cypherName)) RETURN collect(DISTINCT n.\(arguments.string(1).cypherName))"
+                )
+            ]
+        },
+    ]
+
+    private static func statistics(_ context: any ProcedureContext) throws(GraphError) -> [MapEntry] {
+        func map(_ counts: [(name: String, count: Int)]) -> Value { .map(MapValue(counts.map { ($0, .count($1)) })) }
+        let (transaction, labels, types) = (
+            context.transaction, context.counts(.label), context.counts(.relationshipType)
+        )
+        // By type, then by label.
+        var (starts, ends) = ([TokenID: [TokenID: Int]](), [TokenID: [TokenID: Int]]())
+        try context.forEachRelationship { _, record in
+            for label in transaction.labels(of: record.start) {
+                starts[record.type, default: [:]][label, default: 0] += 1
+            }
+            for label in transaction.labels(of: record.end) { ends[record.type, default: [:]][label, default: 0] += 1 }
+        }
+        var patterns = types.map { (name: "()-[:\($0)]->()", count: $1) }
+        for (type, counts) in starts {
+            patterns += counts.map {
+                ("(:\(transaction.name(.label, $0)))-[:\(transaction.name(.relationshipType, type))]->()", $1)
+            }
+        }
+        for (type, counts) in ends {
+            patterns += counts.map {
+                ("()-[:\(transaction.name(.relationshipType, type))]->(:\(transaction.name(.label, $0)))", $1)
+            }
+        }
+        return [
+            ("labelCount", .count(labels.count)), ("relTypeCount", .count(types.count)),
+            ("propertyKeyCount", .count(transaction.names(.propertyKey).count)),
+            ("nodeCount", .count(transaction.nodeCount())),
+            ("relCount", .count(transaction.relationshipCount())), ("labels", map(labels)),
+            ("relTypes", map(patterns.sorted(by: <))), ("relTypesCount", map(types)),
+        ]
+    }
+}
+
+/// The properties of groups of entities. A group is named by its labels or its type, and by the labels of its ends.
+private struct PropertyCensus {
+    struct Group {
+        var count = 0
+        var properties: [TokenID: (count: Int, types: Set<String>)] = [:]
+    }
+
+    let context: any ProcedureContext
+    var groups: [[[TokenID]]: Group] = [:]
+
+    static let fields = Field.list([
+        "propertyName": .string, "propertyTypes": .strings, "mandatory": .boolean, "propertyObservations": .integer,
+        "totalObservations": .integer,
+    ])
+
+    mutating func add(_ properties: [(key: TokenID, value: Value)], to name: [[TokenID]]) {
+        var group = groups.removeValue(forKey: name) ?? Group()
+        group.count += 1
+        for (key, value) in properties {
+            group.properties[key, default: (0, [])].count += 1
+            group.properties[key]?.types.insert(Self.javaType(value))
+        }
+        groups[name] = group
+    }
+
+    private static func javaType(_ value: Value) -> String {
+        switch value {
+        case .integer: "Long"
+        case .float: "Double"
+        case .list(let list): (list.elements.first.map(javaType) ?? "String") + "Array"
+        default: value.kindName
+        }
+    }
+
+    /// - Parameter option: what follows `include` and `exclude` in the keys of `config`.
+    func rows(_ entity: SchemaRule.EntityKind, _ config: MapValue, _ option: String) -> [[Value]] {
+        let (transaction, included, excluded) = (
+            context.transaction, config.strings("include" + option) ?? [], config.strings("exclude" + option) ?? []
+        )
+        let rules = transaction.schemaRules.filter {
+            $0.entity == entity && $0.kind == .existence && $0.variant == .plain
+        }
+        return groups.sorted { $0.key.joined().lexicographicallyPrecedes($1.key.joined()) }.flatMap {
+            tokens, group -> [[Value]] in
+            let names = tokens[0].map { transaction.name(entity == .node ? .label : .relationshipType, $0) }.sorted()
+            guard included.isEmpty || names.contains(where: included.contains),
+                !names.contains(where: excluded.contains)
+            else { return [] }
+            let head =
+                [Value.string(names.map { ":" + $0.cypherName }.joined())]
+                + tokens.suffix(2).map { .strings($0.map { transaction.name(.label, $0) }.sorted()) }
+            if group.properties.isEmpty {
+                return [head + [.null, .null, .boolean(false), .count(0), .count(group.count)]]
+            }
+            return group.properties.sorted { $0.key < $1.key }.map { key, use in
+                let isRequired = rules.contains { tokens[0].contains($0.token) && $0.keys.contains(key) }
+                return head + [
+                    .string(transaction.name(.propertyKey, key)), .strings(use.types.sorted()), .boolean(isRequired),
+                    .count(use.count), .count(group.count),
+                ]
+            }
+        }
+    }
+}

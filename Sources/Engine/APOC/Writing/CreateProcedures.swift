@@ -1,0 +1,118 @@
+internal import Cypher
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+/// `apoc.create.*`: entities, labels and properties whose names are computed.
+enum CreateProcedures {
+    static let all = entities + labels + properties("", areNodes: true) + properties("Rel", areNodes: false)
+
+    private static let entities: [UserProcedure] = [
+        UserProcedure(
+            "apoc.create.node", [.strings("labels"), .map("props")], gives: ["node": .node], mode: .write,
+            "Creates a node with labels that are computed."
+        ) { context, arguments throws(GraphError) in
+            [
+                [
+                    .node(
+                        try context.createNode(
+                            labels: arguments.strings(0), properties: context.properties(of: arguments[1])))
+                ]
+            ]
+        },
+        UserProcedure(
+            "apoc.create.nodes", [.strings("labels"), Parameter("props", .maps)], gives: ["node": .node], mode: .write,
+            "Creates a node for each map."
+        ) { context, arguments throws(GraphError) in
+            try arguments.list(1).map { map throws(GraphError) in
+                [.node(try context.createNode(labels: arguments.strings(0), properties: context.properties(of: map)))]
+            }
+        },
+        UserProcedure(
+            "apoc.create.relationship", [.node("from"), .string("relType"), .map("props"), .node("to")],
+            gives: ["rel": .relationship], mode: .write, "Creates a relationship with a type that is computed."
+        ) { context, arguments throws(GraphError) in
+            [
+                [
+                    try context.createRelationship(
+                        arguments.string(1), from: arguments.node(0), to: arguments.node(3),
+                        context.properties(of: arguments[2]))
+                ]
+            ]
+        },
+        UserProcedure(
+            "apoc.nodes.link", [Parameter("nodes", .nodes), .string("type"), .config], gives: [:], mode: .write,
+            "Joins each node to the next one."
+        ) { context, arguments throws(GraphError) in
+            let verb = try arguments.map(2).boolean("avoidDuplicates") == true ? "MERGE" : "CREATE"
+            try context.values(
+                of:
+                    "UNWIND range(1, size($nodes) - 1) AS i WITH $nodes[i - 1] AS a, $nodes[i] AS b \(verb) (a)-[:\(arguments.string(1).cypherName)]->(b)",
+                ["nodes": arguments[0]])
+            return []
+        },
+        UserProcedure(
+            "apoc.lock.nodes", [.any("nodes")], gives: [:], mode: .write,
+            "Takes the write locks of nodes until the transaction ends."
+        ) { context, arguments throws(GraphError) in
+            for id in try context.nodes(arguments[0]) { try context.transaction.lockAsIfChanged(.node(id)) }
+            return []
+        },
+    ]
+
+    private static let labels: [UserProcedure] = [
+        changing("addLabels", [.strings("labels")], "Adds labels that are computed to nodes.") {
+            node, context, arguments throws(GraphError) in try context.change(arguments.strings(1), false, of: node)
+        },
+        changing("removeLabels", [.strings("labels")], "Removes labels that are computed from nodes.") {
+            node, context, arguments throws(GraphError) in try context.change(arguments.strings(1), true, of: node)
+        },
+        changing("setLabels", [.strings("labels")], "Gives nodes these labels and takes all others away.") {
+            node, context, arguments throws(GraphError) in
+            let labels = try arguments.strings(1)
+            try context.change(
+                context.nodes(node).flatMap(context.labels).filter { old in !labels.contains { codeUnitsEqual($0, old) }
+                }, true, of: node)
+            try context.change(labels, false, of: node)
+        },
+    ]
+
+    private static func properties(_ infix: String, areNodes: Bool) -> [UserProcedure] {
+        [
+            changing(
+                "set\(infix)Property", [.string("key"), .any("value")], areNodes: areNodes,
+                "Sets a property whose key is computed."
+            ) { entity, context, arguments throws(GraphError) in
+                try context.set(arguments.string(1), arguments[2], of: entity)
+            },
+            changing(
+                "set\(infix)Properties", [.strings("keys"), .list("values")], areNodes: areNodes,
+                "Sets properties whose keys are computed."
+            ) { entity, context, arguments throws(GraphError) in
+                for (key, value) in try arguments.entries(keys: 1) { try context.set(key, value, of: entity) }
+            },
+            changing(
+                "remove\(infix)Properties", [.strings("keys")], areNodes: areNodes,
+                "Removes properties whose keys are computed."
+            ) { entity, context, arguments throws(GraphError) in
+                for key in try arguments.strings(1) { try context.set(key, .null, of: entity) }
+            },
+        ]
+    }
+
+    /// A procedure that changes each entity of its first argument, and yields it.
+    private static func changing(
+        _ name: String, _ others: [Parameter], areNodes: Bool = true, _ summary: String,
+        _ change: @escaping @Sendable (Value, any ProcedureContext, Arguments) throws(GraphError) -> Void
+    ) -> UserProcedure {
+        UserProcedure(
+            "apoc.create.\(name)", [.any(areNodes ? "nodes" : "rels")] + others,
+            gives: areNodes ? ["node": .node] : ["rel": .relationship], mode: .write, summary
+        ) { context, arguments throws(GraphError) in
+            try context.entities(arguments[0], areNodes: areNodes).map { entity throws(GraphError) in
+                try change(entity, context, arguments)
+                return [entity]
+            }
+        }
+    }
+}

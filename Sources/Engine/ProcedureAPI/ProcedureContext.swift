@@ -1,0 +1,80 @@
+package import GraphModel
+package import Storage
+
+/// What a procedure or function can do within the statement that calls it. It has that statement's privileges, time limit and
+/// memory budget.
+package protocol ProcedureContext: Interruptible {
+    /// For reading. Changes go through the methods here, which count them.
+    var transaction: Transaction { get }
+    /// The changes of the statement so far, by Neo4j's names such as `nodesCreated`.
+    var changeCounts: [(name: String, count: Int)] { get }
+
+    /// Counts steps of a loop, and now and then checks whether the statement must end.
+    func step(_ count: Int) throws(GraphError)
+    func sleep(milliseconds: Int) throws(GraphError)
+
+    /// Charges memory to the statement, until it is released or the statement ends.
+    func hold(_ byteCount: Int) throws(GraphError)
+    func release(_ byteCount: Int)
+    /// Throws unless a value of this size may be made.
+    func requireRoom(forValueOf byteCount: Int) throws(GraphError)
+
+    /// Null removes the property.
+    func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError)
+    func change(_ labels: [String], _ isRemoval: Bool, of entity: Value) throws(GraphError)
+    func createNode(labels: [String], properties: [MapEntry]) throws(GraphError) -> NodeID
+
+    /// Runs a statement in ``transaction``, and hands over each row.
+    func run(
+        _ statement: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void)
+        throws(GraphError)
+    /// Runs `body` in a transaction of its own; after a conflict it runs again. Where the statement has a write transaction,
+    /// `body` runs in that one, and its error is thrown because its changes cannot be undone alone.
+    ///
+    /// - Returns: the error for which the batch was rolled back; nil when it was not.
+    func commitBatch(_ body: (any ProcedureContext) throws(GraphError) -> Void) throws(GraphError) -> GraphError?
+
+    /// Opens a file or URL that LOAD CSV may read.
+    func open(_ address: String) throws(GraphError) -> DocumentBytes
+}
+
+package typealias MapEntry = (key: String, value: Value)
+
+extension ProcedureContext {
+    /// The first column of a statement.
+    @discardableResult
+    package func values(of statement: String, _ parameters: [String: Value] = [:], mayWrite: Bool = true)
+        throws(GraphError) -> [Value]
+    {
+        var (values, byteCount) = ([Value](), 0)
+        defer { release(byteCount) }
+        try run(statement, parameters, mayWrite: mayWrite) { row throws(GraphError) in
+            byteCount += row.byteCount
+            try hold(row.byteCount)
+            values += row.entries.prefix(1).map(\.value)
+        }
+        return values
+    }
+
+    package func forEachNode(label: TokenID? = nil, _ body: (NodeID) -> Void) throws(GraphError) {
+        try scan({ transaction.scanNodes(label: label, cursor: &$0, limit: 1024, into: &$1) }) { body(NodeID($0)) }
+    }
+
+    package func forEachRelationship(_ body: (RelationshipID, RelationshipRecord) -> Void) throws(GraphError) {
+        try scan({ transaction.scanRelationships(type: nil, cursor: &$0, limit: 1024, into: &$1) }) { id in
+            if let record = transaction.relationship(RelationshipID(id)) { body(record.id, record) }
+        }
+    }
+
+    private func scan(_ next: (inout UInt64, inout ContiguousArray<UInt64>) -> Bool, _ body: (UInt64) -> Void)
+        throws(GraphError)
+    {
+        var (cursor, ids, hasMore) = (UInt64(0), ContiguousArray<UInt64>(), true)
+        while hasMore {
+            try check()
+            ids.removeAll(keepingCapacity: true)
+            hasMore = next(&cursor, &ids)
+            ids.forEach(body)
+        }
+    }
+}

@@ -1,0 +1,45 @@
+internal import ProcedureAPI
+internal import APOC
+internal import GraphModel
+
+// Functions from outside of the engine, in the form of its own.
+extension Function {
+    static let userFunctions = APOCLibrary.functions.map { Function($0, .added) }
+
+    private static let userTraits = Dictionary(APOCLibrary.functions.map { ($0.name.lowercased(), $0.traits) }) {
+        a, _ in a
+    }
+
+    /// - Parameter name: in lower case.
+    static func traits(of name: String) -> UserFunction.Traits { userTraits[name] ?? [] }
+
+    init(_ user: UserFunction, _ category: Category) {
+        self.init(
+            user.name, category,
+            user.parameters.map { Parameter(name: $0.name, types: TypeSet($0.type), isOptional: $0.byDefault != nil) },
+            false, TypeSet(user.result), user.summary,
+            .values { frame, values throws(GraphError) in
+                if values.first?.isNull ?? false, !user.traits.contains(.takesNull) { return .null }
+                return try frame.limited(user.body(frame, Arguments(user.name, user.parameters, values)))
+            })
+    }
+}
+
+extension TypeSet {
+    fileprivate init(_ type: SignatureType) {
+        self =
+            switch type {
+            case .any: .any
+            case .boolean: .boolean
+            case .integer: .integer
+            case .float: .number
+            case .string: .string
+            case .map: .map
+            case .node: .node
+            case .relationship: .relationship
+            case .path: .path
+            case .duration, .zonedDateTime: .temporal
+            case .list, .strings, .maps, .nodes, .relationships: .list
+            }
+    }
+}

@@ -1,0 +1,52 @@
+internal import FileSystem
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+extension Frame: ProcedureContext {
+    func check() throws(GraphError) { try checkControl() }
+
+    var changeCounts: [(name: String, count: Int)] { statistics.counts }
+
+    func sleep(milliseconds: Int) throws(GraphError) {
+        let start = monotonicNanoseconds()
+        while case let left = milliseconds - Int((monotonicNanoseconds() - start) / 1_000_000), left > 0 {
+            let pause = (control.surroundings as? any OperatedSurroundings)?.pause ?? pauseThread(nanoseconds:)
+            pause(UInt64(min(left, 20)) * 1_000_000)
+            try check()
+        }
+    }
+
+    func createNode(labels: [String], properties: [MapEntry]) throws(GraphError) -> NodeID {
+        NodeID(
+            try create(.node(Slot(index: 0, holding: .node), labels: labels, properties: .none), properties, batch, 0))
+    }
+
+    func commitBatch(_ body: (any ProcedureContext) throws(GraphError) -> Void) throws(GraphError) -> GraphError? {
+        guard transaction.isReadOnly else {
+            try body(self)
+            return nil
+        }
+        let (commits, inside) = (try requireCommits(), makeInner())
+        defer { inside.end() }
+        do throws(GraphError) {
+            try commits.commit { transaction throws(GraphError) in
+                inside.end()
+                inside.begin(transaction, within: self)
+                try body(inside)
+            }
+        } catch {
+            if error.code == .outcomeUnknown || control.isOver { throw error }
+            return error
+        }
+        statistics.add(inside.statistics)
+        return nil
+    }
+
+    func open(_ address: String) throws(GraphError) -> DocumentBytes {
+        guard let documents = control.surroundings as? any DocumentOpening else {
+            throw GraphError(.externalResource, "LOAD CSV has no directory to read from")
+        }
+        return try documents.open(address, control)
+    }
+}

@@ -1,0 +1,60 @@
+internal import ProcedureAPI
+internal import GraphModel
+internal import Storage
+
+// Neo4j's procedures for names, statistics and upgrades. Scripts call them, although most have nothing to do here.
+extension Procedure {
+    static let maintenanceProcedures: [Procedure] = [
+        creatingName("Label"), creatingName("Property"), creatingName("RelationshipType"),
+        Procedure(
+            "db.clearQueryCaches", gives: ["value": .string], mode: .dbms, needs: .operate,
+            "Drops the cached plans of this member."
+        ) { frame, _ in
+            [[.string("Query caches successfully cleared of \(clearPlans(frame)) queries.")]]
+        },
+        Procedure(
+            "db.prepareForReplanning", [.integer("timeOutSeconds", 300)], gives: [:], needs: .operate,
+            "Drops the cached plans of this member."
+        ) { frame, _ in
+            _ = clearPlans(frame)
+            return []
+        },
+        Procedure(
+            "db.resampleIndex", [.string("indexName")], gives: [:],
+            "Only checks the name: each checkpoint counts the keys of an index."
+        ) { frame, arguments throws(GraphError) in
+            let name = try arguments.string(0)
+            if frame.transaction.schemaRule(named: name) == nil {
+                throw GraphError(.schemaRuleNotFound, "there is no index with the name `\(name)`")
+            }
+            return []
+        },
+        Procedure(
+            "db.resampleOutdatedIndexes", gives: [:], "Does nothing: each checkpoint counts the keys of an index."
+        ) { _, _ in [] },
+        Procedure(
+            "dbms.upgradeStatus", gives: ["status": .string, "description": .string, "resolution": .string],
+            mode: .dbms, "Always CURRENT: formats are upgraded without a command."
+        ) { _, _ in
+            [["CURRENT", "Formats are upgraded without a command.", "Nothing to do."].map { .string($0) }]
+        },
+        Procedure(
+            "dbms.upgrade", gives: ["status": .string, "upgradeResult": .string], mode: .dbms,
+            "Does nothing: formats are upgraded without a command."
+        ) { _, _ in [[.string("CURRENT"), .string("Nothing to do.")]] },
+    ]
+
+    private static func creatingName(_ kind: String) -> Procedure {
+        Procedure(
+            "db.create\(kind)", [.string("new\(kind)")], gives: [:], mode: .write,
+            "Only checks the name: it is stored with the first entity that has it."
+        ) { _, arguments throws(GraphError) in
+            if try arguments.string(0).isEmpty { throw arguments.invalid("a name cannot be empty") }
+            return []
+        }
+    }
+
+    private static func clearPlans(_ frame: Frame) -> Int {
+        (frame.control.surroundings as? any OperatedSurroundings)?.engine.clearPlans() ?? 0
+    }
+}
