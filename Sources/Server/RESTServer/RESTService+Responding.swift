@@ -133,7 +133,10 @@ extension RESTService {
                 return .success(answer)
             }
             let negotiated = ContentNegotiation.accepted(head.headerFields)
-            if !negotiated.isJSON && !resource.isStatus {
+            func isTyped(_ name: HTTPField.Name) -> Bool {
+                resource.hasTypedJSON && QueryFormat(head.headerFields[name]) == .typed
+            }
+            if !negotiated.isJSON && !resource.isStatus && !isTyped(.accept) {
                 throw GraphError(
                     .notAcceptable,
                     "Accept is \"\(head.headerFields[.accept] ?? "")\", but only application/json is offered")
@@ -141,7 +144,9 @@ extension RESTService {
             if let error = incoming.error { throw error }
             let body = try await Compression.unpacked(
                 incoming.body, head.headerFields, maximum: options.bodyByteCountMaximum)
-            if !body.isEmpty && !resource.takesAnyBody { try ContentNegotiation.requireJSON(head.headerFields) }
+            if !body.isEmpty && !resource.takesAnyBody && !isTyped(.contentType) {
+                try ContentNegotiation.requireJSON(head.headerFields)
+            }
             var request = try Database.RequestOptions(head, body)
             request.origin = origin.caller
             let call = Call(

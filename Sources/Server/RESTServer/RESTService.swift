@@ -140,6 +140,7 @@ public final class RESTService: Sendable {
             OpenTransactions.Limits(
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
         TransactionRoutes(database: database, open: openTransactions).add(to: &table)
+        QueryRoutes(database: database, open: openTransactions).add(to: &table)
         ExportRoutes(database: database).add(to: &table)
         ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes(database: database).add(to: &table)

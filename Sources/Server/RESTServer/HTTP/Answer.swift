@@ -46,6 +46,7 @@ struct Answer: Sendable {
 enum ContentType: String, Sendable {
     case json = "application/json"
     case streamedJSON = "application/json; stream=true"
+    case typedJSON = "application/vnd.neo4j.query"
     /// One JSON value in each line.
     case jsonLines = "application/x-ndjson"
     case text = "text/plain; charset=utf-8"

@@ -213,6 +213,14 @@ enum APIOperations {
             all["POST \(path)/{id}/commit"] = operation("Runs last statements and commits", 200)
             all["DELETE \(path)/{id}"] = APIOperation("Rolls back", .json("StatementResults"))
         }
+        for (suffix, summary) in [
+            "": "Runs a statement in a transaction of its own", "/tx": "Begins a transaction",
+            "/tx/{id}": "Runs a statement in an open transaction", "/tx/{id}/commit": "Commits",
+        ] {
+            all["POST " + QueryRoutes.path + suffix] = APIOperation(
+                summary, body: "QueryRequest", needsBody: suffix.isEmpty, .json("Object", 202))
+        }
+        all["DELETE \(QueryRoutes.path)/tx/{id}"] = APIOperation("Rolls back", .empty(200))
         all["GET /db/{name}/export"] = APIOperation(
             "The whole graph, as one transaction sees it, as JSON Lines: for martlet export",
             .text(200, "application/x-ndjson"))

@@ -188,6 +188,14 @@ enum APISchemas {
             """
         ),
         (
+            "QueryRequest",
+            """
+            {"type": "object", "properties": {"statement": {"type": "string", "examples": ["RETURN 1"]}, \
+            "parameters": {"type": "object"}, "includeCounters": {"type": "boolean"}, "accessMode": {"enum": \
+            ["READ", "WRITE"]}, "bookmarks": {"type": "array", "items": {"type": "string"}}}}
+            """
+        ),
+        (
             "StatementResults",
             """
             {"type": "object", "required": ["results", "errors"], "properties": {"results": {"type": "array"}, "errors": \

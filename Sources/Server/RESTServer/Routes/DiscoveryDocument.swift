@@ -22,6 +22,7 @@ final class DiscoveryDocument: Sendable {
             json.field("bolt_direct", "bolt://" + address)
         }
         json.field("transaction", base.text + "/db/{databaseName}/tx")
+        json.field("query", base.text + "/db/{databaseName}/query/v2")
         json.field("neo4j_version", neo4jVersion)
         json.field("neo4j_edition", "community")
         json.endObject()

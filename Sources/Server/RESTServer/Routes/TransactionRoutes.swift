@@ -89,12 +89,7 @@ struct TransactionRoutes: Sendable {
         let (id, transaction) = try use(request)
         return await answering(request, orEnding: (id, transaction)) { work throws(GraphError) in
             defer { open.remove(id) }
-            let access = request.call.options.access
-            let result = try await transaction.commit(work.control) { transaction throws(GraphError) in
-                try access.requireCommit(of: transaction)
-                try work.run(in: transaction, isExplicit: true)
-            }
-            return Outcome(committed: result.transactionID, work, request)
+            return Outcome(committed: try await work.commit(transaction), work, request)
         }
     }
 
@@ -105,20 +100,11 @@ struct TransactionRoutes: Sendable {
         return reply(request, [], Outcome(), nil)
     }
 
-    /// Begins, runs and commits: such a transaction can run again where another one was faster.
     private func runAlone(_ request: Request) async throws(GraphError) -> Answer {
         var repetition: GraphError?
         let answer = await answering(request) { work throws(GraphError) in
             do throws(GraphError) {
-                let result = try await database.readOrWrite(request.options) {
-                    transaction throws(GraphError) -> Database.FirstLook<TransactionID?, Void> in
-                    if !work.isReadOnly, work.writes(transaction) { return .writes(()) }
-                    return .read(try work.runAlone(in: transaction))
-                } write: { transaction, _ throws(GraphError) -> TransactionID? in
-                    try work.run(in: transaction)
-                    return nil
-                }
-                return Outcome(committed: result.transactionID ?? result.value, work, request)
+                return Outcome(committed: try await work.autoCommit(), work, request)
             } catch {
                 if error.committedTransaction != nil { repetition = error }
                 throw error
@@ -136,11 +122,7 @@ struct TransactionRoutes: Sendable {
         _ id: UInt64, _ transaction: DetachedTransaction, _ work: StatementBatch, status: HTTPResponse.Status
     ) async throws(GraphError) -> Outcome {
         do throws(GraphError) {
-            try await transaction.run(work.control) {
-                true
-            } _: { transaction throws(GraphError) in
-                try work.run(in: transaction, isExplicit: true)
-            }
+            try await work.proceed(in: transaction)
         } catch {
             open.remove(id)
             throw error
@@ -187,8 +169,8 @@ struct TransactionRoutes: Sendable {
         let control = database.makeControl(request.options)
         let isReadOnly = transaction.map { open.isReadOnly($0.id) } ?? false
         let work = StatementBatch(
-            statements, request.call, database, control, showsMetadata: request.showsMetadata,
-            isReadOnly: isReadOnly || request.later?.isReadOnly ?? false)
+            statements, request.options, database, control, isReadOnly: isReadOnly || request.later?.isReadOnly ?? false
+        ) { StatementResult($0, request.call, showsMetadata: request.showsMetadata, byteCountMaximum: $1) }
         // Statements whose client has gone would only be in the way of others.
         let client = request.call.connection.client
         client.onLeaving { control.cancel() }

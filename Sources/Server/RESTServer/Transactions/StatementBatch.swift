@@ -9,28 +9,29 @@ internal import Synchronization
 final class StatementBatch: Sendable {
     private let statements: [StatementInput]
     private let database: Database
-    private let call: Call
+    private let options: Database.RequestOptions
     let control: ExecutionControl
-    private let showsMetadata: Bool
+    private let makeResult: @Sendable (StatementInput, _ byteCountMaximum: Int) -> any EncodedResult
     /// Whether statements that write are refused.
     let isReadOnly: Bool
     private let finished = Mutex<[[UInt8]]>([])
     /// Of the statements, as far as they were looked at; nil for what is no statement.
     private let plans = Mutex<[PreparedQuery?]>([])
+    /// The rules that existed before, if the transaction has created a constraint.
+    let earlierRules = Mutex<[SchemaRuleID]?>(nil)
     private let seen = Mutex<TransactionID?>(nil)
 
     init(
-        _ statements: [StatementInput], _ call: Call, _ database: Database, _ control: ExecutionControl,
-        showsMetadata: Bool, isReadOnly: Bool
+        _ statements: [StatementInput], _ options: Database.RequestOptions, _ database: Database,
+        _ control: ExecutionControl,
+        isReadOnly: Bool, makeResult: @escaping @Sendable (StatementInput, Int) -> any EncodedResult
     ) {
         self.statements = statements
         self.database = database
         self.control = control
-        self.showsMetadata = showsMetadata
+        self.makeResult = makeResult
         self.isReadOnly = isReadOnly
-        var call = call
-        call.body = []
-        self.call = call
+        self.options = options
     }
 
     /// The results of the last run, of a failed one those before the failure.
@@ -39,18 +40,48 @@ final class StatementBatch: Sendable {
     /// The last transaction that the last run saw.
     var snapshot: TransactionID? { seen.withLock { $0 } }
 
+    /// Begins, runs and commits: such a transaction can run again where another one was faster. Returns the last commit.
+    func autoCommit() async throws(GraphError) -> TransactionID? {
+        let result = try await database.readOrWrite(options) {
+            [self] transaction throws(GraphError) -> Database.FirstLook<TransactionID?, Void> in
+            if !isReadOnly, writes(transaction) { return .writes(()) }
+            return .read(try runAlone(in: transaction))
+        } write: { [self] transaction, _ throws(GraphError) -> TransactionID? in
+            try run(in: transaction)
+            return nil
+        }
+        return result.transactionID ?? result.value
+    }
+
+    /// Runs the statements in an open transaction.
+    func proceed(in open: DetachedTransaction) async throws(GraphError) {
+        try await open.run(control) {
+            true
+        } _: { [self] transaction throws(GraphError) in
+            try run(in: transaction, isExplicit: true)
+        }
+    }
+
+    /// Runs the statements as the last ones of an open transaction.
+    func commit(_ open: DetachedTransaction) async throws(GraphError) -> TransactionID? {
+        try await open.commit(control) { [self] transaction throws(GraphError) in
+            try options.access.requireCommit(of: transaction)
+            try run(in: transaction, isExplicit: true)
+        }.transactionID
+    }
+
     /// Whether any of it writes. What is no statement at all does not count: the run will come to it in its turn.
-    func writes(_ transaction: Transaction) -> Bool {
+    private func writes(_ transaction: Transaction) -> Bool {
         let found = statements.map {
             try? database.engine.prepare($0.text, dialect: .cypher9, control: control, over: transaction)
         }
         plans.withLock { $0 = found }
-        return found.contains { $0?.isWrite ?? false }
+        return found.contains { (found.count == 1 ? $0?.isWrite : $0?.changesGraph) ?? false }
     }
 
     /// Runs all statements over a snapshot. A single one may commit parts of its work: the last of these commits is
     /// returned.
-    func runAlone(in transaction: Transaction) throws(GraphError) -> TransactionID? {
+    private func runAlone(in transaction: Transaction) throws(GraphError) -> TransactionID? {
         guard let query = plans.withLock({ $0.count == 1 ? $0[0] : nil }), query.commitsParts else {
             try run(in: transaction)
             return nil
@@ -59,9 +90,8 @@ final class StatementBatch: Sendable {
         return try database.attending(control) { () throws(GraphError) in
             let maximum = database.options.queryByteCountMaximum
             var statement = Statement(statements[0].text, parameters: statements[0].parameters)
-            statement.request = call.options
-            let result = StatementResult(
-                statements[0], call, showsMetadata: showsMetadata, byteCountMaximum: maximum > 0 ? maximum : .max)
+            statement.request = options
+            let result = makeResult(statements[0], maximum > 0 ? maximum : .max)
             let run = try database.runAlone(query, statement, control, result, in: transaction)
             finished.withLock { $0 = [run.consumer.bytes] }
             return run.transactionID
@@ -71,10 +101,11 @@ final class StatementBatch: Sendable {
     /// Runs all statements. May run again in another transaction.
     ///
     /// - Parameter isExplicit: whether the transaction spans requests. Then each statement reports its duplicate keys.
-    func run(in transaction: Transaction, isExplicit: Bool = false) throws(GraphError) {
+    private func run(in transaction: Transaction, isExplicit: Bool = false) throws(GraphError) {
         finished.withLock { $0 = [] }
         seen.withLock { $0 = transaction.snapshotTransactionID }
         transaction.locks?.cancellation = control
+        defer { earlierRules.withLock { $0 = transaction.rulesBeforeNewConstraint } }
         try database.attending(control) { () throws(GraphError) in
             let maximum = database.options.queryByteCountMaximum
             var left = maximum > 0 ? maximum : .max
@@ -84,7 +115,7 @@ final class StatementBatch: Sendable {
                 var statement = Statement(input.text, parameters: input.parameters)
                 statement.control = control
                 if isReadOnly { statement.refusalToWrite = .writeInReadMode }
-                let result = StatementResult(input, call, showsMetadata: showsMetadata, byteCountMaximum: left)
+                let result = makeResult(input, left)
                 let firstChange = transaction.changeCount
                 let bytes = try database.run(
                     statement, plan: number < plans.count ? plans[number] : nil, result, in: transaction

@@ -35,6 +35,10 @@ struct StatementInput: Sendable {
         }
     }
 
+    init(_ text: String, _ parameters: [String: Value], includesStatistics: Bool) {
+        (self.text, self.parameters, self.includesStatistics, contents) = (text, parameters, includesStatistics, [])
+    }
+
     private init(_ value: Value) throws(GraphError) {
         guard case .map(let map) = value, case .string(let text)? = map["statement"] else {
             throw GraphError(.invalidRequest, "every statement must be an object with \"statement\", a string")

@@ -5,7 +5,7 @@ internal import QueryEngine
 internal import Storage
 
 /// Writes the result of one statement of the transactional endpoint: `{"columns": …, "data": …}`.
-struct StatementResult: ResultConsumer, Sendable {
+struct StatementResult: EncodedResult {
     private let input: StatementInput
     private let base: BaseURI
     private let layout: JSONWriter.Layout
@@ -44,13 +44,7 @@ struct StatementResult: ResultConsumer, Sendable {
             values.removeAll(keepingCapacity: true)
             for column in 0..<batch.columnCount { values.append(batch.value(row: row, column: column)) }
             self.row(values, &writer)
-            // The buffer grows by doubling, and is copied into the response.
-            try reservation.resize(to: 3 * writer.json.byteCount, for: .results)
-            if writer.json.byteCount > byteCountMaximum {
-                throw GraphError(
-                    .queryMemory,
-                    "the results of this request take more than \(byteCountMaximum) bytes: ask for fewer rows")
-            }
+            try Self.reserve(writer.json.byteCount, of: byteCountMaximum, &reservation)
         }
         json = writer.json
     }

@@ -1,0 +1,45 @@
+internal import Database
+internal import GraphModel
+internal import HTTPServer
+internal import QueryEngine
+
+/// The body of a request to the Query API.
+struct QueryRequest {
+    /// One, or none.
+    private(set) var statements: [StatementInput] = []
+    private(set) var options: Database.RequestOptions
+    private(set) var isReadOnly = false
+
+    init(_ call: Call) async throws(GraphError) {
+        let body = try await call.parsedMap()
+        var (text, parameters, includesCounters) = ("", [String: Value](), false)
+        options = call.options
+        options.form = .current
+        for (key, value) in body.entries where !value.isNull {
+            switch (key, value) {
+            case ("statement", .string(let statement)): text = statement.text
+            case ("parameters", .map(let map)):
+                parameters = try QueryFormat(call.head.headerFields[.contentType]).read(map).queryParameters()
+            case ("includeCounters", .boolean(let flag)): includesCounters = flag
+            case ("bookmarks", .list(let list)):
+                options.bookmark = [options.bookmark, try TransactionID(latestOf: list.elements)].compactMap(\.self)
+                    .max()
+            case ("accessMode", _) where ["READ", "WRITE"].contains(value.scalarText.uppercased()):
+                isReadOnly = value.scalarText.uppercased() == "READ"
+            case ("maxExecutionTime", .integer(let seconds)) where seconds >= 0:
+                options.timeout = Milliseconds(UInt64(min(seconds, 1 << 32)) * 1000)
+            default:
+                if let wanted = Self.expectations[key] {
+                    throw GraphError(.invalidRequest, "\"\(key)\" must be \(wanted)")
+                }
+            }
+        }
+        if !text.isEmpty { statements = [StatementInput(text, parameters, includesStatistics: includesCounters)] }
+    }
+
+    private static let expectations = [
+        "statement": "a string", "parameters": "an object", "includeCounters": "true or false",
+        "bookmarks": "a list of strings", "accessMode": "READ or WRITE", "maxExecutionTime": "a number of seconds",
+        "impersonatedUser": "left out: log in as that user",
+    ]
+}

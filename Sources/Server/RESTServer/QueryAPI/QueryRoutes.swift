@@ -1,0 +1,112 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import HTTPServer
+internal import JSON
+internal import QueryEngine
+internal import Synchronization
+
+/// Neo4j's Query API: one statement for each request, alone or in a transaction that spans requests.
+struct QueryRoutes: Sendable {
+    let database: Database
+    let open: OpenTransactions
+
+    static let path = "/db/{name}/query/v2"
+
+    private enum Action { case autoCommit, begin, proceed, commit, rollBack }
+
+    func add(to table: inout RouteTable) {
+        let routes: KeyValuePairs<String, KeyValuePairs<HTTPRequest.Method, Action>> = [
+            "": [.post: .autoCommit], "/tx": [.post: .begin], "/tx/{id}": [.post: .proceed, .delete: .rollBack],
+            "/tx/{id}/commit": [.post: .commit],
+        ]
+        for (suffix, actions) in routes {
+            table.add(
+                Self.path + suffix, hasTypedJSON: true,
+                actions.map { method, action in
+                    (method, .ownPassword, .own { call throws(GraphError) in try await respond(action, call) })
+                })
+        }
+    }
+
+    private typealias Held = (id: UInt64, transaction: DetachedTransaction)
+
+    private func respond(_ action: Action, _ call: Call) async throws(GraphError) -> Answer {
+        var held: Held?
+        // Whatever is not given back ends here, also after an error.
+        defer {
+            if let held {
+                open.remove(held.id)
+                try? held.transaction.rollBack()
+            }
+        }
+        do throws(GraphError) {
+            try DatabaseName.require(call.parameters[0])
+            if call.parameters.count > 1, case let id = UInt64(call.parameters[1]) ?? 0 {
+                held = (id, try open.use(id, by: call.options.access))
+            }
+            return action == .rollBack ? Answer(.ok) : try await run(action, call, &held)
+        } catch  where error.committedTransaction == nil {
+            return Self.response(to: error)
+        }
+    }
+
+    private func run(_ action: Action, _ call: Call, _ held: inout Held?) async throws(GraphError) -> Answer {
+        let (request, format) = (try await QueryRequest(call), QueryFormat(call.head.headerFields[.accept]))
+        if action == .autoCommit, request.statements.isEmpty {
+            throw GraphError(.invalidRequest, "the body needs a \"statement\"")
+        }
+        if action == .begin { held = try await open.begin(request.options, isReadOnly: request.isReadOnly) }
+        let control = database.makeControl(request.options)
+        let work = StatementBatch(
+            request.statements, request.options, database, control,
+            isReadOnly: held.map { open.isReadOnly($0.id) } ?? request.isReadOnly
+        ) { QueryResult(format, includesCounters: $0.includesStatistics, byteCountMaximum: $1) }
+        call.connection.client.onLeaving { control.cancel() }
+        defer { call.connection.client.onLeaving(nil) }
+
+        var (answer, json) = (Answer(.accepted, format.contentType), JSONWriter(.compact))
+        json.beginObject()
+        if let (id, transaction) = held, action != .commit {
+            try await work.proceed(in: transaction)
+            held = nil
+            let seconds = (wallClockMilliseconds() + Int64(clamping: open.giveBack(id).rawValue)) / 1000
+            json.key("transaction")
+            json.beginObject()
+            json.field("id", String(id))
+            json.field(
+                "expires",
+                Temporal.dateTime(seconds: seconds, nanoseconds: 0, offsetSeconds: 0, zone: nil).text(
+                    omitsZeroSeconds: false))
+            json.endObject()
+        } else {
+            answer.transactionID =
+                if let held { try await work.commit(held.transaction) } else { try await work.autoCommit() }
+            if let known = work.earlierRules.withLock({ $0 }) {
+                try await database.untilEnforced(newSince: known, control)
+            }
+            json.field(
+                "bookmarks", [(answer.transactionID ?? work.snapshot ?? request.options.bookmark ?? .zero).bookmark])
+        }
+        json.endObject()
+        // One object with the members of both.
+        answer.body = .bytes(
+            work.results.first.map { Array($0.dropLast()) + ",".utf8 + json.bytes.dropFirst() } ?? json.bytes)
+        return answer
+    }
+
+    private static func response(to error: GraphError) -> Answer {
+        var json = JSONWriter(.compact)
+        json.beginObject()
+        json.key("errors")
+        json.plainValue(
+            .list([.map(MapValue([("code", .string(error.code.name)), ("message", .string(error.message))]))]))
+        json.endObject()
+        // 404 and 409 would describe the address.
+        let isOfStatement = error.code.name.contains(".Statement.") || error.code.name.contains(".Schema.")
+        var answer = Answer.error(error, request: "", isLegacy: false)
+        if isOfStatement, error.code.httpStatus < 500 { answer.status = .badRequest }
+        answer.body = .bytes(json.bytes)
+        return answer
+    }
+}
