@@ -4,7 +4,7 @@ SWIFT ?= swift
 BUILD := .build/release
 MEMBERS ?= 3
 
-.PHONY: help cluster stop build install deb test test-quick soak lint format bench docs clean
+.PHONY: help cluster stop build install deb test test-quick test-apps soak lint format bench docs clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -45,6 +45,11 @@ test:
 ## make test-quick  what needs no server, in a debug build
 test-quick:
 	tools/test quick
+
+## make test-apps   published applications, against a server and a cluster
+test-apps: build
+	IntegrationTests/run applications --all --isolated
+	IntegrationTests/run applications --all --isolated --cluster
 
 ## make soak        the random tests at full length and the slowest checks, for hours
 soak:

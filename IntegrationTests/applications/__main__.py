@@ -1,38 +1,40 @@
 """Runs published tools of Neo4j's world, and what the Datashare application asks for, against servers of this build.
 
-    IntegrationTests/run applications [--program PATH] [SUITE ...]
+    IntegrationTests/run applications [--program PATH] [--all] [--cluster] [--isolated] [SUITE ...]
 
 | suite | is |
 | --- | --- |
 | tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: IntegrationTests/applications/neo4j_tools |
 | llama-index | llama-index-graph-stores-neo4j: the same folder |
 | datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
-| neomodel | its own suite |
+| neomodel, graphio, cartography | their own suites |
+| neontology, nodestream, retrieval (mem0, LightRAG), cognee | their interfaces, with fake models: IntegrationTests/applications/frameworks |
 
-All of them if none is named. SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
+Without a name the quick ones run. SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
 from the package index, as of one day. They reach the server of the run and nothing else: who
 tries to is a failure. Prints one line per suite, and at last `tools: N passed, M failed`; exits with the number that
 failed, at most 100.
 """
 
 import argparse
+import fcntl
 import glob
 import os
 import re
 import socket
+import struct
 import subprocess
 import sys
 import tarfile
 import tempfile
 import threading
 
-from harness import PROGRAM, ROOT, Instance, temporary
-from harness.environments import GROUPS, installer, python_for
+from harness import PROGRAM, ROOT, Instance, Members, temporary
+from harness.environments import GROUPS, LARGE, installer, python_for
 
 TESTS = os.path.dirname(os.path.abspath(__file__))
 PLACE = os.path.join(ROOT, ".build", "neo4j_tools")
 NEW, OLD = "applications", "applications-driver-5"
-NEOMODEL = next(package for package in GROUPS[NEW] if package.startswith("neomodel="))
 SUITES = {
     "tools": (
         NEW,
@@ -41,20 +43,36 @@ SUITES = {
     "llama-index": (OLD, [os.path.join("neo4j_tools", "test_llama_index.py")]),
     "datashare": (OLD, ["datashare"]),
     "neomodel": (NEW, []),
+    "neontology": ("mappers", ["frameworks/test_neontology.py"]),
+    "nodestream": ("nodestream", ["frameworks/test_nodestream.py"]),
+    "retrieval": ("retrieval", ["frameworks/test_mem0.py", "frameworks/test_lightrag.py"]),
+    "cognee": ("cognee", ["frameworks/test_cognee.py"]),
+    "graphio": ("graphio", ["test"]),
+    "cartography": ("cartography", ["tests/integration", "--ignore-glob=*/azure/test_deferred_cleanup.py"]),
+}
+OWN_SUITES = {"neomodel", "graphio", "cartography"}
+VARIABLES = {
+    "NEO4J_URL": "bolt://localhost:7687",
+    "GRAPHIO_TEST_TARGETS": '[{"name": "martlet", "uri": "bolt://localhost:7687", "user": "neo4j", "password": "x"}]',
+    "AWS_EC2_METADATA_DISABLED": "true",
+    "LITELLM_LOCAL_MODEL_COST_MAP": "true",
+    "MEM0_TELEMETRY": "false",
+    "TELEMETRY_DISABLED": "1",
 }
 
 
-def neomodel_suite():
-    """The folder of neomodel's source, whose tests are not in the installed package."""
-    place = os.path.join(PLACE, NEOMODEL.replace("==", "-"))
+def source(suite):
+    """The folder of a package's source, whose tests are not in the installed package."""
+    package = next(package for package in GROUPS[SUITES[suite][0]] if package.startswith(suite + "="))
+    place = os.path.join(PLACE, package.replace("==", "-"))
     if not os.path.exists(place):
         pip = [installer(), "-m", "pip"]
-        words = ["download", "-q", "--no-deps", "--no-build-isolation", "--no-binary", ":all:", "-d", PLACE, NEOMODEL]
+        words = ["download", "-q", "--no-deps", "--no-binary", suite, "-d", PLACE, package]
         subprocess.run([*pip, *words], check=True)
         with tarfile.open(glob.glob(place + ".tar.gz")[0]) as archive:
             archive.extractall(PLACE)
-        # Some of its tests write there.
-        os.mkdir(os.path.join(place, "test", "data"))
+        # Some of neomodel's tests write there.
+        os.makedirs(os.path.join(place, "test", "data"), exist_ok=True)
     return place
 
 
@@ -94,12 +112,11 @@ def exceptions(suite):
         return {line.split()[0] for line in file if line.strip() and not line.startswith("#")}
 
 
-def test(suite, program, strangers):
+def test(suite, program, strangers, is_cluster):
     group, tests = SUITES[suite]
     python = python_for(group)
-    folder, allowed, plugins = TESTS, exceptions(suite), []
+    folder, allowed, plugins = source(suite) if suite in OWN_SUITES else TESTS, exceptions(suite), []
     if suite == "neomodel":
-        folder = neomodel_suite()
         # The tests of its asynchronous half are made of those of the other one.
         tests = ["test/sync_", *sorted(glob.glob(os.path.join(folder, "test", "test_*")))]
         plugins = ["-p", "neomodel_suite"]
@@ -107,6 +124,7 @@ def test(suite, program, strangers):
     environment = {
         **os.environ,
         **strangers.variables(),
+        **(VARIABLES if group in LARGE else {}),
         "MARTLET_LAST": "\n".join(allowed),
         "NEO4J_BOLT_URL": "bolt://neo4j:foobarbaz@localhost:7687",
         "PATH": os.path.dirname(python) + os.pathsep + os.environ["PATH"],
@@ -132,9 +150,12 @@ def test(suite, program, strangers):
         *plugins,
         *tests,
     ]
-    with home, temporary(Instance, program=program) as server:
-        environment["MARTLET_BOLT"] = server.bolt_address
-        outcome = subprocess.run(words, capture_output=True, text=True, timeout=1500, cwd=folder, env=environment)
+    settings = {"martlet.reference_node": "true" if group in (NEW, OLD) else "false"}
+    with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:
+        environment["MARTLET_BOLT"] = (server.slave() if is_cluster else server).bolt_address
+        outcome = subprocess.run(
+            words, capture_output=True, text=True, timeout=7200 if group in LARGE else 1500, cwd=folder, env=environment
+        )
     counts = {word: int(count) for count, word in re.findall(r"(\d+) (passed|failed|error)", outcome.stdout)}
     failed = set(re.findall(r"^(?:FAILED|ERROR) (\S+)", outcome.stdout, re.M))
     broken = sorted(failed - allowed)
@@ -150,13 +171,33 @@ def test(suite, program, strangers):
     return counts.get("passed", 0), len(broken)
 
 
+def isolate(suites):
+    """Downloads what the suites need, and restarts this script in a network namespace that has only loopback."""
+    if "MARTLET_ISOLATED" in os.environ:
+        set_flags, up = 0x8914, 1
+        with socket.socket() as control:
+            fcntl.ioctl(control, set_flags, struct.pack("16sH22x", b"lo", up))
+        return
+    for suite in suites:
+        python_for(SUITES[suite][0])
+        if suite in OWN_SUITES:
+            source(suite)
+    os.execvpe("unshare", ["unshare", "-rn", sys.executable, *sys.argv], os.environ | {"MARTLET_ISOLATED": "1"})
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--program", default=PROGRAM)
     parser.add_argument("suites", nargs="*", choices=[*SUITES, []], default=[])
+    parser.add_argument("--all", action="store_true", help="the large suites too")
+    parser.add_argument("--cluster", action="store_true", help="against a slave of three members")
+    parser.add_argument("--isolated", action="store_true", help="in a network namespace")
     options = parser.parse_args()
+    suites = options.suites or [name for name, (group, _) in SUITES.items() if options.all or group not in LARGE]
+    if options.isolated:
+        isolate(suites)
     strangers = Strangers()
-    outcomes = [test(suite, os.path.abspath(options.program), strangers) for suite in options.suites or SUITES]
+    outcomes = [test(suite, os.path.abspath(options.program), strangers, options.cluster) for suite in suites]
     passed, failed = (sum(counts) for counts in zip(*outcomes))
     print(f"tools: {passed} passed, {failed} failed")
     return min(100, failed)

@@ -5,7 +5,8 @@
 A suite is a folder of ../shared/cases; one that is not there is skipped. IntegrationTests/conformance/SUITE.txt names the cases
 that pass: one of them failing is a failure here, a further one passing is reported (--update writes the list anew).
 Of tck, openCypher's own suite, all have to pass but those that IntegrationTests/conformance/tck-exceptions.txt names; tck-bolt is
-the same suite through Neo4j's driver.
+the same suite through Neo4j's driver. Of cypher5, Neo4j's own scenarios, cypher5-exceptions.txt names those that expect an
+error for a statement that an earlier release accepted.
 Prints one line per suite and exits with the number of cases that should pass and do not, at most 100.
 """
 
@@ -14,30 +15,35 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 
 from harness import PROGRAM, ROOT, Instance, temporary
 from harness.environments import python_for
 
 CASES = os.path.join(os.path.dirname(ROOT), "shared", "cases")
 HERE = os.path.dirname(os.path.abspath(__file__))
-TCK_SCENARIOS = {"tck": 2688, "tck-bolt": 2687}
+TCK_SCENARIOS = {"tck": 2688, "tck-bolt": 2687, "cypher5": 995}
 
 
 def run_tck(suite, program, update):
-    runner = os.path.join(CASES, "tck", "run_tck.py")
+    family = suite.removesuffix("-bolt")
+    runner = os.path.join(CASES, family, "run_tck.py" if family == "tck" else "run.py")
     if not os.path.exists(runner):
         print(f"conformance {suite}: not here, skipped")
         return 0, 0, TCK_SCENARIOS[suite]
-    python = python_for() if suite == "tck-bolt" else sys.executable
-    with temporary(Instance, {"cypher_parser_version": 9}, program=program) as server:
-        target = ["--bolt", "bolt://" + server.bolt_address] if suite == "tck-bolt" else ["--url", server.url]
+    python = python_for() if suite != "tck" else sys.executable
+    imports = tempfile.TemporaryDirectory()
+    settings = {"cypher_parser_version": 9, "server.directories.import": imports.name}
+    with imports, temporary(Instance, settings, program=program) as server:
+        target = ["--bolt", "bolt://" + server.bolt_address] if suite != "tck" else ["--url", server.url]
+        target += ["--import-dir", imports.name] if suite == "cypher5" else []
         outcome = subprocess.run([python, runner, *target], capture_output=True, text=True, timeout=900).stdout
     closing = re.findall(r"(\d+) passed, (\d+) failed", outcome)
     if not closing:
         print(f"conformance {suite}: the runner did not finish:\n{outcome[-2000:]}")
         return 0, 1, 0
     failed = {match.group(1) for match in re.finditer(r"^FAIL (.+?\.feature :: .+?): ", outcome, re.M)}
-    path = os.path.join(HERE, "tck-exceptions.txt")
+    path = os.path.join(HERE, family + "-exceptions.txt")
     if update:
         with open(path, "w") as file:
             file.writelines(name + "\n" for name in sorted(failed))
@@ -55,7 +61,7 @@ def run_tck(suite, program, update):
 
 
 def run(suite, program, update):
-    if suite.startswith("tck"):
+    if suite in TCK_SCENARIOS:
         return run_tck(suite, program, update)
     folder = os.path.join(CASES, suite)
     runner = os.path.join(folder, "run.py")
@@ -96,7 +102,7 @@ def run(suite, program, update):
 parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
 parser.add_argument("--update", action="store_true", help="write the lists of passing cases anew")
 parser.add_argument("--program", default=PROGRAM)
-parser.add_argument("suites", nargs="*", default=["manual-cypher", "manual-rest", "tck", "tck-bolt"])
+parser.add_argument("suites", nargs="*", default=["manual-cypher", "manual-rest", *TCK_SCENARIOS])
 options = parser.parse_args()
 passed, failed, skipped = map(sum, zip(*(run(suite, options.program, options.update) for suite in options.suites)))
 print(f"conformance: {passed} passed, {failed} failed, {skipped} skipped")

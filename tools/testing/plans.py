@@ -53,7 +53,7 @@ def everything() -> list[Stage]:
         suite("faults", "ci"),
     ]
     untimed = [
-        suite("conformance", "manual-cypher", "manual-rest", "tck-bolt"),
+        suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5"),
         suite("applications"),
         swift("simulation", "--filter", SIMULATION),
         suite("from_neo4j"),
@@ -63,7 +63,7 @@ def everything() -> list[Stage]:
         *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["shell", "drivers", "kubernetes", "monitoring"]),
+        *map(suite, ["shell", "drivers", "neo4j_5", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [

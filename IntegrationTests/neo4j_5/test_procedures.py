@@ -1,0 +1,78 @@
+"""What needs a server: batches that commit, loading, privileges and time limits."""
+
+import pytest
+from neo4j import GraphDatabase, Query
+from neo4j.exceptions import Forbidden, Neo4jError
+
+ITERATE = "CALL apoc.periodic.iterate('UNWIND range(0, 4) AS i RETURN i', $action, {batchSize: 2})"
+LOAD = "CALL apoc.load.json($address, $path) YIELD value RETURN value.a"
+
+
+def test_a_failed_batch_leaves_the_others(session):
+    result = session.run(ITERATE, action="CREATE (:Batch {v: 6 / (i - 1)})").single()
+    assert result.values("batches", "committedOperations", "errorMessages") == [3, 3, {"/ by zero": 1}]
+    assert result["updateStatistics"]["nodesCreated"] == 3
+    delete = "MATCH (n:Batch) WITH n LIMIT 2 DELETE n RETURN count(*)"
+    assert session.run(
+        "CALL apoc.periodic.commit($q) YIELD updates RETURN updates, COUNT { (:Batch) }", q=delete
+    ).values() == [[3, 0]]
+
+
+@pytest.mark.parametrize("ending", ["commit", "rollback"])
+def test_batches_are_part_of_an_explicit_transaction(session, ending):
+    transaction = session.begin_transaction()
+    assert transaction.run(ITERATE, action=f"CREATE (:batch_{ending})").single()["total"] == 5
+    getattr(transaction, ending)()
+    assert session.run(f"RETURN COUNT {{ (:batch_{ending}) }}").value() == [5 if ending == "commit" else 0]
+
+
+def test_a_write_behind_batches(session):
+    query = "UNWIND [1, 2] AS i CALL (i) { CREATE (n {v: i}) RETURN n } IN TRANSACTIONS OF 1 ROW SET n:Late"
+    assert session.run(query + " MERGE (m:Later) RETURN count(DISTINCT m), sum(n.v)").values() == [[1, 3]]
+    assert session.run("RETURN COUNT { (:Late) }").value() == [2]
+
+
+def test_inner_statements_have_the_privileges_of_their_caller(server, session):
+    session.run("CREATE USER old SET AUTH 'native' { SET PASSWORD 'long enough' SET PASSWORD CHANGE NOT REQUIRED }")
+    session.run("GRANT ROLE editor TO old")
+    session.run("RENAME USER old TO new")
+    assert session.run("SHOW USERS WITH AUTH YIELD user, provider WHERE user <> 'neo4j'").values() == [
+        ["new", "native"]
+    ]
+    with (
+        GraphDatabase.driver("bolt://" + server.bolt_address, auth=("new", "long enough")) as driver,
+        driver.session() as editor,
+    ):
+        for query in (ITERATE, "CALL apoc.cypher.doIt($action, {})", "CALL apoc.cypher.run('SHOW USERS', {})"):
+            for run in (editor.run, driver.execute_query):
+                with pytest.raises(Forbidden):
+                    list(run(query, action="CREATE (:NoEditorMakesLabels)"))
+
+
+@pytest.mark.parametrize("query", ["CALL apoc.periodic.commit('RETURN 1 LIMIT 1')", ITERATE])
+def test_inner_statements_end_at_the_time_limit(session, query):
+    with pytest.raises(Neo4jError) as error:
+        session.run(Query(query, timeout=0.1), action="CALL apoc.util.sleep(3600000)").consume()
+    assert "TimedOut" in error.value.code
+
+
+@pytest.mark.parametrize(
+    ("text", "path"),
+    [
+        ('{"a": 1}\r\n{"a": "}\\""}', ""),
+        ('\ufeff[\n {"a": 1}, {"a": "}\\""}\n]\n', ""),
+        ('{"b": [{"a": 1}, {"a": "}\\""}]}', "$.b"),
+    ],
+)
+def test_json_is_loaded(session, imports, text, path):
+    (imports / "a.json").write_text(text)
+    assert session.run(LOAD, address="file:///a.json", path=path).value() == [1, '}"']
+
+
+def test_json_that_is_cut_off_or_not_allowed(server, session, imports):
+    (imports / "cut.json").write_text('[{"a": 1},')
+    (imports.parent / "outside.json").write_text("{}")
+    for address in ("file:///cut.json", "file:///../outside.json", server.url):
+        with pytest.raises(Neo4jError) as error:
+            session.run(LOAD, address=address, path="").value()
+        assert error.value.code.endswith("ExternalResourceFailed")
