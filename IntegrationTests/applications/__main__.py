@@ -151,6 +151,7 @@ def test(suite, program, strangers, is_cluster):
         *tests,
     ]
     settings = {"martlet.reference_node": "true" if group in (NEW, OLD) else "false"}
+    settings |= {"ha.protocol_version": 5} if is_cluster else {}
     with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:
         environment["MARTLET_BOLT"] = (server.slave() if is_cluster else server).bolt_address
         outcome = subprocess.run(

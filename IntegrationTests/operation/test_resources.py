@@ -68,7 +68,7 @@ def test_unmerged_changes_stay_bounded_and_an_idle_server_returns_space():
 
 @pytest.mark.parametrize("pinned", [False, True])
 def test_a_cluster_writes_deltas_once_all_read_them_and_repairs_what_the_scrub_finds(tmp_path, pinned):
-    members = Members(PROGRAM, str(tmp_path), {"martlet.scrub.interval": "1s"})
+    members = Members(PROGRAM, str(tmp_path), {"martlet.scrub.interval": "1s", "ha.protocol_version": 5})
     if pinned:
         members[2].configure({"ha.protocol_version": 4})
     with members:

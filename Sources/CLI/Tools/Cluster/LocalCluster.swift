@@ -142,6 +142,10 @@ package struct LocalCluster: Sendable {
         } else if coordinators.split(separator: ",").contains(where: { $0 == own }) {
             lines.append("ha.coordinator=\(own)")
         }
+        // All members run this program, so they may use its newest formats, as a single server does.
+        if !options.settings.contains(where: { $0.0 == "ha.protocol_version" }) {
+            lines.append("ha.protocol_version=5")
+        }
         for (key, value) in options.settings { lines.append("\(key)=\(value)") }
         return lines.joined(separator: "\n") + "\n"
     }

@@ -358,9 +358,9 @@ public enum Settings {
         "The manual's setting: none is the same as ha.slave_only=true",
         parse: { UpdateMode(rawValue: $0.lowercased()) })
     public static let protocolVersion = Setting<Int>(
-        "ha.protocol_version", default: "\(ReplicationMessage.protocolVersion)",
+        "ha.protocol_version", default: "4",
         allowed: "\(ReplicationMessage.oldestProtocolVersion) to \(ReplicationMessage.protocolVersion)",
-        "The newest version of the protocol that this member speaks; a lower one holds the cluster back from what cannot be undone",
+        "The newest version of the protocol that this member speaks; a lower one holds the cluster back from what cannot be undone. Set 5 for delta checkpoints, TEXT and POINT indexes and type constraints",
         parse: Parse.integer(Int(ReplicationMessage.oldestProtocolVersion)...Int(ReplicationMessage.protocolVersion)))
     public static let slaveOnly = Setting<Bool>(
         "ha.slave_only", default: "false", allowed: "true or false",
