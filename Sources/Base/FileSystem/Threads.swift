@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Synchronization
 
 /// A mutex with a condition variable, around some state. For the few threads that own a file or a queue of events and
 /// sleep until there is work. Where no thread has to sleep, use `Synchronization.Mutex`.
@@ -116,6 +117,7 @@ public struct VisibleMutex<Value: ~Copyable>: ~Copyable, @unchecked Sendable {
 /// not.
 public final class DedicatedThread: Sendable {
     private let handle: pthread_t
+    private let isJoined = Atomic(false)
 
     /// Starts `body` on a new thread.
     ///
@@ -165,7 +167,13 @@ public final class DedicatedThread: Sendable {
     }
 
     /// Waits for the thread to end.
-    public func join() { pthread_join(handle, nil) }
+    public func join() {
+        isJoined.store(true, ordering: .relaxed)
+        pthread_join(handle, nil)
+    }
+
+    // A thread that is neither joined nor detached keeps its stack after it has ended.
+    deinit { if !isJoined.load(ordering: .relaxed) { pthread_detach(handle) } }
 }
 
 /// A number that differs between all running threads of this process. It may be reused after its thread has ended.
