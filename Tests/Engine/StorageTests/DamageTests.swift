@@ -82,7 +82,9 @@ import Testing
             let offset = Int.random(in: 0..<sizes[file], using: &generator)
             let mask = UInt8(1) << UInt8.random(in: 0..<8, using: &generator)
             let place: Comment = "\(files[file]) at offset \(offset), bit mask \(mask), seed \(seed)"
-            let intact = try disk.readAll("store/\(files[file])")[offset]
+            // Opening removes files that the manifest does not name.
+            func byte() -> UInt8? { try? disk.readAll("store/\(files[file])").dropFirst(offset).first }
+            let intact = byte()
             disk.corrupt("store/\(files[file])", at: offset, xor: mask)
             if let error = Self.findDamage(disk, model, place) {
                 found += 1
@@ -90,7 +92,7 @@ import Testing
                 #expect(error.message.contains(files[file]), "\(place): \(error)")
             }
             // Recovery may have restored it.
-            if try disk.readAll("store/\(files[file])").dropFirst(offset).first != intact {
+            if byte() != intact {
                 disk.corrupt("store/\(files[file])", at: offset, xor: mask)
             }
         }

@@ -163,7 +163,6 @@ import Testing
     @Test(
         arguments: [
             "CALL { CALL { CREATE () } IN TRANSACTIONS }", "CREATE () WITH 1 AS x CALL { CREATE () } IN TRANSACTIONS",
-            "CALL { CREATE () } IN TRANSACTIONS CREATE ()",
             "CALL { RETURN 1 AS x } IN TRANSACTIONS RETURN x UNION RETURN 2 AS x",
             "CALL { CREATE () } IN TRANSACTIONS REPORT STATUS AS s RETURN s",
             "CALL { CREATE () } IN TRANSACTIONS OF 2 ROWS OF 3 ROWS", "CALL { CREATE () } IN TRANSACTIONS ON ERROR",

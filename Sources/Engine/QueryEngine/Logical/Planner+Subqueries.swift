@@ -59,6 +59,8 @@ extension Planner {
             clauses.allSatisfy({ !$0.writes || $0.commitsBatches })
         {
             context.commitsParts = true
+            // In an open transaction, earlier clauses would see what the batches write.
+            if !steps.isEmpty { steps.append(.eager) }
             try self.call(call)
         } else if context.commitsParts {
             let (updates, inner) = (
