@@ -38,7 +38,7 @@ extension EndToEnd {
         /// A query that is ended, by name, by its time limit or because its client left, is soon gone.
         @Test func endedQueriesAreSoonGone() throws {
             let directory = try TestCluster.temporaryDirectory("ended")
-            let server = try Server(directory: directory)
+            let server = try Server(directory: directory, settings: ["martlet.spill.limit=0"])
             let client = BlockingHTTPClient(port: server.port)
             let endless = "UNWIND range(1, 1000000000000) AS x WITH x WHERE x < 0 RETURN x"
             // By name.
