@@ -15,6 +15,11 @@ public struct FuzzyTerm: Sendable {
         scalars = Array(text.unicodeScalars)
     }
 
+    /// The limit as Lucene 9 reads it.
+    package var editCountMaximum: Int {
+        Int(min(2, limit >= 1 || limit == 0 ? limit : (1 - limit) * Double(scalars.count)))
+    }
+
     public func lowercased() -> FuzzyTerm { FuzzyTerm(text.lowercased(), limit) ?? self }
 
     /// How similar a term is to this one, up to 1; nil when it is not similar enough to match.

@@ -67,4 +67,17 @@ public indirect enum IndexQuery: Sendable {
         var parser = QueryParser(text, key: key, defaultOperator: defaultOperator)
         return try parser.parse()
     }
+
+    // This enum is public and cannot gain cases. So two impossible slops mark what only full-text indexes tell apart.
+    /// Any of the tokens may match.
+    package static let unquotedSlop = -1
+    /// The text stood between slashes.
+    package static let regularExpressionSlop = -2
+
+    /// Parses the syntax of Lucene 9. Terms that name no key get an empty one.
+    package static func parseFullText(_ text: String) throws(GraphError) -> IndexQuery {
+        var parser = QueryParser(text, key: "", defaultOperator: .or)
+        parser.isLucene9 = true
+        return try parser.parse()
+    }
 }

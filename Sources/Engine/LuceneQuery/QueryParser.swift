@@ -11,6 +11,7 @@ struct QueryParser {
     private let defaultOperator: IndexQuery.Operator
     private var position = 0
     private var depth = 0
+    var isLucene9 = false
     private static let depthMaximum = 100
 
     init(_ text: String, key: String?, defaultOperator: IndexQuery.Operator) {
@@ -89,7 +90,9 @@ struct QueryParser {
             skipBlanks()
             let isExcluded: Bool
             let isRequired: Bool
-            if accept("+") {
+            if isAtBareOperator {
+                (isRequired, isExcluded) = (false, false)
+            } else if accept("+") {
                 (isRequired, isExcluded) = (true, false)
             } else if accept("-") || accept("!") || accept(word: "NOT") {
                 (isRequired, isExcluded) = (false, true)
@@ -103,6 +106,12 @@ struct QueryParser {
         if clauses.isEmpty { throw fail("a term is missing, as in key:value") }
         if clauses.count == 1, clauses[0].role != .excluded { return clauses[0].query }
         return .combined(clauses)
+    }
+
+    /// Whether a sign stands alone, as in `a - b`. It is a term then.
+    private var isAtBareOperator: Bool {
+        isLucene9 && position + 1 < scalars.count && "+-!".unicodeScalars.contains(scalars[position])
+            && Self.isBlank(scalars[position + 1])
     }
 
     /// Appends a clause. Its conjunction also decides the role of the clause before it.
@@ -129,7 +138,7 @@ struct QueryParser {
     private mutating func clause(_ key: String?) throws(GraphError) -> IndexQuery {
         let start = position
         if next == "(" { return try group(key) }
-        if next == "\"" || next == "[" || next == "{" { return try condition(key, start) }
+        if next == "\"" || next == "[" || next == "{" || isLucene9 && next == "/" { return try condition(key, start) }
         if next == "*", position + 2 < scalars.count, scalars[position + 1] == ":", scalars[position + 2] == "*" {
             position += 3
             return try boosted(.everything)
@@ -178,19 +187,27 @@ struct QueryParser {
             if accept("~") { slop = Int(min(try number() ?? 0, 1_000_000)) }
             return try boosted(.matching(key: key, .text(phrase, slop: slop)))
         }
+        if isLucene9, opening == "/",
+            let end = (position + 1..<scalars.count).first(where: { scalars[$0] == "/" && scalars[$0 - 1] != "\\" })
+        {
+            let pattern = String(String.UnicodeScalarView(scalars[position + 1..<end]))
+            position = end + 1
+            return try boosted(
+                .matching(key: try require(key, start), .text(pattern, slop: IndexQuery.regularExpressionSlop)))
+        }
         return try condition(key, try word(), start)
     }
 
     private mutating func condition(_ key: String?, _ word: Word, _ start: Int) throws(GraphError) -> IndexQuery {
         let key = try require(key, start)
         var boost: Double?
-        var condition = IndexQuery.Condition.text(word.text, slop: 0)
+        var condition = IndexQuery.Condition.text(word.text, slop: isLucene9 ? IndexQuery.unquotedSlop : 0)
         if word.hasWildcards { condition = .wildcard(WildcardPattern(word.units)) }
         // Boost and similarity may come in either order.
         for _ in 0..<2 {
             if accept("~") {
                 let place = position
-                let number = try number() ?? FuzzyTerm.defaultSimilarity
+                let number = try number() ?? (isLucene9 ? 2 : FuzzyTerm.defaultSimilarity)
                 guard !word.hasWildcards else { throw fail("a term with wildcards cannot be fuzzy", at: place - 1) }
                 guard let fuzzy = FuzzyTerm(word.text, number) else {
                     throw fail("after ~ stands a similarity from 0 to 1, or a whole number of edits", at: place)
@@ -321,6 +338,7 @@ struct QueryParser {
     private mutating func word() throws(GraphError) -> Word {
         let start = position
         var word = Word()
+        if isAtBareOperator, accept("!") { return word }
         while let scalar = next {
             if Self.isBlank(scalar) || "!():^[]\"{}~".unicodeScalars.contains(scalar) { break }
             position += 1

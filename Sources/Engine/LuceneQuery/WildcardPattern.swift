@@ -47,11 +47,14 @@ public struct WildcardPattern: Sendable {
     }
 
     /// The same pattern in lower case, for indexes that store terms in lower case.
-    public func lowercased() -> WildcardPattern {
+    public func lowercased() -> WildcardPattern { mapScalars { $0.lowercased() } }
+
+    /// Transforms the text between the wildcards.
+    package func mapScalars(_ transform: (String) -> String) -> WildcardPattern {
         var result: [UInt16] = []
         var run: [UInt8] = []
         func flush() {
-            result += String(decoding: run, as: UTF8.self).lowercased().utf8.map(UInt16.init)
+            result += transform(String(decoding: run, as: UTF8.self)).utf8.map(UInt16.init)
             run = []
         }
         for unit in pattern {
@@ -63,7 +66,7 @@ public struct WildcardPattern: Sendable {
             }
         }
         flush()
-        return WildcardPattern(pattern: result, prefix: prefix.lowercased())
+        return WildcardPattern(pattern: result, prefix: transform(prefix))
     }
 
     public func matches(_ text: String) -> Bool {

@@ -1,0 +1,54 @@
+package import GraphModel
+
+/// Makes a segment from the property values of entities, which must come in the order of their ids.
+package final class SegmentBuilder {
+    private let content: any PartBuilder
+    private let tombstones = Buffer<UInt64>()
+
+    /// Throws `.argumentError` for an analyzer that does not exist.
+    package init(_ variant: SchemaVariant, fieldCount: Int) throws(GraphError) {
+        switch variant {
+        case .vector(let options): content = VectorBuilder(options)
+        case .fullText(let options):
+            content = TextBuilder(try TextAnalyzer(named: options.analyzer), fieldCount: fieldCount)
+        default: preconditionFailure("\(variant) is no search index")
+        }
+    }
+
+    /// The memory that the build needs, roughly.
+    package var byteCount: Int { content.byteCount }
+
+    /// Takes a value for each field. Returns false when none can be indexed.
+    package func add(_ id: UInt64, _ values: [Value]) -> Bool { content.add(id, values) }
+
+    package func addTombstone(_ id: UInt64) { tombstones.append(id) }
+
+    /// Takes linear time. Its vectors are scanned.
+    package func finish() -> SearchSegment { SearchSegment(tombstones: tombstones, parts: content.finish()) }
+
+    /// Also builds HNSW graphs, if there are enough vectors.
+    ///
+    /// - Parameters:
+    ///   - merge: has graphs to begin with.
+    ///   - progress: gets the share that is done, and throws to cancel.
+    package func finishWithGraphs(reusing merge: MergePlan? = nil, progress: (Double) throws(GraphError) -> Void)
+        throws(GraphError) -> SearchSegment
+    {
+        var parts = content.finish()
+        for index in parts.indices {
+            guard let flat = parts[index] as? VectorPart, flat.needsGraph, let vectors = content as? VectorBuilder
+            else { continue }
+            parts[index] = try HNSWBuilder(flat, vectors.options).build(reusing: merge?.parts ?? [], progress)
+        }
+        return SearchSegment(tombstones: tombstones, parts: parts)
+    }
+}
+
+protocol PartBuilder: AnyObject {
+    var byteCount: Int { get }
+    func add(_ id: UInt64, _ values: [Value]) -> Bool
+    func finish() -> [SegmentPart]
+}
+
+/// Throws to end long work.
+package typealias CancellationCheck = () throws(GraphError) -> Void
