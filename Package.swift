@@ -89,7 +89,9 @@ var targets: [Target] = [
     .target(name: "CMartlet", path: "Sources/Base/CMartlet"),
     .target(name: "CBuildInfo", path: "Sources/Base/CBuildInfo", cSettings: buildInfo),
     .target(name: "CWords", path: "Sources/Base/CWords", cSettings: alignedJumpsInC),
+    .target(name: "CDistance", path: "Sources/Base/CDistance"),
     systemLibrary("COpenSSL", apt: "libssl-dev"),
+    systemLibrary("CStemmer", apt: "libstemmer-dev"),
     systemLibrary("CUTF8Proc", apt: "libutf8proc-dev"),
     systemLibrary("CZlib", apt: "zlib1g-dev"),
     systemLibrary("CZstd", apt: "libzstd-dev"),
@@ -105,8 +107,12 @@ var targets: [Target] = [
     module("Engine/Security", ["GraphModel"], exclude: ["DESIGN.md"]),
     module("Engine/LuceneQuery", ["GraphModel"]),
     module(
+        "Engine/SearchIndex",
+        ["GraphModel", "FileSystem", "MartletText", "LuceneQuery", "CDistance", "CMartlet", "CStemmer"],
+        exclude: ["DESIGN.md"]),
+    module(
         "Engine/Storage",
-        ["GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "CMartlet", "CWords"],
+        ["GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "CMartlet", "CWords", "SearchIndex"],
         exclude: ["DESIGN.md"]),
     module("Engine/Cypher", ["GraphModel"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
@@ -121,7 +127,7 @@ var targets: [Target] = [
         "Engine/QueryEngine",
         [
             "GraphModel", "FileSystem", "MartletText", "MartletTime", "Security", "LuceneQuery", "Storage", "Cypher",
-            "Traversal", "ProcedureAPI", "APOC", "CMartlet", "CWords",
+            "Traversal", "ProcedureAPI", "APOC", "CMartlet", "CWords", "SearchIndex",
         ], exclude: ["DESIGN.md"]),
     module("Engine/Gremlin", ["GraphModel", "JSON", "MartletText", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
 
@@ -219,7 +225,10 @@ targets += [
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
     tests(
         "Engine/QueryEngineTests",
-        ["GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport"], optimized: true),
+        [
+            "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport", "CDistance",
+            "SearchIndex",
+        ], optimized: true),
     tests("Engine/SecurityTests", ["GraphModel", "Security"]),
     tests(
         "Engine/StorageTests",

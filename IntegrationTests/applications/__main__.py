@@ -7,7 +7,7 @@
 | tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: IntegrationTests/applications/neo4j_tools |
 | llama-index | llama-index-graph-stores-neo4j: the same folder |
 | datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
-| neomodel, graphio, cartography | their own suites |
+| neomodel, graphio, cartography, langchain-neo4j, neo4j-graphrag, graphiti-core, mcp-neo4j-memory | their own suites |
 | neontology, nodestream, retrieval (mem0, LightRAG), cognee | their interfaces, with fake models: IntegrationTests/applications/frameworks |
 
 Without a name the quick ones run. SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
@@ -48,15 +48,20 @@ SUITES = {
     "retrieval": ("retrieval", ["frameworks/test_mem0.py", "frameworks/test_lightrag.py"]),
     "cognee": ("cognee", ["frameworks/test_cognee.py"]),
     "graphio": ("graphio", ["test"]),
-    "cartography": ("cartography", ["tests/integration", "--ignore-glob=*/azure/test_deferred_cleanup.py"]),
+    "langchain-neo4j": ("graphrag", ["tests/integration_tests", "-k", "not invalid_credentials"]),
+    "neo4j-graphrag": ("graphrag", ["tests/e2e", *(f"--ignore-glob=*{db}*" for db in ("weaviate", "qdrant", "pinecone"))]),
+    "graphiti-core": ("memory", [f"tests/test_{name}.py" for name in ("node_int", "edge_int", "graphiti_mock")]),
+    "mcp-neo4j-memory": ("memory", ["--noconftest", "tests/integration/test_neo4j_memory_IT.py"]),
+    "cartography": ("cartography", ["tests/integration", "--override-ini=addopts=", "--ignore-glob=*/azure/test_deferred_cleanup.py"]),
 }
-OWN_SUITES = {"neomodel", "graphio", "cartography"}
+OWN_SUITES = {"neomodel", "graphio", "cartography", "langchain-neo4j", "neo4j-graphrag", "graphiti-core", "mcp-neo4j-memory"}
 VARIABLES = {
     "NEO4J_URL": "bolt://localhost:7687",
     "GRAPHIO_TEST_TARGETS": '[{"name": "martlet", "uri": "bolt://localhost:7687", "user": "neo4j", "password": "x"}]',
     "AWS_EC2_METADATA_DISABLED": "true",
     "LITELLM_LOCAL_MODEL_COST_MAP": "true",
-    "MEM0_TELEMETRY": "false",
+    "DISABLE_FALKORDB": "1", "GRAPHITI_TELEMETRY_ENABLED": "false",
+"MEM0_TELEMETRY": "false",
     "TELEMETRY_DISABLED": "1",
 }
 
@@ -64,7 +69,7 @@ VARIABLES = {
 def source(suite):
     """The folder of a package's source, whose tests are not in the installed package."""
     package = next(package for package in GROUPS[SUITES[suite][0]] if package.startswith(suite + "="))
-    place = os.path.join(PLACE, package.replace("==", "-"))
+    place = os.path.join(PLACE, package.replace("-", "_").replace("==", "-"))
     if not os.path.exists(place):
         pip = [installer(), "-m", "pip"]
         words = ["download", "-q", "--no-deps", "--no-binary", suite, "-d", PLACE, package]
@@ -150,8 +155,7 @@ def test(suite, program, strangers, is_cluster):
         *plugins,
         *tests,
     ]
-    settings = {"martlet.reference_node": "true" if group in (NEW, OLD) else "false"}
-    settings |= {"ha.protocol_version": 5} if is_cluster else {}
+    settings = {"ha.protocol_version": 5} if is_cluster else {}
     with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:
         environment["MARTLET_BOLT"] = (server.slave() if is_cluster else server).bolt_address
         outcome = subprocess.run(

@@ -3,7 +3,7 @@ package struct CypherType: Sendable, Equatable {
     /// In the order of a normalised union. Property type constraints store these numbers.
     package enum Kind: UInt32, CaseIterable, Sendable {
         case boolean, string, integer, float, date, localTime, zonedTime, localDateTime, zonedDateTime, duration, point
-        case node, relationship, map, list, bytes, path, null
+        case node, relationship, map, list, bytes, path, vector, null
 
         package static let storable = allCases.prefix { $0 != .node }
 
@@ -29,7 +29,7 @@ package struct CypherType: Sendable, Equatable {
                 case .string: .string
                 case .bytes: .bytes
                 case .point: .point
-                case .list: .list
+                case .list(let list): list.coordinateType == nil ? .list : .vector
                 case .map: .map
                 case .node: .node
                 case .relationship: .relationship
@@ -54,7 +54,7 @@ package struct CypherType: Sendable, Equatable {
 
     package static let nothing = CypherType([])
     package static let any = CypherType(Kind.allCases)
-    package static let propertyValue = Kind.storable.reduce(CypherType([.bytes])) {
+    package static let propertyValue = Kind.storable.reduce(CypherType([.bytes, .vector])) {
         $0.union(CypherType([$1])).union(.list(of: CypherType([$1])))
     }
 
@@ -77,7 +77,7 @@ package struct CypherType: Sendable, Equatable {
     package static func matches(_ value: Value, _ literal: Value) -> Bool {
         guard case .list(let parts) = literal, case .integer(let kinds)? = parts.elements.first else { return false }
         if kinds & Int64(Kind(of: value).bit) != 0 { return true }
-        guard case .list(let list) = value else { return false }
+        guard case .list(let list) = value, list.coordinateType == nil else { return false }
         return parts.elements.dropFirst().contains { type in list.elements.allSatisfy { matches($0, type) } }
     }
 }

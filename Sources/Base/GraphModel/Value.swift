@@ -101,17 +101,24 @@ public final class BytesValue: Sendable {
 public final class ListValue: Sendable {
     public let elements: [Value]
     /// How many lists and maps are nested in each other here, this list included: at least 1.
-    public let depth: Int
+    public var depth: Int { Int(shortDepth) }
     /// Roughly the memory that the list takes, in bytes, with everything that it refers to; `Int.max` when that does
     /// not fit. An element that occurs twice counts twice, because code that goes through the whole list meets it
     /// twice.
     public let byteCount: Int
 
-    public init(_ elements: [Value]) {
+    private let shortDepth: Int32
+    /// Set for Cypher's VECTOR, which to all other code is a list of numbers.
+    package let coordinateType: CoordinateType?
+
+    public convenience init(_ elements: [Value]) { self.init(elements, coordinateType: nil) }
+
+    package init(_ elements: [Value], coordinateType: CoordinateType?) {
+        self.coordinateType = coordinateType
         self.elements = elements
         var size = ContainerSize()
         for element in elements { size.add(element) }
-        (depth, byteCount) = (size.depth, size.byteCount)
+        (shortDepth, byteCount) = (Int32(clamping: size.depth), size.byteCount)
     }
 
     /// Whether a property may hold this list: it is empty, or all elements are of one storable kind. Dates and times

@@ -51,7 +51,7 @@ extension Neo4jStore {
         }
         let kind: SchemaEntry.Kind?
         if text("schemaRuleType") == "INDEX" {
-            kind = text("indexRuleType") == "UNIQUE" ? nil : SchemaEntry.kind(ofIndex: text("indexType") ?? "BTREE")
+            kind = text("indexRuleType") == "UNIQUE" ? nil : .index
         } else {
             let type = text("constraintRuleType") ?? "unknown"
             kind =
@@ -60,9 +60,14 @@ extension Neo4jStore {
         }
         guard let kind else { return nil }
         do throws(MalformedBytes) {
-            return try entry(
+            let entry = try entry(
                 kind, name: text("name"), isOfNodes: text("schemaEntityType") != "RELATIONSHIP",
                 tokens: numbers("schemaEntityIds"), keys: numbers("schemaPropertyIds"))
+            let prefix = "__org.neo4j.SchemaRule.IndexConfig."
+            let config = fields.filter { $0.key.hasPrefix(prefix) }.map {
+                (key: String($0.dropFirst(prefix.count)), value: $1)
+            }
+            return kind == .index ? entry.asIndex(ofType: text("indexType") ?? "BTREE", config: config) : entry
         } catch {
             throw file.damage(id, error.detail)
         }

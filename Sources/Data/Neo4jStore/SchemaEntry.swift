@@ -1,13 +1,13 @@
+package import GraphModel
 /// An index or a constraint of a Neo4j database, from its files or from SHOW.
 package struct SchemaEntry: Sendable {
     package enum Kind: Sendable, Equatable {
-        /// Finds entities by equal values and by ranges.
         case index
         case uniqueness
         case existence
         /// Both uniqueness and existence.
         case key
-        /// What Martlet does not have, in Neo4j's words: `FULLTEXT index`.
+        /// What Martlet does not have, in Neo4j's words: `PROPERTY_TYPE constraint`.
         case other(String)
     }
 
@@ -18,21 +18,31 @@ package struct SchemaEntry: Sendable {
     /// Labels or types; several only in full-text indexes.
     package var tokens: [String]
     package var keys: [String]
+    package private(set) var variant = SchemaVariant.plain
 
     package init(_ kind: Kind, name: String?, isOfNodes: Bool, tokens: [String], keys: [String]) {
         (self.kind, self.name, self.isOfNodes, self.tokens, self.keys) = (kind, name, isOfNodes, tokens, keys)
     }
 
-    /// The kind of an index by its type in Neo4j 4 and later; nil for the look-up of labels, which needs no index here.
-    package static func kind(ofIndex type: String) -> Kind? {
-        type == "LOOKUP" ? nil : ["BTREE", "RANGE"].contains(type) ? .index : .other("\(type) index")
+    /// The same as an index of a type of Neo4j 4 and later; nil for the look-up of labels, which needs no index here.
+    ///
+    /// - Parameter config: what only tunes Neo4j's implementation is dropped.
+    package func asIndex(ofType type: String, config: [(key: String, value: Value)] = []) -> SchemaEntry? {
+        var entry = self
+        let known = config.filter { (try? SchemaVariant(indexType: type, config: [$0])) != nil }
+        if let variant = try? SchemaVariant(indexType: type, config: known) {
+            entry.variant = variant
+        } else {
+            entry.kind = .other("\(type) index")
+        }
+        return type == "LOOKUP" ? nil : entry
     }
 
     /// For people: `uniqueness constraint name on :Person(id)`.
     package var description: String {
         let what =
             switch kind {
-            case .index: "index"
+            case .index: variant == .plain ? "index" : "\(variant.indexType) index"
             case .uniqueness: "uniqueness constraint"
             case .existence: "existence constraint"
             case .key: "key constraint"

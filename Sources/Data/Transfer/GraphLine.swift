@@ -23,8 +23,10 @@ package enum GraphLine {
         package let label: String
         package let properties: [String]
         package let name: String
-        /// TEXT or POINT, or the type that a constraint requires.
+        /// The type of an index, or the type that a constraint requires.
         package let variant: String?
+        package let otherLabels: [String]
+        package let config: MapValue
     }
 
     case beginning(nodeCount: Int, relationshipCount: Int)
@@ -45,12 +47,15 @@ package enum GraphLine {
                         start: try Self.end(map, "start"),
                         end: try Self.end(map, "end"), properties: try Self.properties(map)))
             case "schema":
+                let config = if case .map(let config)? = map["config"] { config } else { MapValue([]) }
                 self = .schema(
                     Rule(
                         kind: try Self.text(map, "kind"), entity: try Self.text(map, "entity"),
                         label: try Self.text(map, "label"),
                         properties: try Self.texts(map, "properties"), name: try Self.text(map, "name"),
-                        variant: Self.text(map["variant"])))
+                        variant: Self.text(map["variant"]),
+                        otherLabels: map["otherLabels"] == nil ? [] : try Self.texts(map, "otherLabels"), config: config
+                    ))
             case "graph":
                 guard case .integer(1)? = map["version"] else {
                     throw BadField(text: "only version 1 of this format is known here")

@@ -89,6 +89,18 @@ package struct GraphLines {
         json.field("entity", "\(rule.entity)")
         json.field("label", transaction.name(rule.entity == .node ? .label : .relationshipType, rule.token))
         json.field("properties", rule.keys.map { transaction.name(.propertyKey, $0) })
+        if rule.variant.isSearch {
+            json.field(
+                "otherLabels",
+                rule.tokens.dropFirst().map { transaction.name(rule.entity == .node ? .label : .relationshipType, $0) })
+            json.key("config")
+            json.beginObject()
+            for (key, value) in rule.variant.config {
+                json.key(key)
+                _ = write(value)
+            }
+            json.endObject()
+        }
         json.field("name", rule.name)
         json.endObject()
         try endLine()

@@ -18,17 +18,19 @@ package enum CypherWriter {
 
     /// `CREATE CONSTRAINT`, or `CREATE INDEX` without a requirement.
     ///
-    /// - Parameter token: the label or relationship type.
+    /// - Parameter tokens: labels or relationship types.
     package func schemaStatement(
-        _ ruleName: String, token: String, isForNodes: Bool, keys: [String], requires requirement: Requirement?,
-        indexType: String = "RANGE"
+        _ ruleName: String, tokens: [String], isForNodes: Bool, keys: [String], requires requirement: Requirement?,
+        indexType: String = "RANGE", config: [(key: String, value: Value)] = []
     ) -> String {
         let variable = self == .script ? "x" : !isForNodes ? "rel" : requirement == nil ? "n" : "node"
-        let pattern = isForNodes ? "(\(variable):\(name(token)))" : "()-[\(variable):\(name(token))]-()"
+        let token = tokens.map(name).joined(separator: "|")
+        let pattern = isForNodes ? "(\(variable):\(token))" : "()-[\(variable):\(token)]-()"
         let target = "\(name(ruleName))\(self == .script ? " IF NOT EXISTS" : "") FOR \(pattern)"
         let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
         guard let requirement else {
-            return "CREATE \(self == .apoc || indexType != "RANGE" ? indexType + " " : "")INDEX \(target) ON (\(list))"
+            return "CREATE \(self == .apoc || indexType != "RANGE" ? indexType + " " : "")INDEX \(target) "
+                + indexSubject(variable, keys, indexType, config)
         }
         let predicate =
             switch requirement {
@@ -39,6 +41,15 @@ package enum CypherWriter {
             }
         let subject = self == .apoc || keys.count > 1 ? "(\(list))" : list
         return "CREATE CONSTRAINT \(target) REQUIRE \(subject) IS \(predicate)"
+    }
+
+    /// CREATE INDEX from its ON to the end.
+    package func indexSubject(
+        _ variable: String, _ keys: [String], _ indexType: String, _ config: [(key: String, value: Value)]
+    ) -> String {
+        let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
+        return (indexType == "FULLTEXT" ? "ON EACH [\(list)]" : "ON (\(list))")
+            + (config.isEmpty ? "" : " OPTIONS {indexConfig: \(map(config))}")
     }
 
     package func map(_ properties: [(String, Value)]) -> String { "{\(entries(properties))}" }
@@ -67,6 +78,9 @@ package enum CypherWriter {
             fields.insert("srid: \(point.system.rawValue)", at: self == .apoc ? fields.count : 0)
             return "point({\(fields.joined(separator: ", "))})"
         case .bytes(let bytes): return "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ", "))]"
+        case .list(let list) where list.coordinateType != nil:
+            return
+                "vector(\(literal(.list(list.elements))), \(list.elements.count), \(list.coordinateType?.name ?? ""))"
         case .list(let list): return "[\(list.elements.map(literal).joined(separator: ", "))]"
         case .null, .map, .node, .relationship, .path: return "null"
         }

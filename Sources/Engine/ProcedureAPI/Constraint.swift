@@ -79,23 +79,29 @@ extension SchemaRule {
 /// What people read about an index or constraint.
 package struct RuleText {
     private let rule: SchemaRule
-    package let token: String
+    package let tokens: [String]
+    package var token: String { tokens[0] }
     package let keys: [String]
     /// Whether its index can be used.
     package let isReadable: Bool
 
     package var provider: String {
-        rule.variant == .text ? "text-2.0" : rule.variant == .point ? "point-1.0" : "range-1.0"
+        let type = rule.variant.indexType.lowercased()
+        return type + (type == "text" || type == "vector" ? "-2.0" : "-1.0")
     }
-    package var options: Value { .map(["indexProvider": .string(provider), "indexConfig": .noOptions]) }
+    package var options: Value {
+        .map(["indexProvider": .string(provider), "indexConfig": .map(MapValue(rule.variant.config))])
+    }
 
     package init(_ rule: SchemaRule, _ transaction: Transaction) {
         self.rule = rule
         let isNode = rule.entity == .node
-        token = transaction.name(isNode ? .label : .relationshipType, rule.token)
+        tokens = rule.tokens.map { transaction.name(isNode ? .label : .relationshipType, $0) }
         keys = rule.keys.map { transaction.name(.propertyKey, $0) }
         isReadable =
-            transaction.indexVariants(rule.entity, rule.token, rule.keys).contains(rule.variant)
+            rule.variant.isSearch
+            ? transaction.isPopulated(rule)
+            : transaction.indexVariants(rule.entity, rule.token, rule.keys).contains(rule.variant)
     }
 
     package var entityType: String { rule.entity == .node ? "NODE" : "RELATIONSHIP" }
@@ -109,11 +115,13 @@ package struct RuleText {
     }
 
     private var variable: String { rule.entity == .node ? "n" : "r" }
-    private var pattern: String { rule.entity == .node ? "(n:\(token.cypherName))" : "()-[r:\(token.cypherName)]-()" }
+    private var alternatives: String { tokens.map(\.cypherName).joined(separator: "|") }
+    private var pattern: String { rule.entity == .node ? "(n:\(alternatives))" : "()-[r:\(alternatives)]-()" }
     private var properties: String { "(\(keys.map { "\(variable).\($0.cypherName)" }.joined(separator: ", ")))" }
 
     package var indexCreation: String {
-        "CREATE \(rule.variant.indexType) INDEX \(rule.name.cypherName) FOR \(pattern) ON \(properties)"
+        "CREATE \(rule.variant.indexType) INDEX \(rule.name.cypherName) FOR \(pattern) "
+            + CypherWriter.script.indexSubject(variable, keys, rule.variant.indexType, rule.variant.config)
     }
 
     package func constraintCreation(_ kind: Constraint.Kind) -> String {

@@ -25,6 +25,7 @@ package struct ProcedureDefinition<Context>: Sendable {
         /// Gives all rows at once.
         case rows(@Sendable (Context, Arguments) throws(GraphError) -> [[Value]])
         /// Hands over row after row, for results that may be large. The closure returns false when no more are wanted.
+        /// An empty row flushes the earlier ones, to learn that before costly work.
         case stream(
             @Sendable (Context, Arguments, ([Value]) throws(GraphError) -> Bool) throws(GraphError) -> Void)
     }

@@ -3,12 +3,14 @@ internal import GraphModel
 internal import Storage
 internal import Synchronization
 
-/// Maintains a store in the background: makes checkpoints, scrubs files, and ends waits for locks that took too long.
+/// Maintains a store in the background: makes checkpoints, merges search indexes, scrubs files, and ends waits for locks that took too long.
 final class Checkpointer: Sendable {
     private let thread = PeriodicThread(name: "martlet-chkpt")
     /// Another thread, because a checkpoint may take longer than a time limit.
     private let lockThread = PeriodicThread(name: "martlet-locks")
     private let scrubThread = PeriodicThread(name: "martlet-scrub")
+    private let mergeThread = PeriodicThread(name: "martlet-search")
+    private let isStopping = Atomic(false)
     private let schedule = Mutex(CheckpointSchedule())
     private let scrub = Mutex<(pass: Scrubber?, endedAt: UInt64)>((nil, monotonicNanoseconds()))
     private static let interval: UInt64 = 100_000_000
@@ -23,6 +25,7 @@ final class Checkpointer: Sendable {
             return Self.interval
         }
         thread.start { [self] in currentStore().map(checkpointIfDue) ?? Self.interval }
+        mergeThread.start { [self] in currentStore().map(mergeSearchIndexes) ?? Self.interval }
         scrubThread.start { [self] in currentStore().flatMap(scrubNext) ?? 10 * Self.interval }
     }
 
@@ -42,6 +45,17 @@ final class Checkpointer: Sendable {
         return store.isSaturated ? 1_000_000 : Self.interval
     }
 
+    private func mergeSearchIndexes(_ store: Store) -> UInt64 {
+        guard store.failure == nil, store.foundDamage == nil, !store.options.isReadOnly else {
+            return Self.intervalAfterFailure
+        }
+        lowerThreadPriority()
+        do throws(GraphError) { try store.mergeSearchIndexes { isStopping.load(ordering: .relaxed) } } catch {
+            return Self.intervalAfterFailure
+        }
+        return 5 * Self.interval
+    }
+
     /// Returns the pause; nil between passes. A member replaces a store in which damage was found.
     private func scrubNext(_ store: Store) -> UInt64? {
         scrub.withLock { scrub in
@@ -57,6 +71,8 @@ final class Checkpointer: Sendable {
     }
 
     func stop() {
+        isStopping.store(true, ordering: .relaxed)
+        mergeThread.stop()
         thread.stop()
         lockThread.stop()
         scrubThread.stop()

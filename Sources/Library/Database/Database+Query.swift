@@ -68,6 +68,7 @@ extension Database {
         _ ready: ReadyStatement, _ makeConsumer: @escaping @Sendable () -> Consumer
     ) async throws(GraphError) -> (consumer: Consumer, transactionID: TransactionID?) {
         let (statement, control, engine, workers) = (ready.statement, ready.control, engine, workers)
+        if ready.plan == nil, statement.expectsReferenceNode { await createReferenceNode() }
         let write: @Sendable (Transaction, PreparedQuery) throws(GraphError) -> Consumer = {
             [self] transaction, plan throws(GraphError) in
             try workers.attending(control) { () throws(GraphError) in

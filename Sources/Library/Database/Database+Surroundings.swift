@@ -63,6 +63,10 @@ extension Database: QueryHelping {
 extension Database: OperatedSurroundings {
     package var operations: ServerOperations { options.operations }
 
+    package func populatedShare(of index: SchemaRuleID) -> Double {
+        (try? pipeline.readableStore())?.populatedShare(of: index) ?? 0
+    }
+
     package func pause(nanoseconds: UInt64) { whileBlocked { pauseThread(nanoseconds: nanoseconds) } }
 
     package func checkpoint() throws(GraphError) {

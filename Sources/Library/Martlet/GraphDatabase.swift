@@ -47,6 +47,9 @@ public final class GraphDatabase: Sendable {
         options.database.isReadOnly = options.isReadOnly
         let store = try Store.open(path, options: options.store)
         database = Database(try SingleDatabase(store), options: options.database)
+        if store.reservesReferenceNode, options.store.createsReferenceNode, !options.isReadOnly {
+            _ = try database.writeBlocking { transaction throws(GraphError) in try transaction.createReferenceNode() }
+        }
     }
 
     /// Waits for running work to end, and closes the store. Later calls throw `.unavailable`.

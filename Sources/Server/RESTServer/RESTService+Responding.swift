@@ -153,6 +153,9 @@ extension RESTService {
                 head: head, target: found.target, parameters: found.parameters, body: body,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
                 connection: origin.connection)
+            if database.reservesReferenceNode, found.target.expectsReferenceNode {
+                await database.createReferenceNode()
+            }
             if case .lookup = handler { origin.connection.shortcut = RepeatedLookups(after: call, self) }
             return .success(try await handler.answer(call, database))
         } catch {
@@ -269,4 +272,13 @@ extension RESTService {
     }
 
     private static let serverName = "Martlet/\(martletVersion)"
+}
+
+extension Target {
+    /// Whether it is a part of Neo4j 1.8's API that can reach node 0. The web page and the tools use the other parts.
+    fileprivate var expectsReferenceNode: Bool {
+        guard segments.starts(with: ["db", "data"]) else { return segments.last == "console" }
+        return segments.count == 2 || ["node", "cypher", "batch", "ext"].contains(segments[2])
+            || segments.count > 4 && segments[2...3] == ["index", "node"]
+    }
 }

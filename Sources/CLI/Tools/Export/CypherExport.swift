@@ -125,8 +125,8 @@ extension GraphLine.Rule {
     /// The statement that creates this index or constraint.
     var statement: String {
         CypherWriter.script.schemaStatement(
-            name, token: label, isForNodes: entity == "node", keys: properties,
+            name, tokens: [label] + otherLabels, isForNodes: entity == "node", keys: properties,
             requires: kind == "index" ? nil : kind == "uniqueness" ? .unique : variant.map { .type($0) } ?? .notNull,
-            indexType: variant ?? "RANGE")
+            indexType: variant ?? "RANGE", config: config.entries)
     }
 }

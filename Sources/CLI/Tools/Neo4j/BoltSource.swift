@@ -122,7 +122,11 @@ final class BoltSource: Neo4jSource {
         try store.add(
             schema: constraints.map { Self.entry(Self.kind(ofConstraint: $0[field: "type"].string), $0) }
                 + indexes.compactMap { row in
-                    SchemaEntry.kind(ofIndex: row[field: "type"].string).map { Self.entry($0, row) }
+                    let config =
+                        if case .map(let map) = row[field: "options"][field: "indexConfig"] { map } else {
+                            MapValue([])
+                        }
+                    return Self.entry(.index, row).asIndex(ofType: row[field: "type"].string, config: config.entries)
                 })
         // The server makes the user neo4j itself, so that somebody can log on.
         for user in try table("SHOW USERS", "users", in: "system") where user[field: "user"].string != "neo4j" {

@@ -66,18 +66,22 @@ final class ImportedStore {
     }
 
     private func create(_ entry: SchemaEntry, _ transaction: Transaction) throws(GraphError) {
-        guard entry.tokens.count == 1 else { throw GraphError(.argumentError, "it is not about one label or type") }
+        guard entry.tokens.count == 1 || entry.variant.isSearch && !entry.tokens.isEmpty else {
+            throw GraphError(.argumentError, "it is not about one label or type")
+        }
         let entity: SchemaRule.EntityKind = entry.isOfNodes ? .node : .relationship
         if entry.kind == .index,
             let other = rules.map(\.entry).first(where: {
-                $0.kind != .existence
+                $0.kind != .existence && $0.variant == entry.variant
                     && ($0.isOfNodes, $0.tokens, $0.keys) == (entry.isOfNodes, entry.tokens, entry.keys)
             })
         {
             return notes.append("the \(entry.description) is not needed beside the \(other.description)")
         }
         let kind: SchemaRule.Kind = entry.kind == .index ? .index : entry.kind == .existence ? .existence : .uniqueness
-        try transaction.create(kind, entity, entry.tokens[0], entry.keys, entry.name)
+        try transaction.create(
+            kind, entity, entry.tokens[0], entry.keys, entry.name, variant: entry.variant,
+            otherTokenNames: Array(entry.tokens.dropFirst()))
         let name = transaction.schemaRules.last?.name ?? ""
         if entry.kind == .key {
             try transaction.create(.existence, entity, entry.tokens[0], entry.keys, SchemaRule.partnerName(of: name))

@@ -114,9 +114,9 @@ struct CypherExport {
     private func statement(_ rule: SchemaRule, requires requirement: CypherWriter.Requirement?) -> String {
         let text = RuleText(rule, graph.transaction)
         return writer.schemaStatement(
-            rule.name, token: text.token, isForNodes: rule.entity == .node, keys: text.keys,
+            rule.name, tokens: text.tokens, isForNodes: rule.entity == .node, keys: text.keys,
             requires: rule.variant.propertyType.map { .type($0.description) } ?? requirement,
-            indexType: rule.variant.indexType)
+            indexType: rule.variant.indexType, config: rule.variant.config)
             + ";"
     }
 

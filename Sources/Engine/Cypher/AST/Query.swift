@@ -78,4 +78,7 @@ public struct SchemaCommand: Sendable {
     /// The parameter that gives the name, if one does.
     package var nameParameter: String?
     package var variant = SchemaVariant.plain
+    /// Further labels or types, and the OPTIONS, of a search index.
+    package var otherTargets: [String] = []
+    package var options: Expression?
 }

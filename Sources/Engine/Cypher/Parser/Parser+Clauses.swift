@@ -22,7 +22,11 @@ extension Parser {
                 return clauses
             }
             try expect(.match)
-            return try [clause(.match(try matchPatterns(), optional: optional))] + filter()
+            let (parts, condition) = (try matchPatterns(), try filter())
+            if dialect == .cypher9, acceptWord("SEARCH") {
+                return try search(in: parts, condition, isOptional: optional, from: offset)
+            }
+            return [clause(.match(parts, optional: optional))] + condition
         case .unwind:
             position += 1
             let list = try expression()

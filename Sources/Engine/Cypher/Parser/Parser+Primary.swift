@@ -129,6 +129,11 @@ extension Parser {
         {
             arguments[1] = Expression(.literal(.string(form)), at: arguments[1].offset)
         }
+        if ["vector", "vector_distance", "vector_norm"].contains(function), let last = arguments.last,
+            case .variable(let word) = last.kind
+        {
+            arguments[arguments.count - 1] = Expression(.literal(.string(word)), at: last.offset)
+        }
         return try bounded(.function(function, distinct: isDistinct, arguments), at: offset)
     }
 

@@ -13,12 +13,7 @@ extension Parser {
             (.create, .vector):
             guard isNext(.index, 2) else { return nil }
             position += 1
-            if isNext(.fulltext) || isNext(.vector) {
-                throw fail(
-                    "\(current.keyword.text) indexes are not offered: a plain INDEX serves equality, ranges and prefixes"
-                )
-            }
-            variant = isNext(.text) ? .text : isNext(.point) ? .point : .plain
+            if !isNext(.lookup) { variant = try SchemaVariant(indexType: current.keyword.text.uppercased()) }
         case (.drop, .index), (.drop, .constraint): return try drop(offset)
         case (.drop, _): throw fail("expected INDEX or CONSTRAINT after DROP", at: ahead(1).start)
         default: return nil
@@ -40,20 +35,43 @@ extension Parser {
             try expect(.exists)
         }
         let hasLegacySyntax = !isIndex && isNext(.on)
-        let target = isLookup ? try lookupTarget() : try target(hasLegacySyntax ? .on : .for).target
-        let (rule, keys) = isIndex ? (.index, isLookup ? [] : try indexKeys()) : try requirement(&variant)
-        guard variant == .plain || keys.count == 1 else {
+        let targets =
+            variant.isSearch
+            ? try searchTargets() : [isLookup ? try lookupTarget() : try target(hasLegacySyntax ? .on : .for).target]
+        let (rule, keys) = isIndex ? (.index, isLookup ? [] : try indexKeys(variant)) : try requirement(&variant)
+        guard variant == .plain || variant.isFullText || keys.count == 1 else {
             throw fail(
                 "this kind of \(isIndex ? "index" : "constraint") takes one property, not \(keys.count)", at: offset)
         }
-        // Options choose and tune Neo4j's index providers.
+        var options: Expression?
         if acceptWord("OPTIONS") {
             guard isNext(.openBrace) || isNext(.dollar) else { throw expected("a map of options") }
-            _ = try primary()
+            options = try primary()
         }
+        // The options of other indexes choose and tune Neo4j's providers.
         return SchemaCommand(
-            action: .create(name: name, rule, on: target, keys: keys, ifNotExists: ifNotExists), offset: offset,
-            hasLegacySyntax: hasLegacySyntax, nameParameter: isParameter ? name : nil, variant: variant)
+            action: .create(name: name, rule, on: targets[0], keys: keys, ifNotExists: ifNotExists), offset: offset,
+            hasLegacySyntax: hasLegacySyntax, nameParameter: isParameter ? name : nil, variant: variant,
+            otherTargets: targets.dropFirst().map(\.name), options: variant.isSearch ? options : nil)
+    }
+
+    /// `FOR (n:A|B)` or `FOR ()-[r:A|B]-()`.
+    private mutating func searchTargets() throws(GraphError) -> [SchemaCommand.Target] {
+        try expect(.for)
+        if isNext(.closeParenthesis, 1) {
+            let part = try chain(nil, current.start)
+            guard part.relationships.count == 1, !part.relationships[0].types.isEmpty else {
+                throw fail("expected ()-[r:TYPE]-()", at: part.offset)
+            }
+            return part.relationships[0].types.map { .relationshipType($0) }
+        }
+        try expect(.openParenthesis)
+        _ = try name("a variable")
+        try expect(.colon)
+        var labels: [SchemaCommand.Target] = []
+        repeat { labels.append(.label(try symbolicName("a label"))) } while accept(.bar)
+        try expect(.closeParenthesis)
+        return labels
     }
 
     /// `FOR (n) ON EACH labels(n)` or `FOR ()-[r]-() ON EACH type(r)`.
@@ -87,9 +105,23 @@ extension Parser {
         throw fail("expected (n:Label) or ()-[r:TYPE]-()", at: offset)
     }
 
-    private mutating func indexKeys() throws(GraphError) -> [String] {
+    private mutating func indexKeys(_ variant: SchemaVariant) throws(GraphError) -> [String] {
         try expect(.on)
-        return try keys()
+        if variant.isFullText {
+            try expect(.each)
+            return try bracketedKeys()
+        }
+        let keys = try keys()
+        // Neo4j needs to know the properties of filters. Here a filter may use any.
+        if variant.isSearch, accept(.with) { _ = try bracketedKeys() }
+        return keys
+    }
+
+    private mutating func bracketedKeys() throws(GraphError) -> [String] {
+        try expect(.openBracket)
+        let keys = try list { parser throws(GraphError) in try parser.key() }
+        try expect(.closeBracket)
+        return keys
     }
 
     /// `(n.a, n.b)` or `n.a`.

@@ -35,7 +35,7 @@ private final class CallOperator: BatchingOperator {
                     all: try readingCommitted { () throws(GraphError) in try body(frame, arguments) }, row, of: batch)
             case .stream(let body):
                 try body(frame, arguments) { values throws(GraphError) in
-                    wantsMore = try emit(values, row, of: batch)
+                    wantsMore = values.isEmpty && !plan.isUnit ? try flush() : try emit(values, row, of: batch)
                     return wantsMore
                 }
             }

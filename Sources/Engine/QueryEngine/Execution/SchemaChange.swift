@@ -6,14 +6,17 @@ internal import Storage
 /// CREATE and DROP of an index or constraint.
 struct SchemaChangePlan: OperatorPlan {
     let command: SchemaCommand
+    let options: Evaluator?
 
-    func make(_ frame: Frame, next: Operator) -> Operator { SchemaChangeOperator(frame, next: next, command) }
+    func make(_ frame: Frame, next: Operator) -> Operator { SchemaChangeOperator(frame, next: next, command, options) }
 }
 
 private final class SchemaChangeOperator: Operator {
     private let command: SchemaCommand
+    private let options: Evaluator?
 
-    init(_ frame: Frame, next: Operator, _ command: SchemaCommand) {
+    init(_ frame: Frame, next: Operator, _ command: SchemaCommand, _ options: Evaluator?) {
+        self.options = options
         self.command = command
         super.init(frame, next: next)
     }
@@ -27,8 +30,21 @@ private final class SchemaChangeOperator: Operator {
         return text.text
     }
 
+    private func variant() throws(GraphError) -> SchemaVariant {
+        guard let given = try options?(frame, 0) else { return command.variant }
+        guard case .map(let map) = given,
+            map.entries.allSatisfy({ ["indexconfig", "indexprovider"].contains($0.key.lowercased()) }),
+            case .map(let config) = map.entries.first(where: { $0.key.lowercased() == "indexconfig" })?.value
+                ?? .noOptions
+        else {
+            throw GraphError(.argumentError, "OPTIONS has the form {indexConfig: {…}}, not \(given.notation)")
+        }
+        return try SchemaVariant(indexType: command.variant.indexType, config: config.entries)
+    }
+
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        let changes = SchemaChanges(frame: frame, variant: command.variant)
+        frame.batch = batch
+        let changes = SchemaChanges(frame: frame, variant: try variant(), otherTargets: command.otherTargets)
         switch command.action {
         // A LOOKUP index: labels and types are always indexed.
         case .create(_, _, _, keys: [], _): break
@@ -61,6 +77,7 @@ private final class SchemaChangeOperator: Operator {
 private struct SchemaChanges {
     let frame: Frame
     let variant: SchemaVariant
+    let otherTargets: [String]
 
     /// - Throws: `.schemaRuleExists` when there is one with the same name or over the same properties.
     func create(
@@ -83,7 +100,7 @@ private struct SchemaChanges {
         let namesake = name.flatMap(frame.transaction.schemaRule(named:))
         let kinds: [SchemaRule.Kind] = kind == .existence ? [.existence] : [.index, .uniqueness]
         let covering = kinds.lazy.compactMap { find($0, target, keys, inForce: true) }.first
-        if let covering, covering.variant != variant { return .constraintExists }
+        if let covering, kind != .index, covering.variant != variant { return .constraintExists }
         let others = [namesake, covering].compactMap(\.self)
         if ifNotExists, others.contains(where: { $0.kind != (kind == .index ? .existence : .index) }) { return nil }
         if let covering, covering.kind == kind,
@@ -116,7 +133,8 @@ private struct SchemaChanges {
         throws(GraphError)
     {
         try frame.transaction.create(
-            kind, target == .label(target.name) ? .node : .relationship, target.name, keys, name, variant: variant)
+            kind, target == .label(target.name) ? .node : .relationship, target.name, keys, name, variant: variant,
+            otherTokenNames: otherTargets)
     }
 
     /// Drops an index or a constraint; of a key both rules.
@@ -153,10 +171,11 @@ private struct SchemaChanges {
     ) -> SchemaRule? {
         let transaction = frame.transaction
         let isNode = if case .label = target { true } else { false }
-        guard let token = transaction.token(isNode ? .label : .relationshipType, target.name) else { return nil }
+        let tokens = ([target.name] + otherTargets).map { transaction.token(isNode ? .label : .relationshipType, $0) }
         let numbers = keys.map { transaction.token(.propertyKey, $0) }
         return transaction.schemaRules.first { rule in
-            rule.kind == kind && (rule.entity == .node) == isNode && rule.token == token && rule.keys == numbers
+            rule.kind == kind && (rule.entity == .node) == isNode && rule.token == tokens[0] && rule.tokens == tokens
+                && rule.keys == numbers
                 && rule.variant.excludes(variant) && !(inForce && rule.state == .failed)
         }
     }

@@ -59,7 +59,11 @@ final class Planner {
         case .schema(let command):
             context.isWrite = true
             if let name = command.nameParameter { _ = context.references.parameter(name) }
-            planner.steps = [.schema(command)]
+            planner.steps = [
+                .schema(
+                    command,
+                    options: try command.options.map { options throws(GraphError) in try planner.compile(options) })
+            ]
         case .accounts(let command):
             context.isWrite = true
             var texts: [Compiled] = []

@@ -69,7 +69,7 @@ indirect enum Step: Sendable {
     case shortestPath(ShortestPath)
     case repetition(Repetition)
     case pathSelection(PathSelection)
-    case schema(SchemaCommand)
+    case schema(SchemaCommand, options: Compiled?)
     /// Changes users. The texts are names and passwords.
     case accounts(AccountCommand.Action, texts: [Compiled])
     /// START with a named index, by key and value or by a query.

@@ -289,7 +289,7 @@ struct PhysicalPlanner {
                 commonHop: hop.map { ($0.direction, Set(types($0.types)).sorted()) },
                 wholeTests: step.wholeTests.isEmpty ? nil : subplan(step.wholeTests, []), carried: carried,
                 produced: Self.sorted(after.intersection(step.writes)))
-        case .schema(let command): return SchemaChangePlan(command: command)
+        case .schema(let command, let options): return SchemaChangePlan(command: command, options: options?.evaluate)
         case .accounts(let action, let texts):
             return AccountChangePlan(action: action, texts: texts.map(\.evaluate))
         case .startIndex(let slot, let name, let key, let value):

@@ -20,8 +20,9 @@ extension Procedure {
 
     static let all: [Procedure] = [
         graphProcedures, schemaProcedures, serverProcedures, clientProcedures, maintenanceProcedures, clusterProcedures,
-        vectorProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures, pathProcedures,
+        vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
+        pathProcedures,
         namedIndexProcedures, operationProcedures, changeProcedures,
     ].flatMap { $0 }.sorted { $0.name < $1.name }
-    private static let byName = Dictionary(all.map { ($0.name.lowercased(), $0) }) { a, _ in a }
+    private static let byName = Dictionary((all + searchClauses).map { ($0.name.lowercased(), $0) }) { a, _ in a }
 }

@@ -1,3 +1,4 @@
+package import Storage
 internal import ProcedureAPI
 package import GraphModel
 
@@ -18,6 +19,8 @@ package protocol OperatedSurroundings: QuerySurroundings {
     /// Blocks until this member has merged its recent changes into its files.
     func checkpoint() throws(GraphError)
     var engine: QueryEngine { get }
+    /// From 0 to 1.
+    func populatedShare(of index: SchemaRuleID) -> Double
     /// Sleeps, and lets others use the processor.
     func pause(nanoseconds: UInt64)
 }

@@ -46,9 +46,15 @@ extension TableCommand {
                 ? schema.constraintCreation(keyNames.contains(rule.id) ? .key : .uniqueness) : schema.indexCreation
             return [
                 "id": .integer(Int64(rule.id.rawValue)), "name": .string(rule.name),
-                "state": .string(schema.state), "populationPercent": .float(schema.isReadable ? 100 : 0),
+                "state": .string(schema.state),
+                "populationPercent": .float(
+                    schema.isReadable
+                        ? 100
+                        : 100
+                            * ((frame.control.surroundings as? any OperatedSurroundings)?.populatedShare(of: rule.id)
+                                ?? 0)),
                 "type": .string(rule.variant.indexType), "entityType": .string(schema.entityType),
-                "labelsOrTypes": .strings([schema.token]), "properties": .strings(schema.keys),
+                "labelsOrTypes": .strings(schema.tokens), "properties": .strings(schema.keys),
                 "indexProvider": .string(schema.provider),
                 "owningConstraint": isOwned ? .string(rule.name) : .null, "options": schema.options,
                 "failureMessage": .string(rule.failure), "createStatement": .string(statement),
@@ -70,7 +76,7 @@ extension TableCommand {
                     frame.control.form == .firstRelease && constraint.typeName == "UNIQUENESS"
                         ? "NODE_UNIQUENESS" : constraint.typeName),
                 "kind": .string(constraint.typeName),
-                "entityType": .string(schema.entityType), "labelsOrTypes": .strings([schema.token]),
+                "entityType": .string(schema.entityType), "labelsOrTypes": .strings(schema.tokens),
                 "properties": .strings(schema.keys), "ownedIndex": hasIndex ? .string(rule.name) : .null,
                 "options": hasIndex ? schema.options : .null,
                 "createStatement": .string(schema.constraintCreation(constraint.kind)),

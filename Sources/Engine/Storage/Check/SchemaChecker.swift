@@ -1,13 +1,21 @@
+internal import SearchIndex
 internal import GraphModel
 
 extension Store {
     /// Checks that every index agrees with the entities, in both directions, and that all constraints hold.
     func checkSchema(_ transaction: Transaction, _ report: inout CheckReport) {
-        report.schemaRuleCount = transaction.schemaRules.count + transaction.currentSchema.manualIndexes.count
+        report.schemaRuleCount =
+            transaction.schemaRules.count
+            + transaction.currentSchema.manualIndexes.count { $0.id != .referenceNodeReservation }
         for index in transaction.view.schema.indexes {
             guard index.isComplete else { continue }
             checkEntries(index, transaction, &report)
             checkEntities(index, transaction, &report)
+        }
+        for index in transaction.view.schema.search.all where index.run != nil {
+            do throws(GraphError) { try checkSearchIndex(index.rule, transaction, &report) } catch {
+                report.add(error.message)
+            }
         }
         for index in transaction.currentSchema.manualIndexes { checkManualIndex(index, transaction, &report) }
         for rule in transaction.schemaRules where rule.kind != .index && rule.state == .online {
@@ -55,6 +63,23 @@ extension Store {
                     report.add("index \"\(index.rule.name)\" does not find entity \(id), which belongs into it")
                 }
             }
+        }
+    }
+
+    /// Indexes the entities again, and compares the sums.
+    private func checkSearchIndex(_ rule: SchemaRule, _ transaction: Transaction, _ report: inout CheckReport)
+        throws(GraphError)
+    {
+        let stored = try transaction.searchIndex(rule) {}
+        var (rest, sum) = (transaction.entities(rule.entity, withAnyOf: rule.tokens)[...], 0)
+        while !rest.isEmpty {
+            let builder = try rule.segmentBuilder()
+            rest = try transaction.add(rest, rule, to: builder, byteCountMaximum: 64 << 20) { _ in }
+            sum &+= SegmentStack([builder.finish()]).fingerprint
+        }
+        report.indexEntryCount += stored.count
+        if sum != stored.fingerprint {
+            report.add("index \"\(rule.name)\" differs from its entities: drop it and create it again")
         }
     }
 }

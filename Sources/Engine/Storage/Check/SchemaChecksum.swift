@@ -14,7 +14,7 @@ extension Transaction {
             writer.write(string: rule.name)
             rule.encodeKind(into: &writer)
             writer.write(rule.entity.rawValue)
-            writer.write(string: name(rule.tokenKind, rule.token))
+            for token in rule.tokens { writer.write(string: name(rule.tokenKind, token)) }
             for key in rule.keys { writer.write(string: name(.propertyKey, key)) }
             writer.write(rule.state.rawValue)
             writer.write(string: rule.failure)

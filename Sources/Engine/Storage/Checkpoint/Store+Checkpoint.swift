@@ -32,7 +32,9 @@ extension Store {
 
     /// Makes a checkpoint that also puts a newly populated index into the base.
     @discardableResult
-    func checkpoint(installing populated: PopulatedIndex?) throws(GraphError) -> TransactionID {
+    func checkpoint(installing populated: PopulatedIndex?, search built: BuiltSearchFiles? = nil) throws(GraphError)
+        -> TransactionID
+    {
         try checkpointing.withLock { isClosed throws(GraphError) in
             if isClosed { return checkpointed.transactionID }
             try damage.requireNone()
@@ -41,7 +43,7 @@ extension Store {
             let frozen = applying.withLock { _ -> (state: AppliedState, requests: [RequestLedger.Entry])? in
                 let state = state
                 guard let overlay = state.view.layers.first,
-                    populated != nil
+                    populated != nil || built != nil
                         || state.position.transactionID > state.view.base.manifest.position.transactionID
                 else { return nil }
                 // After a failed checkpoint there are frozen overlays already. This one merges them too.
@@ -59,17 +61,14 @@ extension Store {
                 return (merged, requests.entries)
             }
             guard let (frozen, requests) = frozen else { return checkpointed.transactionID }
+            var search = SearchCheckpoint()
             let manifest: Manifest
-            do throws(FileError) {
-                manifest = try writeSegments(frozen, requests, installing: populated)
-                // Damaged segments read as empty. Merged now, the missing data would be lost for good.
-                if let error = damage.error {
-                    throw FileError(.other, operation: "merge", path: directory, detail: error.message)
-                }
-                try fileSystem.syncDirectory(directory)
-                try fileSystem.writeAside(directory + "/" + Manifest.fileName, manifest.encode())
+            do throws(GraphError) {
+                try search.write(frozen, installing: built, to: self)
+                manifest = try prepareManifest(frozen, requests, populated, search)
             } catch {
-                throw damage.error ?? GraphError(error)
+                for file in search.newFiles { file.markObsolete(in: ownership) }
+                throw error
             }
             let base: Base
             do throws(GraphError) {
@@ -88,17 +87,36 @@ extension Store {
                 let state = state
                 let merged = frozen.view.layers.map(ObjectIdentifier.init)
                 let layers = state.view.layers.filter { !merged.contains(ObjectIdentifier($0)) }
-                let schema = state.view.schema.merged(frozen.view.schema, runs: base.indexRuns)
+                let schema = state.view.schema.merged(frozen.view.schema, into: base)
                 publish(state, StoreView(base: base, layers: layers, schema: schema))
             }
-            if populated != nil { schemaWatch.wake() }
+            if populated != nil || built != nil { schemaWatch.wake() }
             let kept = Set(base.files.map(\.name))
-            for file in frozen.view.base.files + (populated?.run.files ?? []) where !kept.contains(file.name) {
+            for file in frozen.view.base.files + (populated?.run.files ?? []) + search.newFiles
+            where !kept.contains(file.name) {
                 file.markObsolete(in: ownership)
             }
             try pruneLogWhileCheckpointing(options.changeRetention)
             return manifest.position.transactionID
         }
+    }
+
+    /// Writes the segments, and the manifest beside the one that is in force.
+    private func prepareManifest(
+        _ frozen: AppliedState, _ requests: [RequestLedger.Entry], _ populated: PopulatedIndex?,
+        _ search: SearchCheckpoint
+    ) throws(GraphError) -> Manifest {
+        do throws(FileError) {
+            var manifest = try writeSegments(frozen, requests, installing: populated)
+            manifest.indexRuns = (manifest.indexRuns + search.references).sorted { $0.rule < $1.rule }
+            // Damaged segments read as empty. Merged now, the missing data would be lost for good.
+            if let error = damage.error {
+                throw FileError(.other, operation: "merge", path: directory, detail: error.message)
+            }
+            try fileSystem.syncDirectory(directory)
+            try fileSystem.writeAside(directory + "/" + Manifest.fileName, manifest.encode())
+            return manifest
+        } catch { throw damage.error ?? GraphError(error) }
     }
 
     private func publish(_ state: AppliedState, _ view: StoreView) {
@@ -131,7 +149,7 @@ extension Store {
         manifest.relationshipSegments = try writeRanges(
             RelationshipMerge.self, changed.relationships, base.relationshipSegments,
             bits: manifest.relationshipRangeBits, manifest.generation, context)
-        manifest.noteFormats()
+        manifest.noteFormats(hasVectors: frozen.view.layers.contains(where: \.hasVectors))
         manifest.indexRuns = try writeIndexRuns(frozen, installing: populated, generation: manifest.generation)
         manifest.schema = frozen.view.schema.schema
         manifest.generation += 1

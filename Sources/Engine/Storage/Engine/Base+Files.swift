@@ -43,6 +43,7 @@ extension Base {
                 manifest.relationshipSegments, bits: manifest.relationshipRangeBits, idEnd: manifest.nextRelationshipID,
                 known: previous?.relationshipSegments ?? []),
             indexRuns: try openIndexRuns(manifest, directory: directory, fileSystem, damage: damage, reusing: previous),
+            searchRuns: try SearchRun.open(manifest, directory: directory, fileSystem, reusing: previous),
             damage: damage)
     }
 
@@ -73,6 +74,7 @@ extension Base {
             }
         }
         for run in indexRuns.values.sorted(by: { $0.rule < $1.rule }) { run.verifyAll(onProblem) }
+        for file in searchFiles { do throws(GraphError) { try file.verify() } catch { onProblem(error) } }
     }
 
     /// Compares all files but some with their checksums. Throws the first fault.
@@ -80,10 +82,12 @@ extension Base {
         func isNew(_ file: SegmentFile) -> Bool { !known.contains(file.name) }
         for segment in layers where isNew(segment.file) { try segment.verify(.whole, nodeLimit: manifest.nextNodeID) }
         for run in indexRuns.values.sorted(by: { $0.rule < $1.rule }) { try run.verify(where: isNew) }
+        for search in searchFiles where isNew(search.file) { try search.verify() }
     }
 
     /// Verifies a single file that is no delta, before a base is opened.
     static func verify(_ file: SegmentFile, of manifest: Manifest) throws(GraphError) {
+        if file.kind == .search { return try file.verifyBytes() }
         if file.kind == .index { return try IndexChunk(file).verify(file) }
         let segment: any Segment =
             file.kind == .nodes

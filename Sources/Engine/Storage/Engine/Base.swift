@@ -28,6 +28,7 @@ final class Base: @unchecked Sendable {
     let relationshipSegments: [RelationshipSegment?]
     /// The indexes that are populated, by the id of their rule.
     let indexRuns: [SchemaRuleID: IndexRun]
+    let searchRuns: [SchemaRuleID: SearchRun]
     /// For each range of nodes its outgoing and its incoming adjacency.
     private let adjacencies: UnsafeMutablePointer<Adjacency>
     /// For each range of nodes the label set of each slot; 0 means that there is no node. Empty where the range has
@@ -51,9 +52,10 @@ final class Base: @unchecked Sendable {
 
     init(
         manifest: Manifest, nodeSegments: [NodeSegment?], relationshipSegments: [RelationshipSegment?],
-        indexRuns: [SchemaRuleID: IndexRun], damage: StoreDamage
+        indexRuns: [SchemaRuleID: IndexRun], searchRuns: [SchemaRuleID: SearchRun], damage: StoreDamage
     ) {
         self.indexRuns = indexRuns
+        self.searchRuns = searchRuns
         self.manifest = manifest
         self.damage = damage
         byteCount = manifest.allSegments.reduce(0) { $0 + Int($1.byteCount) }

@@ -66,8 +66,8 @@ struct Manifest: Sendable {
     private(set) var hasFormat3 = false
 
     /// Call it after adding segments.
-    mutating func noteFormats() {
-        hasFormat3 = hasFormat3 || (nodeSegments + relationshipSegments).contains(where: \.isFormat3)
+    mutating func noteFormats(hasVectors: Bool = false) {
+        hasFormat3 = hasFormat3 || hasVectors || (nodeSegments + relationshipSegments).contains(where: \.isFormat3)
     }
 
     struct IndexRunReference: Sendable, Equatable {
@@ -204,7 +204,7 @@ struct Manifest: Sendable {
         var runs: [IndexRunReference] = []
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) {
             let rule = SchemaRuleID(try reader.read())
-            guard schema.rule(rule)?.hasIndex ?? (schema.manualIndex(rule) != nil),
+            guard schema.rule(rule).map({ $0.hasIndex || $0.variant.isSearch }) ?? (schema.manualIndex(rule) != nil),
                 runs.last.map({ $0.rule < rule }) ?? true
             else {
                 throw MalformedBytes(offset: reader.offset, detail: "an index run of \(rule), which has none")

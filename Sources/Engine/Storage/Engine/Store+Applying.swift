@@ -144,6 +144,7 @@ struct Application {
 
     /// Applies a command, and updates the indexes of the entity that it changes.
     private mutating func applyWithIndexes(_ command: Command, _ transaction: UInt64) throws(GraphError) {
+        if !view.schema.search.all.isEmpty { view.schema.search.record(command, in: view, transaction) }
         guard !view.schema.indexes.isEmpty, let change = IndexedChange(command),
             change.concerns(indexedKeys: view.schema.indexedKeys)
         else {

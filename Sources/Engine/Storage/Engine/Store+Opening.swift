@@ -46,14 +46,8 @@ extension Store {
             onFailure: { failure in hooks.onFailure?(failure) })
         let store = Store(
             directory: directory, fileSystem: fileSystem, options: options, log: log, lock: lock,
-            state: AppliedState(
-                view: StoreView(
-                    base: base, layers: [Overlay()], schema: SchemaView(manifest.schema, runs: base.indexRuns)),
-                position: manifest.position,
-                counts: manifest.counts, tokens: manifest.tokens, nextNodeID: manifest.nextNodeID,
-                nextRelationshipID: manifest.nextRelationshipID,
-                wallClockMilliseconds: manifest.wallClockMilliseconds),
-            unapplied: recovery.records, recoveryNote: recovery.note, hooks: hooks, backPressure: backPressure)
+            state: AppliedState(base), unapplied: recovery.records, recoveryNote: recovery.note, hooks: hooks,
+            backPressure: backPressure)
         if options.appliesWholeLog {
             try store.apply(upTo: store.last.transactionID)
         } else if let record = recovery.records.last {
@@ -143,7 +137,9 @@ extension Store {
         var manifest = Manifest(
             storeID: storeID, nodeRangeBits: options.nodeRangeBits,
             relationshipRangeBits: options.relationshipRangeBits, wallClockMilliseconds: 0)
-        if options.createsReferenceNode {
+        if options.defersReferenceNode {
+            (manifest.schema, manifest.nextNodeID) = (.reservingReferenceNode, 1)
+        } else if options.createsReferenceNode {
             var builder = NodeSegmentBuilder(firstID: 0, expectedCount: 1)
             builder.addEntity(labels: [], properties: [])
             builder.endNode()

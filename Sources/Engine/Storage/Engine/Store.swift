@@ -25,6 +25,15 @@ final class AppliedState: Sendable {
         self.nextRelationshipID = nextRelationshipID
         self.wallClockMilliseconds = wallClockMilliseconds
     }
+
+    /// The graph of a checkpoint.
+    convenience init(_ base: Base) {
+        let manifest = base.manifest
+        self.init(
+            view: StoreView(base: base, layers: [Overlay()], schema: SchemaView(base)), position: manifest.position,
+            counts: manifest.counts, tokens: manifest.tokens, nextNodeID: manifest.nextNodeID,
+            nextRelationshipID: manifest.nextRelationshipID, wallClockMilliseconds: manifest.wallClockMilliseconds)
+    }
 }
 
 /// An open store directory: the graph of one database and its transaction log.
@@ -54,6 +63,8 @@ public final class Store: Sendable {
         public var indexChunkEntryCount = 49_152
         /// Memory for sorting the entries of an index while it is populated, in bytes.
         public var populationByteCount = 64 << 20
+        /// Memory for building one file of a search index; at most a quarter of the memory budget is used.
+        package var searchBuildByteCount = 1 << 30
         /// A checkpoint is due when the overlay takes more than this many bytes.
         public var checkpointByteCount = 64 << 20
         /// The longest time between a change and its checkpoint; 0 makes checkpoints only by size.
@@ -77,6 +88,8 @@ public final class Store: Sendable {
         package var changeRetention = ChangeRetention()
         /// Whether a new store gets node 0, the reference node of Neo4j 1.8's API.
         public var createsReferenceNode = true
+        /// Whether a new store only reserves that id.
+        package var defersReferenceNode = false
         /// Whether the store belongs to a cluster member. If so, a damaged end of the log is cut off, because the other
         /// members have those entries. A single database refuses to open when the damaged part had been synced.
         public var isClustered = false
@@ -125,6 +138,7 @@ public final class Store: Sendable {
     /// The locks that transactions of this process hold.
     public let locks = LockManager()
     let populations = Populations()
+    let searchMerges = SearchMerges()
     let requests: AppliedRequests
     let schemaWatch = StoreWatch()
     /// Tells of transactions that have become readable.
@@ -328,6 +342,7 @@ public final class Store: Sendable {
     public func close() {
         log.stop()
         populations.stop()
+        searchMerges.running.withLock { _ in }
         checkpointing.withLock { $0 = true }
         ownership.end()
         lock.withLock { $0 = nil }

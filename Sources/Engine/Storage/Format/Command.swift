@@ -292,8 +292,7 @@ package enum Command: Sendable, Equatable {
         case .removeLabel(let id, let label): return .removeLabel(id, map(.label, label))
         case .createSchemaRule(let rule):
             return .createSchemaRule(
-                rule.with(
-                    id: rule.id, token: map(rule.tokenKind, rule.token), keys: rule.keys.map { map(.propertyKey, $0) }))
+                rule.mapTokens(map))
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import GraphModel
 internal import Security
 
 /// What a program must know to read a log entry or a write set. Each case includes those before it.
@@ -6,6 +7,7 @@ package enum LogContent: Comparable, Sendable {
     case graph
     case users
     case capturedChanges
+    /// Also VECTOR values.
     case schemaVariants
     /// No entry needs it, but a copy of the store does.
     case segmentFormat3
@@ -17,6 +19,10 @@ extension Command {
         case .setAccount, .dropAccount: .users
         case .setCaptureMode, .noteChanges: .capturedChanges
         case .createSchemaRule(let rule) where rule.variant != .plain: .schemaVariants
+        case .createNode(_, _, let properties), .createRelationship(_, _, _, _, let properties):
+            properties.contains { $0.value.coordinateType != nil } ? .schemaVariants : .graph
+        case .setNodeProperty(_, _, let value), .setRelationshipProperty(_, _, let value):
+            value?.coordinateType == nil ? .graph : .schemaVariants
         default: .graph
         }
     }

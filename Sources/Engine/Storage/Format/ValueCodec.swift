@@ -19,6 +19,7 @@ package import GraphModel
 /// | 12 | date-time: `Int64` seconds UTC, `Int32` nanoseconds, `Int32` offset, zone as in 5, empty for none |
 /// | 13 | duration: `Int64` months, days, seconds, `Int32` nanoseconds |
 /// | 14 | point: `UInt32` SRID, two or three `Double` as in 4 |
+/// | 15 | vector: the marker of its ``CoordinateType``, then packed coordinates as in 6 |
 package enum ValueCodec {
     static let integerTag: UInt8 = 3
     static let floatTag: UInt8 = 4
@@ -45,6 +46,10 @@ package enum ValueCodec {
             writer.write(point.system.rawValue)
             for number in point.coordinates { writer.write(number.bitPattern) }
         case .list(let list):
+            if let type = list.coordinateType {
+                writer.write(raw: [15, type.rawValue])
+                return writer.write(data: type.pack(list.elements))
+            }
             writer.write(UInt8(7))
             writer.write(UInt32(list.elements.count))
             for element in list.elements { encode(element, into: &writer) }
@@ -139,6 +144,11 @@ package enum ValueCodec {
             for _ in 0..<count { elements.append(try decode(&reader, allowsList: false)) }
             return .list(elements)
         case 14: return try decodePoint(&reader)
+        case 15 where allowsList:
+            guard let vector = try CoordinateType(rawValue: reader.read())?.unpack(reader.readData()) else {
+                throw MalformedBytes(offset: reader.offset, detail: "a vector has a wrong type, length or coordinate")
+            }
+            return vector
         default:
             if tag >= 8, let sort = Temporal.Sort(rawValue: tag - 8) { return try decodeTemporal(sort, &reader) }
             throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no tag of a stored value")

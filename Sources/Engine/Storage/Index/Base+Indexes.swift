@@ -3,7 +3,11 @@ internal import GraphModel
 
 extension Base {
     /// The files of all indexes, in the order in which the manifest names them.
-    var indexFiles: [SegmentFile] { manifest.indexRuns.flatMap { indexRuns[$0.rule]?.files ?? [] } }
+    var indexFiles: [SegmentFile] {
+        manifest.indexRuns.flatMap { indexRuns[$0.rule]?.files ?? searchRuns[$0.rule]?.files.map(\.file) ?? [] }
+    }
+
+    var searchFiles: [SearchFile] { searchRuns.sorted { $0.key < $1.key }.flatMap(\.value.files) }
 
     /// Maps the chunks of every index. Chunks that `previous` has mapped are shared with it.
     static func openIndexRuns(
@@ -15,7 +19,7 @@ extension Base {
             for file in run.files { known[file.name] = file }
         }
         var runs: [SchemaRuleID: IndexRun] = [:]
-        for reference in manifest.indexRuns {
+        for reference in manifest.indexRuns where manifest.schema.rule(reference.rule)?.variant.isSearch != true {
             if let run = previous?.indexRuns[reference.rule], run.files.map(\.name) == reference.chunks.map(\.name) {
                 runs[reference.rule] = run
                 continue

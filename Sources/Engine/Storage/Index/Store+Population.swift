@@ -25,10 +25,13 @@ final class Populations: Sendable {
 }
 
 extension Store {
+    package func populatedShare(of index: SchemaRuleID) -> Double { populations[index] }
+
     /// Whether an index on this member waits to be populated.
     public var isPopulationDue: Bool {
         let schema = state.view.schema
-        return schema.hasPendingRules && schema.indexes.contains { !$0.isComplete }
+        return schema.hasPendingRules
+            && (schema.indexes.contains { !$0.isComplete } || schema.search.all.contains { $0.run == nil })
     }
 
     /// Populates all new indexes, one after the other, on the calling thread. Call it on a background thread.
@@ -41,7 +44,11 @@ extension Store {
     public func populateIndexes(isCancelled: () -> Bool = { false }) throws(GraphError) {
         try populations.running.withLock { _ throws(GraphError) in
             while !isCancelled(), !populations.isStopped {
-                guard let index = state.view.schema.indexes.first(where: { !$0.isComplete }) else { return }
+                guard let index = state.view.schema.indexes.first(where: { !$0.isComplete }) else {
+                    guard let search = state.view.schema.search.all.first(where: { $0.run == nil }) else { return }
+                    try populate(search: search.rule, isCancelled)
+                    continue
+                }
                 do throws(GraphError) {
                     guard let populated = try populate(index.rule, isCancelled) else { return }
                     try checkpoint(installing: populated)

@@ -59,7 +59,8 @@ struct CommandReplay {
         case .createSchemaRule(let rule):
             let keys = rule.keys.map { new.name(.propertyKey, $0) }
             try new.create(
-                rule.kind, rule.entity, new.name(rule.tokenKind, rule.token), keys, rule.name, variant: rule.variant)
+                rule.kind, rule.entity, new.name(rule.tokenKind, rule.token), keys, rule.name, variant: rule.variant,
+                otherTokenNames: rule.otherTokens.map { new.name(rule.tokenKind, $0) })
         case .dropSchemaRule(let id): try new.dropSchemaRule(id)
         case .setSchemaRuleState, .createManualIndex, .dropManualIndex, .setAutoIndexing, .setAccount, .dropAccount,
             .setCaptureMode:

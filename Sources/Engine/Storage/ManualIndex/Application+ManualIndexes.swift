@@ -90,7 +90,8 @@ extension Application {
     /// Removes an entity that is being deleted from all named indexes.
     mutating func dropManualEntries(_ entity: SchemaRule.EntityKind, _ id: UInt64, _ transaction: UInt64) {
         gathered.put(transaction)
-        for index in view.schema.schema.manualIndexes where index.entity == entity {
+        for index in view.schema.schema.manualIndexes
+        where index.entity == entity && index.id != .referenceNodeReservation {
             guard let entries = view.schema.manualEntries(index.id), let layer = entries.layers.first else { continue }
             ManualIndexReader(index, entries, at: transaction).removeAll(of: id) {
                 layer.set(false, $0, id: id, transaction: transaction)

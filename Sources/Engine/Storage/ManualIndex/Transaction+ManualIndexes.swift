@@ -6,7 +6,7 @@ extension Transaction {
 
     /// All named indexes for nodes or for relationships, as this transaction sees them, in the order of their creation.
     public func manualIndexes(_ entity: SchemaRule.EntityKind) -> [ManualIndex] {
-        currentSchema.manualIndexes.filter { $0.entity == entity }
+        currentSchema.manualIndexes.filter { $0.entity == entity && $0.id != .referenceNodeReservation }
     }
 
     /// The named index with this name; nil when there is none.
@@ -243,7 +243,7 @@ extension Transaction {
     /// this, because deleting an entity implies it.
     func recordDeletion(_ kind: SchemaRule.EntityKind, _ id: UInt64) {
         if view.schema.manualIndexes.isEmpty && writes?.schema == nil { return }
-        for index in currentSchema.manualIndexes where index.entity == kind {
+        for index in currentSchema.manualIndexes where index.entity == kind && index.id != .referenceNodeReservation {
             if reader(index).values(of: id).isEmpty { continue }
             // The layer must exist before the reader is made. Only then does the reader see the removals while they are
             // made.

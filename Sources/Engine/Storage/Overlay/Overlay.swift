@@ -50,6 +50,8 @@ final class Overlay: @unchecked Sendable {
     private var valueByteCount = 0
     /// By how much its transactions have grown the layers of indexes.
     var indexByteCount = 0
+    /// Whether it has a value that earlier releases cannot read.
+    private(set) var hasVectors = false
     private var shared = SharedChange()
     private let deletedNodes = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
@@ -176,7 +178,7 @@ final class Overlay: @unchecked Sendable {
 
     private func keep(_ version: EntityVersion) -> UInt {
         versions.append(version)
-        for property in version.properties { valueByteCount += 16 + property.value.heapByteCount }
+        for property in version.properties { count(property.value) }
         return UInt(bitPattern: Unmanaged.passUnretained(version).toOpaque())
     }
 
@@ -258,7 +260,12 @@ final class Overlay: @unchecked Sendable {
         } else {
             version.properties.set(key, value)
         }
-        valueByteCount += 16 + (value?.heapByteCount ?? 0)
+        count(value ?? .null)
+    }
+
+    private func count(_ value: Value) {
+        valueByteCount += 16 + value.heapByteCount
+        if value.coordinateType != nil { hasVectors = true }
     }
 
     func addRelationship(_ record: RelationshipRecord, transactionID: UInt64, properties: [Property]) {

@@ -40,6 +40,15 @@ struct Schema: Sendable, Equatable {
 
     init() {}
 
+    /// See `ReferenceNode.swift`.
+    static var reservingReferenceNode: Schema {
+        var schema = Schema()
+        let index = try? ManualIndex(
+            id: .referenceNodeReservation, name: "martlet.reference_node", entity: .node, configuration: [:])
+        schema.manualIndexes = index.map { [$0] } ?? []
+        return schema
+    }
+
     func manualIndex(_ id: SchemaRuleID) -> ManualIndex? { manualIndexes.first { $0.id == id } }
     func manualIndex(_ entity: SchemaRule.EntityKind, named name: String) -> ManualIndex? {
         manualIndexes.first { $0.entity == entity && codeUnitsEqual($0.name, name) }

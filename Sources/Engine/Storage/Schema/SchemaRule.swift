@@ -52,6 +52,10 @@ public struct SchemaRule: Sendable, Equatable {
     /// Why the constraint failed, with the entities that violate it; empty in other states.
     public internal(set) var failure = ""
     package let variant: SchemaVariant
+    /// Further labels or types of a search index.
+    var otherTokens: [TokenID] = []
+
+    package var tokens: [TokenID] { [token] + otherTokens }
 
     /// The most property keys that a rule can have.
     public static let keyCountMaximum = 16
@@ -59,7 +63,8 @@ public struct SchemaRule: Sendable, Equatable {
     /// The name of the existence rule that makes a key of the uniqueness rule with this name.
     package static func partnerName(of name: String) -> String { "\(name)_exists" }
 
-    var hasIndex: Bool { kind != .existence && state != .failed }
+    /// Whether it has ordered entries.
+    var hasIndex: Bool { kind != .existence && state != .failed && !variant.isSearch }
     /// Whether transactions that violate the rule are refused.
     var isEnforced: Bool { kind != .index && (state == .validating || state == .online) }
     var tokenKind: TokenKind { entity == .node ? .label : .relationshipType }
@@ -89,14 +94,16 @@ public struct SchemaRule: Sendable, Equatable {
 
     /// Whether both rules are about the same properties of the same entities, so that one index would do for both.
     func covers(_ other: SchemaRule) -> Bool {
-        entity == other.entity && token == other.token && keys == other.keys
+        entity == other.entity && token == other.token && otherTokens == other.otherTokens && keys == other.keys
             && (kind == .existence) == (other.kind == .existence) && variant.excludes(other.variant)
     }
 
-    func with(id: SchemaRuleID, token: TokenID, keys: [TokenID]) -> SchemaRule {
-        SchemaRule(
-            id: id, name: name, kind: kind, entity: entity, token: token, keys: keys, state: state, failure: failure,
-            variant: variant)
+    func mapTokens(_ map: (TokenKind, TokenID) -> TokenID) -> SchemaRule {
+        var rule = SchemaRule(
+            id: id, name: name, kind: kind, entity: entity, token: map(tokenKind, token),
+            keys: keys.map { map(.propertyKey, $0) }, state: state, failure: failure, variant: variant)
+        rule.otherTokens = otherTokens.map { map(tokenKind, $0) }
+        return rule
     }
 
     // MARK: Bytes
@@ -109,6 +116,14 @@ public struct SchemaRule: Sendable, Equatable {
         case .propertyType(let type):
             writer.write(UInt8(6))
             writer.write(type.rawValue)
+        case .fullText, .vector:
+            writer.write(UInt8(7))
+            writer.write(string: variant.indexType)
+            writer.write(UInt8(variant.config.count))
+            for (key, value) in variant.config {
+                writer.write(string: key)
+                ValueCodec.encode(value, into: &writer)
+            }
         }
     }
 
@@ -122,6 +137,9 @@ public struct SchemaRule: Sendable, Equatable {
         keys.forEach { writer.write($0) }
         writer.write(state.rawValue)
         writer.write(string: failure)
+        guard variant.isSearch else { return }
+        writer.write(UInt32(otherTokens.count))
+        for token in otherTokens { writer.write(token) }
     }
 
     init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -140,6 +158,7 @@ public struct SchemaRule: Sendable, Equatable {
         case 4: (kind, variant) = (.index, .text)
         case 5: (kind, variant) = (.index, .point)
         case 6: (kind, variant) = (.existence, .propertyType(PropertyType(rawValue: try reader.read())))
+        case 7: (kind, variant) = (.index, try SchemaVariant(search: &reader))
         case let number:
             guard let plain = Kind(rawValue: number) else {
                 throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no kind of a schema rule")
@@ -149,7 +168,7 @@ public struct SchemaRule: Sendable, Equatable {
         entity = try raw(EntityKind.self, "kind of entity", &reader)
         token = try reader.read()
         let count = try reader.readCount(minimumByteCountOfElement: 4)
-        guard (1...Self.keyCountMaximum).contains(count) else {
+        guard (1...variant.keyCountMaximum).contains(count) else {
             throw MalformedBytes(offset: reader.offset, detail: "a schema rule of \(count) property keys")
         }
         var keys: [TokenID] = []
@@ -157,5 +176,22 @@ public struct SchemaRule: Sendable, Equatable {
         self.keys = keys
         state = try raw(State.self, "state", &reader)
         failure = try reader.readString()
+        guard variant.isSearch else { return }
+        for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) { otherTokens.append(try reader.read()) }
+    }
+}
+
+extension SchemaVariant {
+    var keyCountMaximum: Int { isFullText ? 256 : SchemaRule.keyCountMaximum }
+
+    fileprivate init(search reader: inout ByteReader) throws(MalformedBytes) {
+        let type = try reader.readString()
+        var config: [(key: String, value: Value)] = []
+        for _ in 0..<(try reader.read(UInt8.self)) {
+            config.append((try reader.readString(), try ValueCodec.decode(&reader)))
+        }
+        do throws(GraphError) { try self.init(indexType: type, config: config) } catch {
+            throw MalformedBytes(offset: reader.offset, detail: error.message)
+        }
     }
 }

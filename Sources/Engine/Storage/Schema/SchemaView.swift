@@ -78,6 +78,7 @@ final class SchemaView: Sendable {
     let indexes: [IndexView]
     /// The entries of the named indexes, sorted by id.
     let manualIndexes: [IndexView]
+    let search: SearchIndexes
     /// Whether any automatic index is on.
     let hasAutoIndexing: Bool
     /// Changes whenever an index becomes readable or is dropped.
@@ -91,7 +92,8 @@ final class SchemaView: Sendable {
     private let indexesByToken: IDMap<[IndexView]>
     let existenceRules: [SchemaToken: [SchemaRule]]
 
-    init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView]) {
+    init(_ schema: Schema, _ indexes: [IndexView], manual: [IndexView], search: SearchIndexes) {
+        self.search = search
         self.schema = schema
         self.indexes = indexes
         manualIndexes = manual
@@ -104,7 +106,7 @@ final class SchemaView: Sendable {
         }
         hasUniqueness = indexes.contains(where: \.enforcesUniqueness)
         hasPendingRules =
-            indexes.contains { !$0.isComplete }
+            indexes.contains { !$0.isComplete } || search.all.contains { $0.run == nil }
             || schema.rules.contains { $0.kind != .index && $0.state != .online && $0.state != .failed }
         indexedKeys = indexes.lazy.flatMap(\.keys).reduce(0) { $0 | 1 &<< UInt64($1) }
         readableIndexesVersion = indexes.reduce(indexes.count == 0 ? 0 : 1) { version, index in
@@ -113,11 +115,13 @@ final class SchemaView: Sendable {
     }
 
     /// The indexes of a base when a store is opened. Those that the base does not have must be populated.
-    convenience init(_ schema: Schema, runs: [SchemaRuleID: IndexRun]) {
+    convenience init(_ base: Base) {
+        let (schema, runs) = (base.manifest.schema, base.indexRuns)
         self.init(
             schema,
             schema.rules.filter(\.hasIndex).map { IndexView(rule: $0, run: runs[$0.id], layers: [IndexLayer()]) },
-            manual: schema.manualIndexes.map { IndexView(rule: $0.rule, run: runs[$0.id], layers: [IndexLayer()]) })
+            manual: schema.manualIndexes.map { IndexView(rule: $0.rule, run: runs[$0.id], layers: [IndexLayer()]) },
+            search: SearchIndexes(schema) { SearchIndexView($0, run: base.searchRuns[$0.id]) })
     }
 
     /// The entries of a named index; nil when it does not exist.
@@ -152,7 +156,7 @@ final class SchemaView: Sendable {
             },
             manual: schema.manualIndexes.map { index in
                 manualEntries(index.id) ?? IndexView(rule: index.rule, run: nil, layers: [IndexLayer()])
-            })
+            }, search: SearchIndexes(schema) { search[$0.id] ?? SearchIndexView($0, run: nil) })
     }
 
     /// The view with an empty layer on top of each index that a checkpoint is going to merge. The layers take the
@@ -163,21 +167,24 @@ final class SchemaView: Sendable {
             indexes.map { index in
                 guard index.isComplete || index.id == populated, !index.isUnchanged else { return index }
                 return index.withFreshLayer()
-            }, manual: manualIndexes.map { $0.withFreshLayer() })
+            }, manual: manualIndexes.map { $0.withFreshLayer() }, search: search)
     }
 
     /// The view after a checkpoint: the new base's runs replace the layers that were merged. An index that is still
     /// being populated keeps all its layers.
-    func merged(_ frozen: SchemaView, runs: [SchemaRuleID: IndexRun]) -> SchemaView {
+    func merged(_ frozen: SchemaView, into base: Base) -> SchemaView {
         func merged(_ index: IndexView, _ below: IndexView?) -> IndexView {
             // An unchanged index has kept its layer.
-            guard let run = runs[index.id], let below, index.layers[0] !== below.layers[0] else { return index }
+            guard let run = base.indexRuns[index.id], let below, index.layers[0] !== below.layers[0] else {
+                return index
+            }
             let merged = below.layers.map(ObjectIdentifier.init)
             return IndexView(
                 rule: index.rule, run: run, layers: index.layers.filter { !merged.contains(ObjectIdentifier($0)) })
         }
         return SchemaView(
             schema, indexes.map { merged($0, frozen.index($0.id)) },
-            manual: manualIndexes.map { merged($0, frozen.manualEntries($0.id)) })
+            manual: manualIndexes.map { merged($0, frozen.manualEntries($0.id)) },
+            search: search.rebased(on: base, schema))
     }
 }

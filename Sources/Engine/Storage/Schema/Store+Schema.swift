@@ -18,7 +18,7 @@ extension Store {
         let state = state
         let schema = state.view.schema
         return schema.schema.rules.map { rule in
-            let isComplete = schema.index(rule.id)?.isComplete ?? true
+            let isComplete = schema.index(rule.id)?.isComplete ?? schema.search[rule.id].map { $0.run != nil } ?? true
             return SchemaRuleStatus(
                 rule: rule, tokenName: state.tokens.name(rule.tokenKind, rule.token) ?? "",
                 keyNames: rule.keys.map { state.tokens.name(.propertyKey, $0) ?? "" },

@@ -1,3 +1,4 @@
+internal import SearchIndex
 public import GraphModel
 
 extension Transaction {
@@ -81,13 +82,14 @@ extension Transaction {
     /// What all of the above do.
     package func create(
         _ kind: SchemaRule.Kind, _ entity: SchemaRule.EntityKind, _ tokenName: String, _ keyNames: [String],
-        _ givenName: String?, variant: SchemaVariant = .plain
+        _ givenName: String?, variant: SchemaVariant = .plain, otherTokenNames: [String] = []
     ) throws(GraphError) {
         try requireWritable()
-        guard (1...SchemaRule.keyCountMaximum).contains(keyNames.count) else {
+        if case .fullText(let options) = variant { _ = try TextAnalyzer(named: options.analyzer) }
+        guard (1...variant.keyCountMaximum).contains(keyNames.count) else {
             throw GraphError(
                 .argumentError,
-                "an index or constraint has 1 to \(SchemaRule.keyCountMaximum) property keys, not \(keyNames.count)")
+                "an index or constraint has 1 to \(variant.keyCountMaximum) property keys, not \(keyNames.count)")
         }
         let token = try number(entity == .node ? .label : .relationshipType, tokenName)
         var keys: [TokenID] = []
@@ -99,9 +101,14 @@ extension Transaction {
         let name = givenName ?? unusedRuleName(kind.generatedName(tokenName, keyNames, variant))
         if name.isEmpty { throw GraphError(.argumentError, "the name of an index or constraint cannot be empty") }
         var schema = writes?.schema ?? view.schema.schema
-        let rule = SchemaRule(
+        var rule = SchemaRule(
             id: SchemaRuleID(schema.nextID), name: name, kind: kind, entity: entity, token: token, keys: keys,
             state: SchemaRule.initialState(kind), variant: variant)
+        for name in otherTokenNames {
+            if case let other = try number(rule.tokenKind, name), !rule.tokens.contains(other) {
+                rule.otherTokens.append(other)
+            }
+        }
         // A rule that failed gives way to a new one.
         for failed in schema.rules
         where failed.state == .failed && (failed.covers(rule) || codeUnitsEqual(failed.name, name)) {

@@ -28,7 +28,8 @@ enum ColumnKind: UInt8, Sendable {
         case .string: self = .string
         case .temporal(let temporal) where allowsFormat3 && temporal.content.word != nil:
             self = Self(temporal.content.sort)
-        case .list(let list) where allowsFormat3 && !list.elements.isEmpty: self = Self(list: list.elements)
+        case .list(let list) where allowsFormat3 && !list.elements.isEmpty && list.coordinateType == nil:
+            self = Self(list: list.elements)
         default: self = .encoded
         }
     }

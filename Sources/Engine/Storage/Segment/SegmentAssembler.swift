@@ -38,19 +38,37 @@ struct SegmentAssembler {
     }
 
     func assemble() -> [UInt8] {
+        let (head, offsets, byteCount) = layout(
+            sections.map { ($0.tag, $0.width, $0.bytes.count, CRC32C.checksum($0.bytes)) }, alignment: 8)
+        var bytes = head
+        bytes.reserveCapacity(byteCount)
+        for (section, offset) in zip(sections, offsets) {
+            bytes += repeatElement(0, count: offset - bytes.count)
+            bytes += section.bytes
+        }
+        bytes += repeatElement(0, count: byteCount - bytes.count)
+        return bytes
+    }
+
+    /// The header with the table of some sections, where each begins, and the length of the file.
+    func layout(_ sections: [(tag: UInt32, width: Int, byteCount: Int, crc: UInt32)], alignment: Int) -> (
+        head: [UInt8], offsets: [Int], byteCount: Int
+    ) {
+        var offsets: [Int] = []
         let tableEnd = SegmentFile.headerByteCount + sections.count * SegmentFile.sectionByteCount
-        var offset = (tableEnd + 7) & ~7
+        var offset = (tableEnd + alignment - 1) & -alignment
         var table = ByteWriter()
         for section in sections {
             table.write(section.tag)
             table.write(UInt32(section.width))
             table.write(UInt64(offset))
-            table.write(UInt64(section.bytes.count))
-            table.write(CRC32C.checksum(section.bytes))
+            table.write(UInt64(section.byteCount))
+            table.write(section.crc)
             table.write(UInt32(0))
-            offset = (offset + section.bytes.count + 7) & ~7
+            offsets.append(offset)
+            offset = (offset + section.byteCount + alignment - 1) & -alignment
         }
-        var writer = ByteWriter(reservingByteCount: offset)
+        var writer = ByteWriter(reservingByteCount: tableEnd)
         writer.write(raw: SegmentFile.magic)
         writer.write(UInt16(needsFormat3 ? 3 : 2))
         writer.write(kind.rawValue)
@@ -64,15 +82,6 @@ struct SegmentAssembler {
         writer.write(UInt32(0))
         writer.write(raw: table.bytes)
         writer.patch(CRC32C.checksum(writer.bytes), at: 40)
-        for section in sections {
-            pad(&writer)
-            writer.write(raw: section.bytes)
-        }
-        pad(&writer)
-        return writer.bytes
-    }
-
-    private func pad(_ writer: inout ByteWriter) {
-        while writer.byteCount % 8 != 0 { writer.write(UInt8(0)) }
+        return (writer.bytes, offsets, offset)
     }
 }

@@ -24,6 +24,7 @@ final class SegmentFile: Sendable {
         case nodes = 1
         case relationships = 2
         case index = 3
+        case search = 4
     }
     /// What a verification reads.
     enum Extent {

@@ -99,7 +99,7 @@ extension Sequencer {
         case .noteRequest, .compareGraphs:
             throw GraphError(.invalidRequest, "a write set has a command that only the master may give")
         case .createNode(let id, let labels, let properties):
-            try requireReserved(id, below: nextNodeID, writeSet, epoch)
+            if id > 0 || !schema.reservesReferenceNode { try requireReserved(id, below: nextNodeID, writeSet, epoch) }
             for label in labels { try requireToken(.label, label, writeSet) }
             for property in properties { try requireToken(.propertyKey, property.key, writeSet) }
         case .createRelationship(let id, let type, let start, let end, let properties):
@@ -125,7 +125,7 @@ extension Sequencer {
                 throw conflict(key, newest, writeSet)
             }
         case .createSchemaRule(let rule):
-            try requireToken(rule.tokenKind, rule.token, writeSet)
+            for token in rule.tokens { try requireToken(rule.tokenKind, token, writeSet) }
             for key in rule.keys { try requireToken(.propertyKey, key, writeSet) }
         case .addToManualIndex(let id, let entity, _, _):
             if indexes.last?.id != id {

@@ -56,6 +56,7 @@ public final class Transaction {
     /// What exists only in results.
     var virtual = VirtualEntities()
     var decodedColumns = DecodedColumns()
+    var ownSearches: [(rule: SchemaRuleID, search: OwnSearch)] = []
     /// The unique keys of the first so many changes, which have passed the check.
     var checkedClaims: (changeCount: Int, claims: [WriteSet.Claim])?
     /// Reused for the keys of index look-ups.

@@ -6,6 +6,8 @@ package struct ValueForm: Sendable, Equatable {
     package var hasElementIDs = true
     /// Whether dates with a time zone are instants: from version 5 on, and before for clients that can.
     package var usesUTC = true
+    /// From version 6 on. Before, a vector is sent as a list.
+    package var hasVectors = false
 
     package init(hasElementIDs: Bool = true, usesUTC: Bool = true) {
         self.hasElementIDs = hasElementIDs
@@ -29,6 +31,11 @@ extension PackStreamWriter {
         case .temporal(let temporal): self.temporal(temporal.content, form)
         case .point(let point): self.point(point)
         case .list(let list):
+            if form.hasVectors, let type = list.coordinateType {
+                structure(.vector)
+                data([type.rawValue])
+                return data(type.pack(list.elements))
+            }
             self.list(count: list.elements.count)
             for element in list.elements { self.value(element, form, writeEntity: writeEntity) }
         case .map(let map):

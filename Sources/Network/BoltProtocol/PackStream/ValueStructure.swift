@@ -18,11 +18,12 @@ enum ValueStructure: UInt8 {
     case duration = 0x45
     case point = 0x58
     case point3D = 0x59
+    case vector = 0x56
 
     var fieldCount: Int {
         switch self {
         case .date, .localTime: 1
-        case .time, .localDateTime: 2
+        case .time, .localDateTime, .vector: 2
         case .offsetDateTime, .zonedDateTime, .offsetInstant, .zonedInstant, .point: 3
         case .duration, .point3D: 4
         }
@@ -32,6 +33,7 @@ enum ValueStructure: UInt8 {
     func value(of fields: [Value], usesUTC: Bool) throws(GraphError) -> Value {
         switch self {
         case .point, .point3D: return try point(fields)
+        case .vector: return try vector(fields)
         default: break
         }
         guard let content = try temporal(fields, usesUTC) else {
@@ -74,7 +76,7 @@ enum ValueStructure: UInt8 {
             return self == .zonedInstant
                 ? Temporal.dateTime(seconds: seconds, nanoseconds: nanoseconds, inZone: zone.text)
                 : Temporal.dateTime(localSeconds: seconds, nanoseconds: nanoseconds, inZone: zone.text)
-        case .point, .point3D: return nil
+        case .point, .point3D, .vector: return nil
         }
     }
 
@@ -101,6 +103,16 @@ enum ValueStructure: UInt8 {
             )
         }
         return .point(point)
+    }
+
+    private func vector(_ fields: [Value]) throws(GraphError) -> Value {
+        guard case .bytes(let marker) = fields[0], marker.bytes.count == 1,
+            let type = CoordinateType(rawValue: marker.bytes[0]), case .bytes(let data) = fields[1]
+        else { throw wrongField }
+        guard let vector = type.unpack(data.bytes) else {
+            throw GraphError(.argumentError, "a vector must have 1 to 4096 coordinates, all of them finite")
+        }
+        return vector
     }
 
     private var wrongField: GraphError { PackStreamReader.error("a field of a \(self) is of the wrong kind") }

@@ -119,6 +119,7 @@ final class BoltConnection: @unchecked Sendable {
             if !bytes.isEmpty { write(ByteBuffer(bytes: bytes)) }
             self.version = version
             form = ValueForm(hasElementIDs: version.major >= 5, usesUTC: version.major >= 5)
+            form.hasVectors = version.major >= 6
             session = BoltSession(version)
         case .refused(let bytes):
             if !bytes.isEmpty { write(ByteBuffer(bytes: bytes)) }

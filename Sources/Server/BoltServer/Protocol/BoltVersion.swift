@@ -9,7 +9,9 @@ package struct BoltVersion: Sendable, Hashable, Comparable, CustomStringConverti
     }
 
     /// Ranges of minor versions that this server speaks, the newest first. The specification has withdrawn 5.5.
-    package static let served: [(major: UInt8, minors: ClosedRange<UInt8>)] = [(5, 6...8), (5, 0...4), (4, 3...4)]
+    package static let served: [(major: UInt8, minors: ClosedRange<UInt8>)] = [
+        (6, 0...0), (5, 6...8), (5, 0...4), (4, 3...4),
+    ]
 
     package static func < (a: BoltVersion, b: BoltVersion) -> Bool { (a.major, a.minor) < (b.major, b.minor) }
     package var description: String { "\(major).\(minor)" }

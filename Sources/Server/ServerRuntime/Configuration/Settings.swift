@@ -212,9 +212,11 @@ public enum Settings {
         "read_only", default: "false", allowed: "true or false",
         "Whether every write is refused; alone, the store has to exist, in HA mode only this member's own clients are refused",
         parse: Parse.boolean)
-    static let referenceNode = Setting<Bool>(
-        "martlet.reference_node", default: "true", allowed: "true or false",
-        "Whether a new store begins with node 0, as in Neo4j 1.8, or is empty, as in Neo4j 5", parse: Parse.boolean)
+    enum ReferenceNode: String { case auto, `true`, `false` }
+    static let referenceNode = Setting<ReferenceNode>(
+        "martlet.reference_node", default: "auto", allowed: "auto, true or false",
+        "Whether a new store has node 0, as in Neo4j 1.8; with auto it is empty until an interface of 1.8 is used",
+        parse: { ReferenceNode(rawValue: $0.lowercased()) })
     public static let lockTimeout = Setting<Milliseconds>(
         "martlet.lock.timeout", default: "20s", allowed: "a duration",
         "Longest time a transaction waits for one lock; deadlocks are found without it", parse: Parse.duration)

@@ -82,7 +82,8 @@ extension Store.Options {
         checkpointByteCount = min(
             Int(clamping: configuration.value(Settings.checkpointThreshold)), configuration.memoryBudget / 8)
         checkpointInterval = configuration.value(Settings.checkpointInterval)
-        createsReferenceNode = configuration.value(Settings.referenceNode)
+        createsReferenceNode = configuration.value(Settings.referenceNode) == .true
+        defersReferenceNode = configuration.value(Settings.referenceNode) == .auto
         scrubInterval = configuration.value(Settings.scrubInterval)
         logRotationByteCount = configuration.value(Settings.logRotation)
         logRetention = configuration.value(Settings.logRetention)

@@ -44,7 +44,8 @@ enum RowCodec {
         }
         switch value {
         case .null: writer.write(Tag.null.rawValue)
-        case .boolean, .integer, .float, .string, .bytes, .temporal, .point:
+        case .boolean, .integer, .float, .string, .bytes, .temporal, .point,
+            .list where value.coordinateType != nil:
             writer.write(Tag.stored.rawValue)
             ValueCodec.encode(value, into: &writer)
         case .node(let id): begin(.node, id.rawValue)

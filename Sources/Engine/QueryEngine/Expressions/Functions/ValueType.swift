@@ -2,25 +2,22 @@ internal import GraphModel
 
 /// The type of a value in Cypher's normal form, as `valueType()` writes it.
 struct ValueType: Comparable {
-    /// In the order of a normalised union.
-    private static let names: KeyValuePairs<String, String> = [
-        "Boolean": "BOOLEAN", "String": "STRING", "Integer": "INTEGER", "Float": "FLOAT", "Date": "DATE",
-        "LocalTime": "LOCAL TIME", "Time": "ZONED TIME", "LocalDateTime": "LOCAL DATETIME",
-        "DateTime": "ZONED DATETIME", "Duration": "DURATION", "Point": "POINT", "Node": "NODE",
-        "Relationship": "RELATIONSHIP", "Map": "MAP", "List": "LIST", "ByteArray": "BYTEARRAY", "Path": "PATH",
-    ]
-
-    private let rank: Int
+    private let rank: UInt32
+    private var name: String
     /// For a list, the union of its elements' types. None of them is a subtype of another.
     private var elements: [ValueType]?
     private var hasNullElement = false
 
     /// nil for null.
     init?(of value: Value) {
-        let kind = value.kindName
-        guard let rank = Self.names.firstIndex(where: { $0.key == kind }) else { return nil }
-        self.rank = rank
+        let kind = CypherType.Kind(of: value)
+        if kind == .null { return nil }
+        (rank, name) = (kind.rawValue, kind == .bytes ? "BYTEARRAY" : kind.name)
         guard case .list(let list) = value else { return }
+        if let type = list.coordinateType {
+            name = "VECTOR<\(type.name) NOT NULL>(\(list.elements.count))"
+            return
+        }
         var union: [ValueType] = []
         for type in list.elements.lazy.compactMap(ValueType.init(of:)) where !union.contains(where: type.isSubtype) {
             union = union.filter { !$0.isSubtype(of: type) } + [type]
@@ -29,7 +26,7 @@ struct ValueType: Comparable {
     }
 
     private func isSubtype(of other: ValueType) -> Bool {
-        rank == other.rank && (!hasNullElement || other.hasNullElement)
+        name == other.name && (!hasNullElement || other.hasNullElement)
             && (elements ?? []).allSatisfy { (other.elements ?? []).contains(where: $0.isSubtype) }
     }
 
@@ -41,7 +38,7 @@ struct ValueType: Comparable {
 
     func text(isNullable: Bool = false) -> String {
         let suffix = isNullable ? "" : " NOT NULL"
-        guard let elements else { return Self.names[rank].value + suffix }
+        guard let elements else { return name + suffix }
         if elements.isEmpty { return "LIST<\(hasNullElement ? "NULL" : "NOTHING")>\(suffix)" }
         return "LIST<\(elements.map { $0.text(isNullable: hasNullElement) }.joined(separator: " | "))>\(suffix)"
     }

@@ -1,0 +1,142 @@
+package import GraphModel
+package import SearchIndex
+internal import Synchronization
+
+/// What a transaction keeps of a search index between its searches.
+struct OwnSearch {
+    fileprivate let committed: SegmentStack
+    fileprivate var writes = RecentSegments()
+    fileprivate let memory: MemoryReservation?
+}
+
+extension Transaction {
+    /// Up to so many entities, a search does not wait for the population but indexes them itself.
+    private static let unpopulatedCountMaximum = 100_000
+
+    /// The committed full-text or vector index with this name.
+    package func searchRule(named name: String) -> SchemaRule? {
+        view.schema.search.all.first { codeUnitsEqual($0.rule.name, name) }?.rule
+    }
+
+    package func isPopulated(_ rule: SchemaRule) -> Bool {
+        view.schema.search[rule.id]?.run != nil || view.schema.index(rule.id)?.isComplete == true
+    }
+
+    /// A search index with the snapshot and the writes so far. Later writes do not change the result.
+    ///
+    /// - Throws: `.unavailable` while a large one is being populated.
+    package func searchIndex(_ rule: SchemaRule, check: CancellationCheck) throws(GraphError) -> SegmentStack {
+        if let reads {
+            // Any entity may enter the result, or change the scores.
+            for token in rule.tokens { reads.recordScan(token, ofNodes: rule.entity == .node) }
+            for key in rule.keys { reads.recordAll(rule.entity == .node ? .nodeProperty : .relationshipProperty, key) }
+        }
+        let place = try ownSearchPlace(rule, check)
+        var own = ownSearches[place].search
+        defer { ownSearches[place].search = own }
+        let stack = try own.writes.stack(after: changeCount, over: own.committed) {
+            commands, below throws(GraphError) in
+            var ids: [UInt64] = []
+            for token in rule.tokens {
+                forEachChange(since: commands.lowerBound, rule.entity, token, rule.keys) { ids.append($0) }
+            }
+            return try segment(of: ids.sortedWithoutDuplicates(), rule, over: below, check: check)
+        }
+        try requireIntact()
+        return stack
+    }
+
+    private func ownSearchPlace(_ rule: SchemaRule, _ check: CancellationCheck) throws(GraphError) -> Int {
+        if let place = ownSearches.firstIndex(where: { $0.rule == rule.id }) { return place }
+        let snapshot = hasWrites ? Transaction(reading: state) : self
+        guard let index = view.schema.search[rule.id], let run = index.run else {
+            ownSearches.append((rule.id, try snapshot.indexFromScratch(rule, check)))
+            return ownSearches.count - 1
+        }
+        let (stored, count) = (try run.stack(base.damage), index.changeCount(through: at))
+        let stack =
+            count == 0
+            ? stored
+            : try index.recent.withLock { shared throws(GraphError) in
+                var segments = shared
+                let stack = try segments.stack(after: count, over: stored) { changes, below throws(GraphError) in
+                    try snapshot.segment(of: index.changedIDs(changes), rule, over: below, check: check)
+                }
+                // An old snapshot leaves the newer segments to the others.
+                if count > shared.changeCount { shared = segments }
+                return stack
+            }
+        ownSearches.append((rule.id, OwnSearch(committed: stack, memory: nil)))
+        return ownSearches.count - 1
+    }
+
+    private func indexFromScratch(_ rule: SchemaRule, _ check: CancellationCheck) throws(GraphError) -> OwnSearch {
+        let counts = rule.tokens.map { rule.entity == .node ? nodeCount(label: $0) : relationshipCount(type: $0) }
+        guard counts.reduce(0, +) <= Self.unpopulatedCountMaximum else {
+            throw GraphError(
+                .unavailable,
+                "index \"\(rule.name)\" is still being populated on this member: try again, or call db.awaitIndex first"
+            )
+        }
+        let (builder, memory) = (try rule.segmentBuilder(), MemoryReservation(.queries))
+        _ = try add(entities(rule.entity, withAnyOf: rule.tokens)[...], rule, to: builder) { _ throws(GraphError) in
+            try memory.resize(to: builder.byteCount)
+            try check()
+        }
+        return OwnSearch(committed: SegmentStack([builder.finish()]), memory: memory)
+    }
+
+    /// The ids of the entities with one of some labels or types, in order.
+    package func entities(_ entity: SchemaRule.EntityKind, withAnyOf tokens: [TokenID]) -> [UInt64] {
+        var ids: ContiguousArray<UInt64> = []
+        for token in tokens {
+            var cursor: UInt64 = 0
+            while entity == .node
+                ? scanNodes(label: token, cursor: &cursor, limit: 4096, into: &ids)
+                : scanRelationships(type: token, cursor: &cursor, limit: 4096, into: &ids)
+            {}
+        }
+        return Array(ids).sortedWithoutDuplicates()
+    }
+
+    /// A segment with the present state of some entities.
+    func segment(of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, check: CancellationCheck)
+        throws(GraphError) -> SearchSegment
+    {
+        let builder = try rule.segmentBuilder()
+        _ = try add(ids[...], rule, to: builder, over: below) { _ throws(GraphError) in try check() }
+        return builder.finish()
+    }
+
+    /// Indexes entities until the builder is full, and returns the others. One that has left the index gets a tombstone.
+    ///
+    /// - Parameter progress: now and then gets the position among the ids.
+    func add(
+        _ ids: ArraySlice<UInt64>, _ rule: SchemaRule, to builder: SegmentBuilder,
+        over below: SegmentStack = SegmentStack(), byteCountMaximum: Int = .max,
+        progress: (Int) throws(GraphError) -> Void
+    ) throws(GraphError) -> ArraySlice<UInt64> {
+        let tokens = rule.tokens
+        var (values, rest) = (rule.keys.map { _ in Value.null }, ids)
+        while builder.byteCount < byteCountMaximum, let id = rest.popFirst() {
+            if rest.count % 256 == 0 { try progress(rest.startIndex) }
+            let belongs =
+                rule.entity == .node
+                ? tokens.contains { hasLabel($0, NodeID(id)) }
+                : relationship(RelationshipID(id)).map { tokens.contains($0.type) } ?? false
+            for (field, key) in rule.keys.enumerated() where belongs {
+                values[field] =
+                    (rule.entity == .node
+                        ? property(key, ofNode: NodeID(id)) : property(key, ofRelationship: RelationshipID(id)))
+                    ?? .null
+            }
+            if !(belongs && builder.add(id, values)), below.contains(id) { builder.addTombstone(id) }
+        }
+        try requireIntact()
+        return rest
+    }
+}
+
+extension SchemaRule {
+    func segmentBuilder() throws(GraphError) -> SegmentBuilder { try SegmentBuilder(variant, fieldCount: keys.count) }
+}
