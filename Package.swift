@@ -54,6 +54,7 @@ let oneFile: [LinkerSetting] = [
 
 func dependency(_ name: String) -> Target.Dependency {
     if name.hasPrefix("NIO") { return .product(name: name, package: "swift-nio") }
+    if name == "Logging" { return .product(name: name, package: "swift-log") }
     return name == "ArgumentParser" ? .product(name: name, package: "swift-argument-parser") : .byName(name: name)
 }
 
@@ -140,7 +141,10 @@ var targets: [Target] = [
         ["GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication"]),
     module(
         "Library/Martlet",
-        ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database"]),
+        [
+            "GraphModel", "FileSystem", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database",
+            "Security", "ProcedureAPI",
+        ]),
 
     module("Network/TLS", ["COpenSSL", "NIOCore", "NIOTLS"]),
     module("Network/Transport", ["GraphModel", "FileSystem", "TLS", "NIOCore", "NIOPosix", "NIOTLS"]),
@@ -148,7 +152,8 @@ var targets: [Target] = [
     module("Network/HTTPServer", ["GraphModel", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module("Network/BoltProtocol", ["GraphModel", "FileSystem", "MartletTime", "NIOCore"]),
     module("Network/BoltClient", ["GraphModel", "FileSystem", "Transport", "BoltProtocol", "NIOCore", "NIOPosix"]),
-    module("Network/S3", ["GraphModel", "FileSystem", "Cryptography", "MartletText", "Transport", "HTTPClient"]),
+    module(
+        "Network/S3", ["GraphModel", "FileSystem", "Cryptography", "MartletText", "Transport", "HTTPClient", "JSON"]),
 
     module("Data/Transfer", ["GraphModel", "FileSystem", "JSON", "Storage"]),
     module(
@@ -183,6 +188,8 @@ var targets: [Target] = [
             "RESTServer", "BoltServer", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
 
+    module("Server/MartletServer", ["FileSystem", "Martlet", "RESTServer", "ServerRuntime", "Logging"]),
+
     module(
         "CLI/Tools",
         [
@@ -205,6 +212,8 @@ var targets: [Target] = [
     program(
         "EmbeddedExample", at: "Examples/Embedded",
         ["GraphModel", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database", "Martlet"]),
+    program("ClusterExample", at: "Examples/Cluster", ["MartletServer"]),
+    program("PluginsExample", at: "Examples/Plugins", ["MartletServer"]),
 ]
 
 targets += [
@@ -282,6 +291,7 @@ targets += [
             "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "BoltProtocol", "BoltServer",
             "TestSupport", "NIOCore", "NIOEmbedded", "NIOWebSocket",
         ]),
+    tests("Server/MartletServerTests", ["FileSystem", "MartletServer", "TestSupport"]),
     tests(
         "Server/RESTServerTests",
         [
@@ -324,6 +334,7 @@ if environment["MARTLET_BENCH"] != nil {
 var dependencies: [Package.Dependency] = [
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-log", from: "1.6.0"),
 ]
 
 // MARK: Partial builds
@@ -362,7 +373,7 @@ if sanitizesThreads {
     targets.removeAll { !needed.contains($0.name) }
 }
 
-let products = [("Martlet", "Martlet"), ("MartletBackup", "Backup")]
+let products = [("Martlet", "Martlet"), ("MartletServer", "MartletServer"), ("MartletBackup", "Backup")]
     .filter { _, module in targets.contains { $0.name == module } }
     .map { name, module in Product.library(name: name, targets: [module]) }
 

@@ -75,7 +75,9 @@ def with_tantivy(texts: list[str], queries: list[str], directory: Path) -> Searc
     searcher = index.searcher()
 
     def top(query: str) -> list[int]:
-        return [address.doc for _, address in searcher.search(index.parse_query(query, ["value"]), 10, count=False).hits]
+        return [
+            address.doc for _, address in searcher.search(index.parse_query(query, ["value"]), 10, count=False).hits
+        ]
 
     return timed(lambda _: list(map(top, queries)))
 

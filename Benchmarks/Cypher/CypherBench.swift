@@ -21,6 +21,7 @@ struct CypherBench {
         case "mixed": try Mixed(rest).run(directory)
         case "ask": try Asking.run(directory, threadCount: rest.first.flatMap { Int($0) } ?? 1)
         case "search": try SearchBench(directory: directory, dimensionCount: rest.first.flatMap { Int($0) } ?? 0).run()
+        case "batch": try BatchBench.run(directory)
         case "parse": try Parsing.run(5)
         default: throw GraphError(.argumentError, "\(arguments[1]) is no benchmark")
         }

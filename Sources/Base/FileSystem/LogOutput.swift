@@ -11,8 +11,15 @@ public final class LogOutput: Sendable {
     }
 
     private let threshold: Mutex<Logger.Level>
-    private let format: Format
-    private let write: @Sendable (String) -> Void
+    package typealias Sink =
+        @Sendable (Logger.Level, _ part: String, _ message: String, _ metadata: [String: String]) -> Void
+    let record: Sink
+
+    /// Passes events on unformatted.
+    package init(forwardingTo sink: @escaping Sink) {
+        threshold = Mutex(.debug)
+        record = sink
+    }
 
     /// - Parameter write: called with each line, without its line break.
     public init(
@@ -20,8 +27,7 @@ public final class LogOutput: Sendable {
         write: @escaping @Sendable (String) -> Void = { StandardStream.output.writeLine($0) }
     ) {
         threshold = Mutex(level)
-        self.format = format
-        self.write = write
+        record = { write(Self.line(format, $0, $1, $2, $3)) }
     }
 
     /// Events below it are not written.
@@ -30,7 +36,9 @@ public final class LogOutput: Sendable {
         set { threshold.withLock { $0 = newValue } }
     }
 
-    func record(_ level: Logger.Level, _ part: String, _ message: String, _ metadata: [String: String]) {
+    private static func line(
+        _ format: Format, _ level: Logger.Level, _ part: String, _ message: String, _ metadata: [String: String]
+    ) -> String {
         let time = timestampText(wallClockMilliseconds())
         let more = metadata.sorted { $0.key < $1.key }
         switch format {
@@ -38,11 +46,11 @@ public final class LogOutput: Sendable {
             var line = time + " " + level.rawValue
             line += String(repeating: " ", count: 8 - level.rawValue.utf8.count) + part + ": " + message
             for (key, value) in more { line += " \(key)=\(value)" }
-            write(Self.oneLine(line))
+            return oneLine(line)
         case .json:
             let head = [("time", time), ("level", level.rawValue), ("part", part), ("message", message)]
             let fields = head + more.map { ($0.key, $0.value) }
-            write("{" + fields.map { Self.quoted($0.0) + ":" + Self.quoted($0.1) }.joined(separator: ",") + "}")
+            return "{" + fields.map { Self.quoted($0.0) + ":" + Self.quoted($0.1) }.joined(separator: ",") + "}"
         }
     }
 

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import ArgumentParser
 internal import Backup
 internal import FileSystem
@@ -101,6 +102,11 @@ struct BackupCommand: ParsableCommand {
     @Flag(name: .customLong("no-check"), help: "Do not walk the whole graph at the end.")
     var noCheck = false
 
+    @Option(
+        help: ArgumentHelp(
+            "After a good backup, write its time here for the node exporter's textfile collector.", valueName: "FILE"))
+    var metricsFile: String?
+
     @Flag(help: "Print the result as JSON.")
     var json = false
 
@@ -120,6 +126,7 @@ struct BackupCommand: ParsableCommand {
         if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
         if follow && to == OffsiteOptions.pipe { throw ValidationError("--follow needs a directory or a bucket") }
         if maxLag != nil && !follow { throw ValidationError("--max-lag goes with --follow") }
+        if metricsFile != nil && follow { throw ValidationError("--metrics-file goes with -full or -incremental") }
         if fallbackFull && full { throw ValidationError("--fallback-full goes with -incremental") }
         if let keep, !(1...999_999 ~= keep) { throw ValidationError("--keep \(keep): expected 1 to 999999") }
         if let maxRate, Settings.copyRate.parse(maxRate) == nil {
@@ -169,6 +176,16 @@ struct BackupCommand: ParsableCommand {
             )
             throw ExitStatus.possiblyStale
         }
+        if let metricsFile { try Self.writeMetrics(to: metricsFile) }
+    }
+
+    private static func writeMetrics(to path: String) throws(FileError) {
+        let name = "martlet_backup_last_success_timestamp_seconds"
+        let text =
+            "# HELP \(name) When the last good backup ended.\n# TYPE \(name) gauge\n\(name) \(wallClockMilliseconds() / 1000)\n"
+        try POSIXFileSystem().replace(path, with: Array(text.utf8))
+        // The collector runs as another user.
+        guard chmod(path, 0o644) == 0 else { throw FileError(errno: errno, operation: "chmod", path: path) }
     }
 
     private static func json(_ summary: BackupTool.Summary) -> String {

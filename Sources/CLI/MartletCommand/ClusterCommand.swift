@@ -10,7 +10,8 @@ struct ClusterCommand: AsyncParsableCommand {
         commandName: "cluster", abstract: "Try a cluster on this machine; look after a running one.",
         subcommands: [
             Run.self, Stop.self, Status.self, SwitchMaster.self, RemoveMember.self, Checksums.self, Branches.self,
-            AcceptLoss.self, TakeOver.self, UpgradeCheck.self, AddCoordinator.self, RemoveCoordinator.self,
+            AcceptLoss.self, TakeOver.self, UpgradeCheck.self, AddCoordinator.self, RemoveCoordinator.self, Drain.self,
+            ReadOnly.self,
         ])
 
     struct Run: AsyncParsableCommand {

@@ -16,7 +16,7 @@ struct Martlet: AsyncParsableCommand {
         subcommands: [
             ServerCommand.self, CoordinatorCommand.self, ClusterCommand.self, CheckCommand.self, BackupCommand.self,
             RestoreCommand.self, ShellCommand.self,
-            ImportCommand.self, ExportCommand.self, LogCommand.self, AdminCommand.self,
+            ImportCommand.self, ExportCommand.self, LogCommand.self, AdminCommand.self, ReportCommand.self,
         ])
 }
 

@@ -81,6 +81,7 @@ struct ShellCommand: AsyncParsableCommand {
 
     @Option(help: "File for typed lines, or disable; ~/.martlet_history by default.")
     var history: String?
+    @OptionGroup var more: CypherShellOptions
 
     @OptionGroup(title: OffsiteArguments.title)
     var offsite: OffsiteArguments
@@ -115,7 +116,7 @@ struct ShellCommand: AsyncParsableCommand {
         options.prefersCypher18 = prefersCypher18
         options.user = username ?? environment["NEO4J_USERNAME"]
         options.password = password ?? environment["NEO4J_PASSWORD"]
-        options.database = database
+        options.database = database ?? environment["NEO4J_DATABASE"]
         options.isReadOnly = isReadOnly
         options.script = (command ?? statement).map { .text($0) } ?? file.map { .file($0) }
         options.parameters = param
@@ -125,6 +126,7 @@ struct ShellCommand: AsyncParsableCommand {
         if history != "disable" {
             options.historyPath = history ?? environment["HOME"].map { $0 + "/.martlet_history" }
         }
+        more.apply(to: &options)
         let hasSucceeded = await runShell(options)
         await server?.close()
         if !hasSucceeded { throw ExitStatus.failure }

@@ -16,12 +16,27 @@ extension Session {
             guard error.code == ErrorCode.credentialsExpired.name, let old = connection.options.password else {
                 throw error
             }
-            let new = try console.secret("The password must be changed. New password: ")
-            guard try console.secret("Once more: ") == new else { throw ClientError("the two passwords differ") }
-            try connection.run(
-                "ALTER CURRENT USER SET PASSWORD FROM $old TO $new", ["old": .string(old), "new": .string(new)])
-            connection.options.password = new
+            try changePassword(from: old, prompt: "The password must be changed. New password: ")
         }
+    }
+
+    func changePassword(from old: String, prompt: String) throws {
+        connection.options.password = old
+        let new = try console.secret(prompt)
+        guard try console.secret("Once more: ") == new else { throw ClientError("the two passwords differ") }
+        try connection.run(
+            "ALTER CURRENT USER SET PASSWORD FROM $old TO $new", ["old": .string(old), "new": .string(new)])
+        connection.options.password = new
+    }
+
+    private var prompt: String {
+        let (options, isOpen) = (connection.options, connection.depth > 0)
+        if connection.isDisconnected { return "Disconnected> " }
+        if options.isCypherShell {
+            return "\(options.user ?? "neo4j")@\(options.database ?? "neo4j")\(isOpen ? "#" : ">") ".visible
+        }
+        let place = (try? find(here)).map { title($0) } ?? (hasWalked ? "(?)" : "(0)")
+        return "neo4j-sh \(place.visible)\(isOpen ? "#" : "$") "
     }
 
     func converse() throws {
@@ -42,8 +57,7 @@ extension Session {
     /// Reads lines until no statement is unfinished. Ctrl-C drops them.
     private func read(_ editor: LineEditor) throws -> [InputSplitter.Input] {
         var (splitter, lines, inputs) = (InputSplitter(), [String](), [InputSplitter.Input]())
-        let place = (try? find(here)).map { title($0) } ?? "(?)"
-        let prompt = "neo4j-sh \(place.visible)\(connection.depth > 0 ? "#" : "$") "
+        let prompt = prompt
         console.flush()
         defer { console.flush() }
         repeat {
@@ -67,7 +81,7 @@ extension Session {
         AND CONSTRAINT CONTAINS DELETE DESC DETACH DISTINCT EXISTS INDEX LIMIT NOT ORDER REMOVE SET SKIP UNION WHERE YIELD
         """.split(separator: " ").map(String.init)
 
-    /// Commands, keywords, labels, types and property keys. Keywords also fit in lower case if nothing else does.
+    /// Commands, keywords, labels, types and property keys. Failing those, keywords in lower case, or functions and procedures.
     private func completions(of beginning: String) -> [String] {
         console.flush()
         let names = ["labels", "relationshipTypes", "propertyKeys"].flatMap {
@@ -76,6 +90,10 @@ extension Session {
         let keywords = InputSplitter.firstWords + Self.laterWords
         let words = Set(Command.all.map(\.name) + keywords + names.map { $0[0].string.visible })
         let fitting = words.filter { $0.hasPrefix(beginning) }.sorted()
-        return fitting.isEmpty ? keywords.filter { $0.hasPrefix(beginning.uppercased()) } : fitting
+        if !fitting.isEmpty { return fitting }
+        if case let upper = keywords.filter({ $0.hasPrefix(beginning.uppercased()) }), !upper.isEmpty { return upper }
+        return ["FUNCTIONS", "PROCEDURES"].flatMap { (try? connection.rows("SHOW \($0) YIELD name")) ?? [] }.map {
+            $0[0].string
+        }.filter { $0.hasPrefix(beginning) }
     }
 }

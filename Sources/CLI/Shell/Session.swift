@@ -34,6 +34,7 @@ final class Session {
     var editor: LineEditor?
     private var hasFailed = false
     private var scriptDepth = 0
+    private(set) var hasWalked = false
 
     init(_ options: ShellOptions) {
         format = options.format
@@ -42,12 +43,19 @@ final class Session {
             if console.isClosed { throw End() }
             console.showWaiting()
         }
+        connection.onFailover = { [console] in
+            if console.isTerminal { console.remark("the server does not respond: connected to another member") }
+        }
     }
 
     fileprivate func run() -> Bool {
         let options = connection.options
         let mayPrompt = options.mayPrompt && isatty(STDIN_FILENO) == 1
         do {
+            if options.changesPassword {
+                try changePassword(from: options.password ?? console.secret("Password: "), prompt: "New password: ")
+                throw End()
+            }
             if mayPrompt { try logOnByAsking() } else { try connection.connect() }
             for parameter in options.parameters { try setParameters(parameter) }
             switch options.script {
@@ -66,6 +74,7 @@ final class Session {
     func report(_ error: any Error) {
         hasFailed = true
         let error = ClientError(error)
+        connection.log("error \(error.code ?? "in the shell")")
         console.remark("error: \(error)")
         if variables["STACKTRACES"] == "true", let code = error.code { console.remark(code) }
     }
@@ -75,13 +84,19 @@ final class Session {
         switch input {
         case .command(let name, let arguments):
             let command = try Command.named(name)
+            if !hasWalked, (Command.walking + Command.editing + [.index]).contains(where: { $0.name == command.name }) {
+                // These commands begin at the reference node, which a statement of Cypher 1.8 brings about.
+                _ = try? Connection(connection.options, checkIn: Interruption.check).run(
+                    "CYPHER 1.8 START n = node(*) RETURN n LIMIT 0")
+                hasWalked = true
+            }
             try command.run(self, Words(arguments, for: command))
         case .statement(let text):
             // Bolt assumes openCypher.
             let dialect = Dialect.detect(
                 in: text, preferring: connection.options.prefersCypher18 ? .cypher18 : .cypher9)
             let isOld = dialect == .cypher18 && text.prefix(6).uppercased() != "CYPHER"
-            let printer = ResultPrinter(format, console)
+            let printer = ResultPrinter(format, console, connection.options)
             printer.end(
                 try connection.run(
                     isOld ? "CYPHER 1.8 " + text : text, parameters, columns: printer.begin, each: printer.add))

@@ -57,4 +57,6 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case countsWithoutState
     /// Whoever has a member's id is taken for that member, whatever its files are.
     case admitsNamesakes
+    /// A master that is to commit in two zones is content with a quorum in its own.
+    case ignoresZones
 }

@@ -43,9 +43,12 @@ final class Capabilities {
         let isWorking = engine.background.jobCount > 0 || isWriting || engine.bulk.isMoving(now: now)
         let isBusy = clock.observe(isWorking: isWorking, now: now, engine.options)
         if isBusy { clock.pause(now: now, engine.options) }
-        guard isEnabled, announcedAt.map({ now >= $0 + engine.options.heartbeatInterval }) ?? true else { return }
+        guard announcedAt.map({ now >= $0 + engine.options.heartbeatInterval }) ?? true else { return }
         announcedAt = now
         for member in engine.core.register?.members ?? [] where member.id != engine.options.member.id {
+            let profile = engine.core.placement[engine.options.member.id]
+            if isEnabled || profile != MemberProfile() { engine.send(.profile(profile), to: member.id) }
+            guard isEnabled else { continue }
             if capable[member.id] != member.address { forget(member.id) }
             engine.send(.capabilities(isBusy: isBusy), to: member.id)
         }

@@ -107,6 +107,9 @@ struct MasterReplication: Sendable {
     var lately: (commitPoint: TransactionID, at: Instant)?
     /// Members that are never to be master. Their acknowledgements do not count.
     var slaveOnly: [MemberID] = []
+    var placement = Placement()
+    /// The member that should rather be master, and since when it has answered without a break.
+    var preferred: (member: MemberID, since: Instant)?
 
     /// Whether entries wait to be sent to every slave that could be sent some.
     var holdsEntriesBack: Bool {
@@ -150,7 +153,7 @@ struct MasterReplication: Sendable {
     /// Moves the commit point. Only an entry of this epoch commits, and with it everything before.
     mutating func advanceCommitPoint() {
         guard let epochStart else { return }
-        let reached = commitMode == .optimistic ? ownDurable : reachedByQuorum
+        let reached = commitMode == .optimistic ? ownDurable : limitedByZones(reachedByQuorum)
         if reached >= epochStart { commitPoint = max(commitPoint, reached) }
     }
 

@@ -26,6 +26,10 @@ extension MemberCore {
         guard mayOrderNow else {
             return GraphError(.masterChanged, "this master is handing over: nothing was applied, ask the next one")
         }
+        if case .master(let master) = role, master.lacksZones(now: now, leaseTime: options.leaseTime) {
+            return GraphError(
+                .noQuorum, "no member in a second zone answers (ha.commit_zones=2): nothing was applied, try again")
+        }
         return refusalOfCommits(now: now)
     }
 

@@ -48,6 +48,29 @@ extension MemberCore {
         handOver(to: nil, now, &actions)
     }
 
+    private func best(of members: [MemberID]) -> MemberID? {
+        members.max { (placement[$0].preference, $0) < (placement[$1].preference, $1) }
+    }
+
+    /// Hands over to a member with a higher priority. The delay keeps an unstable one from getting the mastership each time that
+    /// it returns, and spaces out the attempts.
+    mutating func failBack(_ now: Instant, _ actions: inout [Action]) {
+        let target: MemberID?? = withMaster { core, master in
+            let own = core.placement[core.id]
+            guard master.handover == nil, let best = core.best(of: core.answering(master, now)),
+                core.placement[best].preference > own.preference
+            else {
+                master.preferred = nil
+                return nil
+            }
+            if master.preferred?.member != best { master.preferred = (best, now) }
+            let delay = own.isDrained ? core.options.leaseTime : core.options.failbackDelay
+            return now.milliseconds(since: master.preferred?.since ?? now) >= delay
+                && master.followsClosely(best, now: now) ? best : nil
+        }
+        if case let target?? = target { handOver(to: target, now, &actions) }
+    }
+
     /// Calls a switchover off that cannot succeed any more. Once proposed it may be in force already: then only the register
     /// ends the wait.
     func endVainHandover(_ master: inout MasterReplication, _ now: Instant, _ actions: inout [Action]) {
@@ -71,7 +94,9 @@ extension MemberCore {
             guard core.mayNameSuccessor(master, log), !core.backlog.isSequencing, core.backlog.appliedThrough == nil
             else { return }
             let ready = core.answering(master, now).filter { core.hasEverything($0, master, last) }
-            guard let next = handover.target.map({ ready.contains($0) ? $0 : nil }) ?? ready.max() else { return }
+            guard let next = handover.target.map({ ready.contains($0) ? $0 : nil }) ?? core.best(of: ready) else {
+                return
+            }
             guard let withdrawnAt = handover.withdrawnAt, now.milliseconds(since: withdrawnAt) >= Self.withdrawalTime
             else {
                 master.handover?.withdrawnAt = handover.withdrawnAt ?? now

@@ -43,7 +43,10 @@ extension MemberCore {
         }
         let isDue = isBeat ?? false
         if isDue, !hasProposal, !isHandingOver { announce(log, now, &actions) }
-        if isDue { resignAsSlaveOnly(now, &actions) }
+        if isDue {
+            resignAsSlaveOnly(now, &actions)
+            failBack(now, &actions)
+        }
         if isDue || hasProposalToSend { changeSyncSet(now, &actions) }
         applyCommitted(log, now, &actions)
         continueHandover(log, now, &actions)

@@ -176,6 +176,7 @@ extension MemberCore {
         master.slaveOnly = register.members.filter(\.isSlaveOnly).map(\.id)
         master.commitMode = register.commitMode
         master.brokenRules = options.brokenRules
+        master.placement = placement
         role = .master(master)
         actions.append(
             .note("master of \(register.epoch) from \(log.last), sync set \(register.syncSet.map(\.rawValue))"))

@@ -59,11 +59,12 @@ extension MemberCore {
     }
 
     /// Of the members that answered, the one whose log ends at the highest (epoch, transaction id) becomes master. Of
-    /// equals it is the one with the highest id, and one that has become slave-only last.
+    /// equals it is the one with the highest priority and id, and one that has become slave-only last.
     func winner(of answers: [(id: MemberID, position: LogPosition)]) -> (id: MemberID, position: LogPosition)? {
         if breaks(.electionIgnoresPositions), let own = answers.first(where: { $0.id == id }) { return own }
         func rank(_ id: MemberID) -> UInt64 {
-            register?.member(id)?.isSlaveOnly ?? false ? 0 : UInt64(id.rawValue) + 1
+            register?.member(id)?.isSlaveOnly ?? false
+                ? 0 : UInt64(placement[id].preference + 2) << 32 | UInt64(id.rawValue)
         }
         return answers.max { ($0.position, rank($0.id)) < ($1.position, rank($1.id)) }
     }
@@ -171,6 +172,24 @@ extension MasterReplication {
         let reached = sets.map { Quorum.reached(in: $0, acknowledged, atLeast: .zero) }.min() ?? .zero
         guard brokenRules.contains(.countsSlaveOnlyMembers) else { return reached }
         return max(reached, (syncSet + slaveOnly).map(acknowledged).sorted(by: >)[Quorum.write(syncSet.count) - 1])
+    }
+
+    private var needsTwoZones: Bool { placement.needsTwoZones && !brokenRules.contains(.ignoresZones) }
+
+    /// On request a commit must be in two zones, at members that can be elected. They need not be in the sync set, since a
+    /// take-over asks all of them.
+    func limitedByZones(_ reached: TransactionID) -> TransactionID {
+        needsTwoZones
+            ? min(reached, placement.reachedByTwoZones { slaveOnly.contains($0) ? .zero : acknowledged($0) }) : reached
+    }
+
+    /// Whether commits would wait in vain for a second zone.
+    func lacksZones(now: Instant, leaseTime: Milliseconds) -> Bool {
+        needsTwoZones
+            && !peers.contains { id, peer in
+                !placement[id].zone.isEmpty && placement[id].zone != placement[ownID].zone && !slaveOnly.contains(id)
+                    && peer.lastContact.map { now.milliseconds(since: $0) < leaseTime } ?? false
+            }
     }
 
     /// A sync set is proposed once a quorum of it has everything that is committed. Optimistic commits are promised by their

@@ -121,6 +121,7 @@ public struct MemberCore: Sendable {
     var role = Role.pending
     var memory: Memory
     var place = Place.unknown
+    package private(set) var placement = Placement()
     /// The last process with this member's id that the operator was told of.
     var toldNamesake: String?
     /// An operator has just said that this member counts with what it has.
@@ -192,6 +193,7 @@ public struct MemberCore: Sendable {
         silentUntil = now + options.leaseTime
         electionAt = now + options.leaseTime
         pullAt = now
+        (placement.profiles[options.member.id], placement.needsTwoZones) = (options.profile, options.needsTwoZones)
         keepPromisesOfBefore(now)
         // A log that ends before what was once acknowledged has lost entries: it must not speak for them.
         if log.durable < hard.acknowledged { hard.isComplete = false }
@@ -306,6 +308,9 @@ public struct MemberCore: Sendable {
         case .register(let register):
             // Who has lost its memory needs a value that was read after that.
             if !isMemoryLost, self.register != nil { observe(register, log, now, &actions) }
+        case .profile(let profile):
+            placement.profiles[sender] = profile
+            withMaster { core, master in master.placement = core.placement }
         case .takeOver: goOnWithoutTheSilent(now)
         case .namesakeQuestion(let address): if sender == id { answerNamesake(at: address, &actions) }
         case .namesakeAnswer(let address): if sender == id { namesakeAnswered(at: address, &actions) }

@@ -84,7 +84,7 @@ extension MemberEngine {
                 return replyToLock(id, key, .failure(Self.lostLocks("the mastership has ended")))
             }
             let lastChange = lastChange(under: request)
-            if request.batch != nil, lastChange > core.commitPoint { step(.awaited(lastChange, by: key.member), now) }
+            if lastChange > core.commitPoint { step(.awaited(lastChange, by: key.member), now) }
             replyToLock(id, key, .success(lastChange))
         }
     }
@@ -93,7 +93,9 @@ extension MemberEngine {
     private static let lockWaitMaximum: Milliseconds = 86_400_000
 
     func lastChange(under request: ReplicationMessage.LockRequest) -> TransactionID {
-        request.batch.flatMap { sharedSequencer.lastChange(under: $0)?.transaction } ?? sequencer?.lastChange(
+        // An explicit lock may protect any part of the graph.
+        if request.batch == nil { return sequencer?.position.transactionID ?? .zero }
+        return request.batch.flatMap { sharedSequencer.lastChange(under: $0)?.transaction } ?? sequencer?.lastChange(
             of: request.entity) ?? .zero
     }
 

@@ -251,6 +251,10 @@ public final class MemberEngine {
 
     public func handOver(to target: MemberID?, now: Instant) { step(.handOver(to: target), now) }
 
+    package func setProfile(_ profile: MemberProfile, now: Instant) {
+        step(.received(.profile(profile), from: options.member.id), now)
+    }
+
     /// Lets whoever answers elect a master: the other members are gone for good, by an operator's word.
     public func takeOver(now: Instant) { step(.takeOver, now) }
 

@@ -17,7 +17,7 @@ extension ReplicationMessage {
         // From version 2 on.
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
-        case capabilities, chunk, chunkReply, lockBatch, lockWaiting
+        case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -135,6 +135,9 @@ extension ReplicationMessage {
             writer.write(string: wait.resource)
             writer.write(UInt32(wait.holders.count))
             for holder in wait.holders { writer.write(string: holder) }
+        case .profile(let profile):
+            tag(.profile)
+            profile.encode(into: &writer)
         case .capabilities(let isBusy):
             tag(.capabilities)
             writer.write(isBusy)
@@ -283,6 +286,7 @@ extension ReplicationMessage {
         case .namesakeQuestion: return .namesakeQuestion(address: try reader.readString())
         case .namesakeAnswer: return .namesakeAnswer(address: try reader.readString())
         case .takeOver: return .takeOver
+        case .profile: return .profile(try MemberProfile(&reader))
         case .capabilities: return .capabilities(isBusy: try reader.readBool())
         case .chunk: return .chunk(try Chunk(&reader))
         case .chunkReply: return .chunkReply(try ChunkReply(&reader))

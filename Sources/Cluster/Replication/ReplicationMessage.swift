@@ -58,6 +58,8 @@ public enum ReplicationMessage: Sendable, Equatable {
     case chunkReply(ChunkReply)
     /// Master to slave: why a batch of locks is not granted yet.
     case lockWaiting(id: UInt64, LockWait)
+    /// Programs that do not know it drop it.
+    case profile(MemberProfile)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

@@ -39,6 +39,11 @@ public struct ReplicationOptions: Sendable {
     public var foundingDelay: Milliseconds = 2000
     /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
     public var mayFound = true
+    package var profile = MemberProfile()
+    /// Whether this member, as master, commits only what two zones have.
+    package var needsTwoZones = false
+    /// How long a member with a higher priority must have answered before it gets the mastership.
+    package var failbackDelay: Milliseconds = 10_000
     /// Anything larger is validated, applied and encoded on other threads, and travels in chunks of half this size.
     package var bulkByteCount = 128 << 10
     /// Without it, a simulated member talks as the releases that do not know ``ReplicationMessage/capabilities(isBusy:)``.

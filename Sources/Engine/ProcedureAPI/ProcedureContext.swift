@@ -1,3 +1,4 @@
+package import Security
 package import GraphModel
 package import Storage
 
@@ -12,6 +13,8 @@ package protocol ProcedureContext: Interruptible {
     /// Counts steps of a loop, and now and then checks whether the statement must end.
     func step(_ count: Int) throws(GraphError)
     func sleep(milliseconds: Int) throws(GraphError)
+    /// Throws `.forbidden` unless the client has the privilege.
+    func require(_ privilege: Privilege) throws(GraphError)
 
     /// Charges memory to the statement, until it is released or the statement ends.
     func hold(_ byteCount: Int) throws(GraphError)

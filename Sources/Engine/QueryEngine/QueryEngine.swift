@@ -21,6 +21,7 @@ public final class QueryEngine: Sendable {
         /// Whether the planner applies any of its rules.
         public var mergesRows = true
         package var disabledRules: Set<PlanRule> = []
+        package var extensions = ExtensionCatalog.empty
         /// Whether rules are counted and verified for all plans, as they are for EXPLAIN.
         package var tracesRules = checksInvariants
         /// With a seed, the costs of join orders are distorted at random. Tests reach unusual plans that way.

@@ -42,3 +42,36 @@ extension PlanContext {
                 position: (position.line, position.column)))
     }
 }
+
+extension QueryNotification {
+    /// A notification with the codes by which Neo4j's clients know it.
+    package struct Wording {
+        package let code: String
+        package let status: String
+        package let title: String
+        package let description: String
+        package let severity: String
+        package let category: String
+
+        package init(_ subject: QueryNotification.Subject) {
+            let unknown: (kind: String, name: String)
+            switch subject {
+            case .unknownLabel(let name): (code, status, unknown) = ("UnknownLabelWarning", "01N50", ("label", name))
+            case .unknownType(let name):
+                (code, status, unknown) = ("UnknownRelationshipTypeWarning", "01N51", ("relationship type", name))
+            case .unknownProperty(let name):
+                (code, status, unknown) = ("UnknownPropertyKeyWarning", "01N52", ("property key", name))
+            case .cartesianProduct:
+                (code, status, severity, category) = ("CartesianProduct", "03N90", "INFORMATION", "PERFORMANCE")
+                title = "The query builds a cartesian product."
+                description =
+                    "Parts of this pattern are not connected. Each match of one is paired with all of the other."
+                return
+            }
+            (severity, category) = ("WARNING", "UNRECOGNIZED")
+            title = "The query names an unknown \(unknown.kind)."
+            description = "The database has no \(unknown.kind) `\(unknown.name)`. Check its spelling."
+        }
+    }
+
+}

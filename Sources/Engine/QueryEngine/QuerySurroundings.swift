@@ -56,6 +56,12 @@ public struct ServerDescription: Sendable, Equatable {
     public var problem = ""
     /// Transactions that it lacks.
     public var lag: Int64 = 0
+    package var zone = ""
+    package var httpAddress = ""
+    package var isDrained = false
+    package var isSlaveOnly = false
+    /// Whether it is the server that answers.
+    package var isLocal = true
 
     public init() {}
 }

@@ -147,4 +147,10 @@ extension ClusterMember {
             note(.warning, "stops without a switchover: \(error.message)")
         }
     }
+
+    func setDrained(_ isDrained: Bool) {
+        var profile = configuration.replication.profile
+        profile.isDrained = isDrained
+        enqueue { [profile] engine, now in engine.setProfile(profile, now: now) }
+    }
 }

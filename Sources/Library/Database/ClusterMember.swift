@@ -50,6 +50,7 @@ public final class ClusterMember: CommitPipeline {
     private let conditions = Mutex<[Condition]>([])
     let queue = Monitor(Queue())
     let snapshot = BriefMutex(MemberSnapshot())
+    let roles = RoleFeed(.pending)
     /// The store that reads use; nil while there is none or it is being replaced.
     let openStore: BriefMutex<Store?>
     let note: @Sendable (NoteLevel, String) -> Void
@@ -236,6 +237,7 @@ public final class ClusterMember: CommitPipeline {
             note(.warning, "hears no master: serves reads of what it has, up to \(next.applied)")
         }
         snapshot.withLock { $0 = next }
+        roles.publish(next.role)
         conditions.withLock { conditions in
             conditions.removeAll { condition in
                 guard condition.holds(next) || condition.deadline.map({ $0 <= .now }) ?? false else { return false }

@@ -25,6 +25,8 @@ extension Database: QuerySurroundings {
             server.address = member.boltAddress.isEmpty ? member.address : member.boltAddress
             server.isWriter = member.id == status.masterID
             let isHere = member.id == status.serverID
+            (server.zone, server.httpAddress, server.isLocal) = (member.zone, member.httpAddress, isHere)
+            (server.isDrained, server.isSlaveOnly) = (member.isDrained, member.isSlaveOnly)
             server.isOnline = isHere ? status.isReadable : member.isReachable && member.role != .pending
             server.problem = isHere ? status.problem ?? "" : ""
             if isHere {

@@ -84,7 +84,8 @@ public final class Database: Sendable {
     let clusterMember: ClusterMember?
     let single: SingleDatabase?
     private let currentOptions: BriefMutex<SharedOptions>
-    public let engine = QueryEngine()
+    public let engine: QueryEngine
+    package let roles: RoleFeed
     let workers: WorkerPool
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
@@ -103,9 +104,17 @@ public final class Database: Sendable {
         self.pipeline = pipeline
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
+        var engineOptions = QueryEngine.Options()
+        engineOptions.extensions = options.operations.extensions
+        engine = QueryEngine(engineOptions)
+        roles = clusterMember?.roles ?? RoleFeed(.master)
         currentOptions = BriefMutex(SharedOptions(options))
         let count = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
         workers = WorkerPool(threadCount: count, niceness: options.queryNiceness)
+    }
+
+    package convenience init(alone store: Store, options: Options) throws(GraphError) {
+        self.init(try SingleDatabase(store), options: options)
     }
 
     /// As they are now: see ``change(_:)``.
@@ -124,6 +133,8 @@ public final class Database: Sendable {
 
     public var status: DatabaseStatus { pipeline.status }
 
+    package func setDrained(_ isDrained: Bool) { clusterMember?.setDrained(isDrained) }
+
     /// Whether somebody orders what is written now.
     package var hasMaster: Bool { clusterMember?.snapshot.withLock { $0.isMaster || $0.master != nil } ?? true }
 
@@ -131,6 +142,7 @@ public final class Database: Sendable {
     public func close() async {
         await pipeline.close()
         workers.close()
+        roles.finish()
         // They refer to this database.
         change { $0.operations = ServerOperations() }
     }

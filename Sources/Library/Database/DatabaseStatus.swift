@@ -32,6 +32,10 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var boltAddress = ""
         /// Whether the member has been heard lately. If not, ``role`` is a guess.
         public var isRoleKnown = true
+        /// `ha.zone`; empty for none.
+        public var zone = ""
+        public var priority = 0
+        public var isDrained = false
 
         public var isReachable: Bool { isRoleKnown && unreachableSince == nil }
 
@@ -102,6 +106,8 @@ public struct DatabaseStatus: Sendable, Equatable {
     public var isReadable: Bool
     /// Whether the server is on its way down and wants no new work.
     public var isDraining = false
+    /// Whether an operator keeps clients and the mastership away from this member.
+    public var isDrained = false
     public var serverID: MemberID?
     public var clusterName: String?
     public var storeID: StoreID?

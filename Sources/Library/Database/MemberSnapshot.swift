@@ -36,6 +36,7 @@ struct MemberSnapshot: Sendable {
     /// A switchover was asked for and is over, without success.
     var handoverEnded = false
     var syncSet: [MemberID] = []
+    var placement = Placement()
     var members: [ClusterRegister.Member] = []
     var storeID: StoreID?
     var peers: [MemberID: MemberCore.PeerStatus] = [:]
@@ -105,6 +106,7 @@ struct MemberSnapshot: Sendable {
         members = core.register?.members ?? []
         storeID = core.register?.storeID
         peers = core.peerStatus
+        placement = core.placement
         clusterVersion = core.clusterVersion
         applied = engine.store?.applied.transactionID ?? .zero
         receivedLogByteCount = core.receivedLogByteCount
@@ -174,6 +176,8 @@ extension ClusterMember {
             status.lag = max(quiet, member.behindSince.map { now.milliseconds(since: $0) } ?? 0)
         }
         status.syncSet = member.syncSet
+        status.isDrained = member.placement[id].isDrained
+        status.problem = member.placement.risk(syncSet: member.syncSet, coordinators: configuration.coordinators)
         status.members = member.members.map { other in
             let peer = member.peers[other.id]
             var entry = DatabaseStatus.Member(
@@ -190,6 +194,8 @@ extension ClusterMember {
             let isHeard = entry.silence.map { $0 <= configuration.replication.leaseTime } ?? false
             entry.isRoleKnown = isHeard || other.id == status.masterID || other.id == id
             if other.id == id { entry.role = status.servingRole }
+            let profile = member.placement[other.id]
+            (entry.zone, entry.priority, entry.isDrained) = (profile.zone, Int(profile.priority), profile.isDrained)
             return entry
         }
         if status.masterID == nil, status.lag > configuration.replication.leaseTime {

@@ -32,6 +32,11 @@ public struct QueryResult: Sendable {
         }
     }
 
+    /// All rows, each as in ``Row/decode(_:)``.
+    public func decode<T: Decodable>(_ type: T.Type = T.self) throws(GraphError) -> [T] {
+        try rows.map { row throws(GraphError) in try row.decode(type) }
+    }
+
     /// The value of a result that has one row and one column, such as a count.
     ///
     /// - Throws: `.argumentError` when the result has another form, `.typeError` when the value has another type.
@@ -84,6 +89,12 @@ public struct Row: Sendable {
                 "column \"\(storage.columns[column])\" holds a value of type \(self[column].kindName), not \(T.self)")
         }
         return decoded
+    }
+
+    /// The row as a type whose fields are named like the columns. A single column may also hold the whole value, as in `RETURN p {.*}`.
+    public func decode<T: Decodable>(_ type: T.Type = T.self) throws(GraphError) -> T {
+        try ValueDecoder.decode(
+            type, from: ValueDecoder(value: .map(MapValue(Array(zip(storage.columns, values)))), isRow: true))
     }
 
     private func position(_ column: String) throws(GraphError) -> Int {

@@ -18,3 +18,14 @@ extension Node {
         try finder.findAllPaths(from: id, to: end.id, in: transaction, control: control)
     }
 }
+
+extension Path {
+    public var start: NodeID { nodes[0] }
+    public var end: NodeID { nodes[length] }
+    /// The number of relationships.
+    public var length: Int { relationships.count }
+    /// Nodes and relationships in turn.
+    public var entities: [EntityID] {
+        [.node(start)] + zip(relationships, nodes.dropFirst()).flatMap { [.relationship($0), .node($1)] }
+    }
+}

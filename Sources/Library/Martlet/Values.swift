@@ -63,6 +63,18 @@ extension RelationshipID: ValueDecodable {
     }
 }
 
+extension Path: ValueDecodable {
+    public static func decode(_ value: Value) -> Path? { if case .path(let path) = value { path } else { nil } }
+}
+
+extension Dictionary: ValueDecodable where Key == String, Value: ValueDecodable {
+    public static func decode(_ value: GraphModel.Value) -> Self? {
+        guard case .map(let map) = value else { return nil }
+        let entries = map.entries.compactMap { key, value in Value.decode(value).map { (key, $0) } }
+        return entries.count == map.entries.count ? Dictionary(entries) { first, _ in first } : nil
+    }
+}
+
 extension Optional: ValueDecodable where Wrapped: ValueDecodable {
     /// Null becomes nil. A value of a wrong type is not accepted.
     public static func decode(_ value: Value) -> Wrapped?? {

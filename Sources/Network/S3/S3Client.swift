@@ -52,7 +52,7 @@ package final class S3Client: Sendable {
         let usesPathStyle =
             options.usesPathStyle ?? ["path": true, "virtual": false][profile.addressingStyle]
             ?? (named != nil || bucket.contains("."))
-        var endpoint = named ?? "https://s3.\(region).amazonaws.com"
+        var endpoint = named ?? AWSProfile.defaultEndpoint("s3", region)
         while endpoint.hasSuffix("/") { endpoint.removeLast() }
         do throws(GraphError) {
             address = try WebAddress(
@@ -145,6 +145,8 @@ package final class S3Client: Sendable {
         let target = request.query.isEmpty ? path : "\(path)?\(request.queryText)"
         let start = monotonicNanoseconds()
         var pause: UInt64 = 50_000_000
+        // Some sources give new credentials each time, so a second refusal is final.
+        var mayRenew = true
         while true {
             let used = credentials.withLock { $0 }
             let headers = request.signedHeaders(
@@ -161,7 +163,10 @@ package final class S3Client: Sendable {
                 let hasFailedLate = request.method == "POST" && (try? XMLTree(utf8: answer.body))?.name == "Error"
                 if (200..<300).contains(answer.status), !hasFailedLate { return answer }
                 problem = refusal(request, answer)
-                guard problem.kind == .io || (problem.kind == .permission && renewCredentials(used)) else {
+                guard
+                    problem.kind == .io
+                        || (problem.kind == .permission && exchange(&mayRenew, with: false) && renewCredentials(used))
+                else {
                     throw problem
                 }
             }

@@ -3,7 +3,6 @@ internal import Glibc
 public import GraphModel
 public import NIOCore
 internal import NIOPosix
-internal import NIOTLS
 internal import Synchronization
 
 /// The connections between the processes of a cluster. Frames to one peer arrive in order, but some may be lost: those
@@ -42,8 +41,11 @@ public final class TCPNetwork: Sendable {
         /// recover with TCP's own retries. After a network failure these are minutes apart.
         public var stallTimeout: Milliseconds = 5000
         package var identity = PeerIdentity.anyBut([])
+        var fallback: PeerFallback?
         public init() {}
-        package init(identity: PeerIdentity) { self.identity = identity }
+        package init(identity: PeerIdentity, fallback: PeerFallback? = nil) {
+            (self.identity, self.fallback) = (identity, fallback)
+        }
     }
 
     /// The pause between two attempts to reach a peer.
@@ -62,6 +64,8 @@ public final class TCPNetwork: Sendable {
         var ownByteCount = 0
         /// When a refusal was last reported, for each peer.
         var refusals: [String: NIODeadline] = [:]
+        /// The peers that are dialled in the fallback's way.
+        var fallbackPeers: Set<String> = []
         var isClosed = false
     }
     private static let refusalPause = TimeAmount.seconds(10)
@@ -70,7 +74,7 @@ public final class TCPNetwork: Sendable {
     /// The address by which peers know this process.
     public let ownAddress: String
     private let options: Options
-    fileprivate let security: PeerSecurity?
+    private let security: PeerSecurity?
     private let group: any EventLoopGroup
     private let ownLoop: any EventLoop
     private let channels = OpenChannels()
@@ -161,7 +165,7 @@ public final class TCPNetwork: Sendable {
 
     /// Writes the waiting frames of a peer as long as the socket accepts them. The rest stays in the queue, whose size
     /// is limited. Must be called on the channel's event loop.
-    fileprivate func flush(_ address: String, _ channel: any Channel) {
+    func flush(_ address: String, _ channel: any Channel) {
         while true {
             let batch = state.withLock {
                 $0.peers[address]?.takeBatch(for: channel, byteCount: Self.batchByteCount) ?? []
@@ -179,25 +183,26 @@ public final class TCPNetwork: Sendable {
 
     private func dial(_ address: String) {
         guard let target = HostPort(address) else { return dialFailed(address) }
+        let tls = state.withLock { $0.fallbackPeers.contains(address) } ? options.fallback?.client : security?.client
         ClientBootstrap(group: group)
             .connectTimeout(Self.connectTimeout)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(Self.userTimeout, value: userTimeout)
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try self.setUp(channel, dialledPeer: address) }
+                channel.eventLoop.makeCompletedFuture { try self.setUp(channel, dialledPeer: address, tls) }
             }
             .connect(host: target.host, port: target.port)
             .whenComplete { result in
                 switch result {
                 // With TLS the peer must first prove who it is.
-                case .success(let channel): if self.security == nil { self.greet(address, channel) }
+                case .success(let channel): if tls == nil { self.greet(address, channel) }
                 case .failure(let error): self.dialFailed(address, isRefused: Self.isRefusal(error))
                 }
             }
     }
 
     /// Sends the greeting to a peer that was dialled. Must be called on its event loop.
-    fileprivate func greet(_ address: String, _ channel: any Channel) {
+    func greet(_ address: String, _ channel: any Channel) {
         var greeting = channel.allocator.buffer(capacity: 128)
         Frame.write(Greeting(address: ownAddress).encode(), into: &greeting)
         Frame.write(Addressee.encode(address), into: &greeting)
@@ -214,7 +219,7 @@ public final class TCPNetwork: Sendable {
         return failures.allSatisfy { ($0.error as? IOError)?.errnoCode == ECONNREFUSED }
     }
 
-    fileprivate func dialFailed(_ address: String, isRefused: Bool = false) {
+    func dialFailed(_ address: String, isRefused: Bool = false) {
         let channel = state.withLock { state -> (any Channel)? in
             state.peers[address]?.dialFailed(mayDialAt: .now() + Self.redialDelay)
             return state.peers[address]?.links.first?.channel
@@ -227,28 +232,33 @@ public final class TCPNetwork: Sendable {
         }
     }
 
-    private func setUp(_ channel: any Channel, dialledPeer: String?) throws {
+    private func setUp(_ channel: any Channel, dialledPeer: String?, _ tls: TLSClient? = nil) throws {
         try channels.add(channel)
         try channel.pipeline.syncOperations.addHandlers([
             ByteToMessageHandler(
                 FrameDecoder(firstByteCountMaximum: dialledPeer == nil ? Greeting.byteCountMaximum : nil)),
-            PeerHandler(self, dialledPeer: dialledPeer),
+            PeerHandler(self, dialledPeer: dialledPeer, dialsSecurely: tls != nil),
         ])
-        guard let security else { return }
+
         if let dialledPeer {
-            try security.client.secure(channel, host: HostPort(dialledPeer)?.host ?? dialledPeer)
+            try tls?.secure(channel, host: HostPort(dialledPeer)?.host ?? dialledPeer)
         } else {
-            try security.server.secure(channel)
+            try security?.server.secure(channel)
         }
     }
 
+    /// A peer that was dialled has hung up without a word. The next attempt takes the other way, if there is one.
+    func wasTurnedAway(by address: String) {
+        if options.fallback != nil { state.withLock { $0.fallbackPeers.formSymmetricDifference([address]) } }
+    }
+
     /// Whether this is the process that a peer has dialled. It is not if it knows that address as another peer's.
-    fileprivate func accepts(dialled address: String) -> Bool {
+    func accepts(dialled address: String) -> Bool {
         address == ownAddress
             || options.identity.accepts(dialled: address) && state.withLock { $0.peers[address] == nil }
     }
 
-    fileprivate func refused(_ peer: String, _ reason: String) {
+    func refused(_ peer: String, _ reason: String) {
         let isTold = state.withLock { state in
             let now = NIODeadline.now()
             if state.isClosed { return false }
@@ -261,7 +271,7 @@ public final class TCPNetwork: Sendable {
     }
 
     /// Registers a connection with a known peer. Must be called on its event loop.
-    fileprivate func established(_ address: String, _ channel: any Channel, isDialled: Bool) {
+    func established(_ address: String, _ channel: any Channel, isDialled: Bool) {
         let (replaced, inUse) = state.withLock { state -> ([any Channel], (any Channel)?) in
             if state.isClosed { return ([], nil) }
             let replaced = state.peers[address, default: Peer()].add(.init(channel: channel, isDialled: isDialled))
@@ -286,7 +296,7 @@ public final class TCPNetwork: Sendable {
         if wasInUse { handlers.withLock { $0 }?.linkDown(address) }
     }
 
-    fileprivate func deliver(_ frame: [UInt8], _ peer: String) {
+    func deliver(_ frame: [UInt8], _ peer: String) {
         if state.withLock({ $0.isClosed }) { return }
         handlers.withLock { $0 }?.received(frame, peer)
     }
@@ -298,102 +308,5 @@ public final class TCPNetwork: Sendable {
             state.peers = [:]
         }
         await channels.close()
-    }
-}
-
-private final class PeerHandler: ChannelInboundHandler {
-    typealias InboundIn = [UInt8]
-    private let network: TCPNetwork
-    private let dialledPeer: String?
-    private var peer: String?
-    /// The sender of a greeting, until the frame behind it has shown whom it wants.
-    private var greeter: String?
-    private var isRefused = false
-    /// Whether the TLS handshake is complete.
-    private var isSecured = false
-    private var timer: Scheduled<Void>?
-
-    init(_ network: TCPNetwork, dialledPeer: String?) {
-        self.network = network
-        self.dialledPeer = dialledPeer
-        peer = dialledPeer
-    }
-
-    func channelActive(context: ChannelHandlerContext) {
-        if peer == nil {
-            close(context.channel, in: TCPNetwork.greetingTimeout)
-        } else if network.security != nil {
-            close(context.channel, in: TCPNetwork.handshakeTimeout)
-        }
-        context.fireChannelActive()
-    }
-
-    private func close(_ channel: any Channel, in time: TimeAmount) {
-        timer = channel.eventLoop.scheduleTask(in: time) { channel.close(promise: nil) }
-    }
-
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if case TLSUserEvent.handshakeCompleted? = event as? TLSUserEvent {
-            isSecured = true
-            if let dialledPeer {
-                timer?.cancel()
-                network.greet(dialledPeer, context.channel)
-            }
-        }
-        context.fireUserInboundEventTriggered(event)
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let frame = unwrapInboundIn(data)
-        if isRefused { return }
-        guard let sender = peer ?? greeter else {
-            timer?.cancel()
-            greeter = try? Greeting(decoding: frame).address
-            if greeter == nil { hangUp(context) }
-            return
-        }
-        guard let dialled = Addressee.decode(frame) else {
-            establish(context)
-            return network.deliver(frame, sender)
-        }
-        if network.accepts(dialled: dialled) { return establish(context) }
-        network.refused(sender, "it has dialled \(dialled) and reached \(network.ownAddress): that name is out of date")
-        hangUp(context)
-    }
-
-    /// Earlier releases send no addressee. Later ones send it in one write with the greeting.
-    func channelReadComplete(context: ChannelHandlerContext) {
-        establish(context)
-        context.fireChannelReadComplete()
-    }
-
-    private func establish(_ context: ChannelHandlerContext) {
-        guard let address = greeter.take() else { return }
-        peer = address
-        network.established(address, context.channel, isDialled: false)
-    }
-
-    private func hangUp(_ context: ChannelHandlerContext) {
-        (greeter, isRefused) = (nil, true)
-        context.close(promise: nil)
-    }
-
-    func channelWritabilityChanged(context: ChannelHandlerContext) {
-        if let peer, context.channel.isWritable { network.flush(peer, context.channel) }
-        context.fireChannelWritabilityChanged()
-    }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        timer?.cancel()
-        if let dialledPeer, network.security != nil, !isSecured { network.dialFailed(dialledPeer) }
-        context.fireChannelInactive()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        if let reason = refusalByTLS(error) {
-            let remote = context.remoteAddress.map { "a connection from \($0.ipAddress ?? "\($0)")" }
-            network.refused(dialledPeer ?? remote ?? "a connection", "TLS: \(reason)")
-        }
-        context.close(promise: nil)
     }
 }

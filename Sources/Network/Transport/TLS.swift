@@ -128,3 +128,11 @@ func refusalByTLS(_ error: any Error) -> String? {
     guard let error = error as? TLSError, error.code != .uncleanEnd else { return nil }
     return error.reason
 }
+
+/// How to connect to peers that do not listen in this process's way, while a cluster changes from one way to the other.
+package struct PeerFallback: Sendable {
+    /// nil for plain TCP.
+    package let client: TLSClient?
+
+    package init(_ client: TLSClient?) { self.client = client }
+}

@@ -40,6 +40,8 @@ public final class BoltService: Sendable {
         package var audit: AuditLog?
         /// 0 is no limit.
         package var connectionCountMaximum = 0
+        /// Whether members, too, name only the address that the client has used.
+        package var routesAtServer = false
         public init() {}
     }
 
@@ -100,7 +102,7 @@ public final class BoltService: Sendable {
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit,
-            routes: { [weak self] clientAddress in self?.routes(clientAddress) ?? RoutingTable(alone: "") })
+            routes: { [weak self] request in self?.routes(request) ?? RoutingTable(alone: "") })
         return { [options, connections] channel in
             let connection = BoltConnection(channel, backend, name: connections.nextName())
             let detector = ProtocolDetector(
@@ -112,10 +114,11 @@ public final class BoltService: Sendable {
         }
     }
 
-    private func routes(_ clientAddress: String?) -> RoutingTable {
+    private func routes(_ request: RouteRequest) -> RoutingTable {
         // Behind a proxy, or in a container, only the client of a single server knows how it has come here.
-        if let table = RoutingTable(of: database.status) { return table }
-        return RoutingTable(alone: isAdvertised ? address : clientAddress ?? address)
+        if options.routesAtServer, let used = request.address { return RoutingTable(alone: used) }
+        if let table = RoutingTable(of: database.status, zone: request.zone) { return table }
+        return RoutingTable(alone: isAdvertised ? address : request.address ?? address)
     }
 
     /// Ends connections as soon as their clients have nothing open here. What has begun goes on.
@@ -147,7 +150,7 @@ struct BoltBackend: Sendable {
     /// nil while authentication is off.
     let authenticator: Authenticator?
     let audit: AuditLog?
-    let routes: @Sendable (_ clientAddress: String?) -> RoutingTable
+    let routes: @Sendable (_ request: RouteRequest) -> RoutingTable
 
     /// Whether what is written now has somebody to order it.
     var hasMaster: Bool { database.hasMaster }

@@ -18,6 +18,18 @@ static const unsigned char console_advice_js[] = {
 static const unsigned char console_console_js[] = {
 #embed "page/console/console.js"
 };
+static const unsigned char console_commands_js[] = {
+#embed "page/console/commands.js"
+};
+static const unsigned char console_cypher_js[] = {
+#embed "page/console/cypher.js"
+};
+static const unsigned char console_saved_js[] = {
+#embed "page/console/saved.js"
+};
+static const unsigned char console_schema_js[] = {
+#embed "page/console/schema.js"
+};
 static const unsigned char console_gremlin_js[] = {
 #embed "page/console/gremlin.js"
 };
@@ -150,6 +162,10 @@ static const struct martlet_web_file files[] = {
     FILE_AT("users/users.js", users_users_js),
     FILE_AT("console/advice.js", console_advice_js),
     FILE_AT("console/console.js", console_console_js),
+    FILE_AT("console/commands.js", console_commands_js),
+    FILE_AT("console/cypher.js", console_cypher_js),
+    FILE_AT("console/saved.js", console_saved_js),
+    FILE_AT("console/schema.js", console_schema_js),
     FILE_AT("console/gremlin.js", console_gremlin_js),
     FILE_AT("console/http.js", console_http_js),
     FILE_AT("console/plan.js", console_plan_js),

@@ -136,7 +136,7 @@ extension RESTService {
             func isTyped(_ name: HTTPField.Name) -> Bool {
                 resource.hasTypedJSON && QueryFormat(head.headerFields[name]) == .typed
             }
-            if !negotiated.isJSON && !resource.isStatus && !isTyped(.accept) {
+            if !negotiated.isJSON && !resource.isStatus && !resource.givesAnyType && !isTyped(.accept) {
                 throw GraphError(
                     .notAcceptable,
                     "Accept is \"\(head.headerFields[.accept] ?? "")\", but only application/json is offered")
@@ -153,7 +153,7 @@ extension RESTService {
                 head: head, target: found.target, parameters: found.parameters, body: body,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
                 connection: origin.connection)
-            if database.reservesReferenceNode, found.target.expectsReferenceNode {
+            if database.reservesReferenceNode, found.target.expectsReferenceNode(head.method) {
                 await database.createReferenceNode()
             }
             if case .lookup = handler { origin.connection.shortcut = RepeatedLookups(after: call, self) }
@@ -276,8 +276,8 @@ extension RESTService {
 
 extension Target {
     /// Whether it is a part of Neo4j 1.8's API that can reach node 0. The web page and the tools use the other parts.
-    fileprivate var expectsReferenceNode: Bool {
-        guard segments.starts(with: ["db", "data"]) else { return segments.last == "console" }
+    fileprivate func expectsReferenceNode(_ method: HTTPRequest.Method) -> Bool {
+        guard segments.starts(with: ["db", "data"]) else { return method == .post && segments.last == "console" }
         return segments.count == 2 || ["node", "cypher", "batch", "ext"].contains(segments[2])
             || segments.count > 4 && segments[2...3] == ["index", "node"]
     }

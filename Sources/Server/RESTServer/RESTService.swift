@@ -48,6 +48,7 @@ public final class RESTService: Sendable {
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
+        package var routes: [CustomRoute] = []
         /// Gets a line for each request, in the Common Log Format; nil: nobody does.
         public var logRequest: (@Sendable (String) -> Void)?
         /// Whether these lines also have the page that led to the request, and the client's program.
@@ -171,6 +172,7 @@ public final class RESTService: Sendable {
         table.add("/metrics", isStatus: true, [(.get, .anyUser, metricsPage)])
         WADL.add(to: &table, isEnabled: options.generatesWADL)
         OpenAPIDocument.add(to: &table)
+        CustomRoute.add(options.routes, database, to: &table)
         self.table = table
         metrics = RequestMetrics(table)
         requests.set(metrics)

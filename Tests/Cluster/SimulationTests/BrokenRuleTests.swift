@@ -8,7 +8,7 @@ import Testing
     private static let seeds: ClosedRange<UInt64> = 1...1000
     /// Too rare for chance: scripts bring about what these do harm in.
     private static let scripted: Set<BrokenRule> = [
-        .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes,
+        .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

@@ -281,4 +281,23 @@ import Testing
         #expect(try await Self.counts(cluster.all, id) == Array(repeating: .integer(1), count: 3))
         await cluster.close()
     }
+
+    /// The lock protects other nodes than the locked one, which never changes.
+    @Test func theNextHolderReadsAllThatTheLastOneWrote() async throws {
+        let cluster = try await TestMembers()
+        let counts = try await withThrowingTaskGroup(of: Int.self) { group in
+            for member in (0..<40).flatMap({ _ in cluster.all }) {
+                group.addTask {
+                    try await member.database.write { tx throws(GraphError) in
+                        try tx.acquireWriteLock(on: Self.counter)
+                        _ = try tx.createNode()
+                        return tx.nodeCount()
+                    }.value
+                }
+            }
+            return try await group.reduce(into: Set<Int>()) { $0.insert($1) }
+        }
+        #expect(counts.count == 120)
+        await cluster.close()
+    }
 }

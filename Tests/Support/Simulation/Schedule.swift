@@ -54,6 +54,9 @@ package struct Schedule: Sendable {
     /// What each machine can send in a second, in bytes; nil for no limit.
     package var bandwidth: UInt64?
 
+    /// For each member; with these, commits need two zones.
+    package var zones: [String] = []
+    package var priorities: [UInt16] = []
     /// How often masters have graphs compared; 0 is never.
     package var comparisonInterval: Milliseconds = 0
 
@@ -156,7 +159,7 @@ extension Schedule {
             schedule.faults = [.powerFailure, .crash, .slowDisk, .checkpoint]
             schedule.faultIntervalMilliseconds = 120
         // Scripts bring these about.
-        case .ignoresJointQuorum, .proposesUnsafeSyncSet, .forgetsFencing, .admitsNamesakes: break
+        case .ignoresJointQuorum, .proposesUnsafeSyncSet, .forgetsFencing, .admitsNamesakes, .ignoresZones: break
         case .handsOverTooEarly:
             schedule.faults = [.switchover, .slowDisk, .badNetwork]
             schedule.faultIntervalMilliseconds = 150

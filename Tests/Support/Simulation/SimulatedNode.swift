@@ -158,6 +158,9 @@ final class SimulatedNode: MemberHost {
         options.syncTimeout = 3000
         options.foundingDelay = 600
         options.brokenRules = cluster.schedule.brokenRules
+        options.profile.zone = cluster.schedule.zones.dropFirst(original ?? index).first ?? ""
+        options.profile.priority = cluster.schedule.priorities.dropFirst(original ?? index).first ?? 0
+        (options.needsTwoZones, options.failbackDelay) = (!cluster.schedule.zones.isEmpty, 2000)
         configure(&options)
         engine = try MemberEngine(
             options: options, coordinators: cluster.coordinatorAddresses, store: store, hardStatePath: "member",

@@ -15,6 +15,12 @@ extension Command {
                     "  Machine ID: \(slave[field: "machineId"].bare), \(slave[field: "address"].bare)")
             }
         },
+        Command("sysinfo", "", "Show the servers and the size of the graph.") { session, _ in
+            try session.run(
+                text:
+                    "SHOW SERVERS; CALL dbms.components(); RETURN COUNT { () } AS nodes, COUNT { ()-->() } AS relationships"
+            )
+        },
         Command("pullupdates", "", "Fetch what the master has committed.") { session, _ in
             try session.connection.run("CALL martlet.pullUpdates()")
         },

@@ -16,15 +16,38 @@ extension Command {
         },
         Command("source", "FILE", "Run a file.") { try $0.run(file: $1.arguments[0]) },
         Command("use", "[DATABASE]", "Choose neo4j or system.") { session, words in
-            let (connection, before) = (session.connection, session.connection.options.database)
-            guard connection.depth == 0 else {
-                throw ClientError("a transaction is open: commit or rollback comes first")
+            try session.connection.reconnect { $0.database = words[0] }
+        },
+        Command("access-mode", "[MODE]", "Show the access mode, or choose read or write.") { session, words in
+            guard let mode = words[0]?.lowercased() else {
+                return session.console.print(
+                    "Access mode " + (session.connection.options.isReadOnly ? "read" : "write"))
             }
-            connection.options.database = words[0]
-            do { try connection.run("CALL db.ping()") } catch {
-                connection.options.database = before
-                throw error
+            guard mode == "read" || mode == "write" && session.connection.options.mayWrite else {
+                throw ClientError("the access mode is read, or write in a shell without --readonly")
             }
+            try session.connection.reconnect { $0.isReadOnly = mode == "read" }
+        },
+        Command(
+            "connect", "", "Log in again.",
+            options: [
+                "-u, --username NAME": "the user", "-p, --password PASSWORD": "asked for if it is missing",
+                "-d, --database NAME": "neo4j or system",
+            ]
+        ) { session, words in
+            try session.connection.reconnect { options in
+                (options.user, options.database) = (
+                    words["username"] ?? options.user, words["database"] ?? options.database
+                )
+                options.password =
+                    try words["password"]
+                    ?? (session.editor == nil ? options.password : session.console.secret("Password: "))
+                session.connection.isDisconnected = false
+            }
+        },
+        Command("disconnect", "", "Log out, and undo an open transaction.") { session, _ in
+            if session.connection.depth > 0 { try session.connection.rollBack() }
+            (session.connection.options.password, session.connection.isDisconnected) = (nil, true)
         },
         Command("format", "FORMAT", "Print results as verbose, plain, csv or json.") {
             $0.format = try $1.arguments[0].choice()

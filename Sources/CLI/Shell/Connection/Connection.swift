@@ -1,3 +1,5 @@
+internal import Glibc
+internal import FileSystem
 internal import BoltClient
 internal import GraphModel
 internal import Transport
@@ -13,6 +15,9 @@ final class Connection {
     private var otherMembers: [Destination] = []
     private var bookmarks: [Value] = []
     private let checkIn: () throws -> Void
+    /// Set by `:disconnect`.
+    var isDisconnected = false { didSet { link = nil } }
+    var onFailover: () -> Void = {}
 
     /// - Parameter checkIn: called while the server works, which it ends by throwing.
     init(_ options: ShellOptions, checkIn: @escaping () throws -> Void) {
@@ -50,6 +55,7 @@ final class Connection {
     private var settings: [String: Value] {
         var fields: [String: Value] = ["bookmarks": .list(bookmarks), "mode": .string(options.isReadOnly ? "r" : "w")]
         fields["db"] = options.database.map { .string($0) }
+        fields["tx_timeout"] = options.timeoutMilliseconds.map { .integer($0) }
         return fields
     }
 
@@ -107,6 +113,7 @@ final class Connection {
 
     @discardableResult
     func connect() throws -> BoltLink {
+        if isDisconnected { throw ClientError("not connected: enter :connect") }
         // A transaction cannot move to another link.
         if let link, link.isOpen || depth > 0 { return link }
         let link: BoltLink
@@ -115,10 +122,12 @@ final class Connection {
                 throw error
             }
             link = other
+            onFailover()
         }
         link.checkIn = checkIn
         try link.greet(as: options.user, password: options.password, program: "martlet-shell")
         try learnMembers(link)
+        log("connected as \(options.user ?? "neo4j")")
         self.link = link
         return link
     }
@@ -131,5 +140,24 @@ final class Connection {
         guard let table = try? link.answer()[field: "rt"] else { return try link.reset() }
         let addresses = Set(table[field: "servers"].elements.flatMap { $0[field: "addresses"].strings })
         otherMembers = addresses.compactMap(HostPort.init).map { .server($0, security, isRouted: true) }
+    }
+
+    func log(_ event: String) {
+        guard let path = options.logPath, let file = fopen(path == "-" ? "/dev/stderr" : path, "a") else { return }
+        fputs("\(timestampText(wallClockMilliseconds())) \(event)\n", file)
+        fclose(file)
+    }
+
+    /// Connects again with other options, or keeps the present ones if that fails.
+    func reconnect(_ change: (inout ShellOptions) throws -> Void) throws {
+        guard depth == 0 else { throw ClientError("a transaction is open: commit or rollback comes first") }
+        let before = options
+        do {
+            try change(&options)
+            try run("CALL db.ping()")
+        } catch {
+            options = before
+            throw error
+        }
     }
 }

@@ -6,12 +6,14 @@ internal import GraphModel
 final class ResultPrinter {
     private let format: ResultFormat
     private let console: Console
+    private let options: ShellOptions
     private let start = monotonicNanoseconds()
     private var columns: [String] = []
     private var table: Table?
     private var rowCount = 0
 
-    init(_ format: ResultFormat, _ console: Console) {
+    init(_ format: ResultFormat, _ console: Console, _ options: ShellOptions) {
+        self.options = options
         self.format = format != .auto ? format : console.isTerminal ? .verbose : .plain
         self.console = console
     }
@@ -20,7 +22,7 @@ final class ResultPrinter {
         self.columns = columns
         if columns.isEmpty { return }
         switch format {
-        case .auto, .verbose: table = Table(columns, console)
+        case .auto, .verbose: table = Table(columns, console, options)
         case .plain: console.print(columns.joined(separator: ", "))
         case .csv: printFields(columns)
         case .json: break
@@ -29,7 +31,9 @@ final class ResultPrinter {
 
     func add(_ row: Row) {
         rowCount += 1
-        let style = ValueText(row: row, isPlain: format == .plain)
+        let style = ValueText(
+            row: row,
+            isPlain: format == .plain || options.isCypherShell || console.isTerminal && !options.prefersCypher18)
         switch format {
         case .auto, .verbose: table?.add(row.values.map(style.text))
         case .plain: console.print(row.values.map(style.text).joined(separator: ", "))
@@ -58,6 +62,13 @@ final class ResultPrinter {
     }
 
     func end(_ summary: Value) {
+        defer {
+            if format == .verbose || options.showsNotifications {
+                for remark in summary[field: "notifications"].elements {
+                    console.remark(remark[field: "description"].string)
+                }
+            }
+        }
         if summary[field: "plan"].isNull { table?.end() }
         guard format == .verbose || format == .plain else { return }
         printPlan(summary[field: "plan"], ["Details"])
@@ -69,13 +80,13 @@ final class ResultPrinter {
                 "\(name.prefix(1).uppercased())\(name.dropFirst().replacing("-", with: " ")): \(count.integer)")
         }
         console.print("\((monotonicNanoseconds() - start) / 1_000_000) ms")
-        for remark in summary[field: "notifications"].elements { console.remark(remark[field: "description"].string) }
+
     }
 
     /// In the order in which rows pass the operators; inner plans are indented.
     private func printPlan(_ plan: Value, _ facts: [String]) {
         if plan.isNull { return }
-        var table = Table(["Operator"] + facts, console)
+        var table = Table(["Operator"] + facts, console, options)
         func add(_ step: Value, _ indent: String) {
             let inputs = step[field: "children"].elements
             if let before = inputs.first { add(before, indent) }

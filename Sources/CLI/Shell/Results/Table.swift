@@ -4,22 +4,25 @@ struct Table {
     /// The head and the first rows.
     private var waiting: [[String]]
     private var widths: [Int] = []
-    private static let waitingCountMaximum = 1000
+    private let options: ShellOptions
+    /// The columns, when they are too many for the terminal. A row then has a line for each.
+    private var fields: [String]?
 
-    init(_ columns: [String], _ console: Console) {
+    init(_ columns: [String], _ console: Console, _ options: ShellOptions) {
+        self.options = options
         self.console = console
         waiting = [columns.map(\.visible)]
     }
 
     mutating func add(_ cells: [String]) {
-        guard !waiting.isEmpty else { return print(cells.map(\.visible)) }
+        guard !waiting.isEmpty else { return printRow(cells.map(\.visible)) }
         waiting.append(cells.map(\.visible))
-        if waiting.count > Self.waitingCountMaximum { begin() }
+        if waiting.count > options.sampleRowCount { begin() }
     }
 
     mutating func end() {
         if !waiting.isEmpty { begin() }
-        printRule()
+        if fields == nil { printRule() }
     }
 
     private mutating func begin() {
@@ -28,13 +31,26 @@ struct Table {
             // The widest columns give way.
             var limit = available
             while limit > 4, widths.reduce(1, { $0 + min($1, limit) + 3 }) > available { limit -= 1 }
-            widths = widths.map { min($0, limit) }
+            if limit < 16, widths.count > 2, waiting.count > 1 {
+                let name = min(waiting[0].map(\.width).max() ?? 1, available / 2)
+                (fields, widths) = (waiting[0], [name, max(4, min(widths.max() ?? 1, available - name - 7))])
+            } else {
+                widths = widths.map { min($0, limit) }
+            }
         }
         printRule()
-        print(waiting[0])
-        printRule()
-        for cells in waiting.dropFirst() { print(cells) }
+        if fields == nil {
+            print(waiting[0])
+            printRule()
+        }
+        for cells in waiting.dropFirst() { printRow(cells) }
         waiting = []
+    }
+
+    private func printRow(_ cells: [String]) {
+        guard let fields else { return print(cells) }
+        for (name, cell) in zip(fields, cells) { print([name, cell]) }
+        printRule()
     }
 
     private func printRule() {
@@ -45,7 +61,11 @@ struct Table {
         let overflows =
             console.isTerminal
             && zip(cells, widths).reduce(1) { $0 + max($1.0.width, $1.1) + 3 } > console.width ?? .max
-        let wrapped = zip(cells, widths).map { overflows ? Self.lines($0, width: $1) : [$0] }
+        let wrapped = zip(cells, widths).map { cell, width in
+            !overflows || cell.width <= width
+                ? [cell]
+                : options.wraps ? Self.lines(cell, width: width) : [Self.lines(cell, width: width - 1)[0] + "…"]
+        }
         for line in 0..<(wrapped.map(\.count).max() ?? 0) {
             let texts = zip(wrapped, widths).map { lines, width in
                 (line < lines.count ? lines[line] : "").padded(to: width)

@@ -68,7 +68,9 @@ final class LineEditor {
     func remember(_ lines: [String]) {
         let entry = lines.map { $0.parts(between: "//")[0] }.joined(separator: " ").trimmed
         let text = lines.count == 1 ? lines[0] : entry
-        guard !entry.isEmpty, text != history.last, !text.lowercased().contains("password") else { return }
+        guard !entry.isEmpty, text != history.last, !text.lowercased().contains("password"),
+            !text.lowercased().contains(":connect")
+        else { return }
         note(text)
         // The shell also works where it cannot keep a history.
         guard let descriptor = historyPath.map({ open($0, O_WRONLY | O_APPEND | O_CREAT, 0o600) }), descriptor >= 0

@@ -32,22 +32,13 @@ package enum Neo4jImportTool {
         package init(_ source: Source, into directory: String) { (self.source, self.directory) = (source, directory) }
     }
 
-    /// The store is made in here and moved up at the end. So a server never opens one that lacks its indexes.
-    private static let workName = "import.incomplete"
-
     /// Runs the import. The directory must be empty or missing, and is empty again after an error.
     package static func run(_ options: Options, progress: ProgressDisplay) throws(GraphError) -> Neo4jImportReport {
         var importOptions = BulkImporter.Options()
         // The rest is for the pages of Neo4j's files.
         importOptions.memoryByteCountMaximum = try ImportTool.memory(options.memory) / 4 * 3
-        let fileSystem = POSIXFileSystem()
-        let work = options.directory + "/" + workName
-        try translatingErrors(of: fileSystem.createDirectory(options.directory))
-        if let stranger = try translatingErrors(of: fileSystem.list(options.directory)).first {
-            throw GraphError(.storageIO, "\(options.directory) is not empty (\(stranger)); name a new directory")
-        }
         defer { progress.finish() }
-        do throws(GraphError) {
+        return try StagingDirectory.build(options.directory) { work throws(GraphError) in
             let importer = BulkImporter(
                 into: work + "/store", options: importOptions,
                 onProgress: { progress.update(stage: $0.stage, part: $0.part, rowCount: $0.rowCount) })
@@ -62,24 +53,8 @@ package enum Neo4jImportTool {
             defer { store.close() }
             try source.copyRest(into: store)
             try store.finish(&report)
-            try translatingErrors(of: moveUp(work + "/store", to: options.directory))
-            try translatingErrors(of: fileSystem.removeTree(work))
             report.seconds = progress.seconds
             return report
-        } catch {
-            for name in (try? fileSystem.list(options.directory)) ?? [] where name == workName || Store.isOwn(name) {
-                try? fileSystem.removeTree(options.directory + "/" + name)
-            }
-            throw error
-        }
-    }
-
-    private static func moveUp(_ store: String, to directory: String) throws(FileError) {
-        let fileSystem = POSIXFileSystem()
-        let others = try fileSystem.list(store).filter { Store.isContent($0) && $0 != Store.manifestName }
-        for names in [others, [Store.manifestName]] {
-            for name in names { try fileSystem.rename(store + "/" + name, to: directory + "/" + name) }
-            try fileSystem.syncDirectory(directory)
         }
     }
 }

@@ -4,6 +4,8 @@ extension ProcedureCall {
     /// The procedures that the parser writes in place of SEARCH. They are not listed.
     package static let vectorSearch = "vector index search"
     package static let fullTextSearch = "full-text index search"
+    /// Begins the name of the variable for a hit's id, which `*` leaves out.
+    package static let hitPrefix = "  hit at "
 }
 
 extension Parser {
@@ -35,7 +37,9 @@ extension Parser {
         try expect(.limit)
         let limit = try expression()
         try expect(.closeParenthesis)
-        var yields = [ProcedureCall.Yield(field: "id", variable: "  hit at \(offset)", offset: offset)]
+        var yields = [
+            ProcedureCall.Yield(field: "id", variable: ProcedureCall.hitPrefix + String(offset), offset: offset)
+        ]
         if acceptWord("SCORE") {
             try expect(.as)
             yields.append(

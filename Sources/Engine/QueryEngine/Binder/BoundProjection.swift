@@ -14,6 +14,7 @@ struct BoundProjection {
         // A subquery does not return what it has imported.
         var columns = written.includesAll ? outer.names.filter { !isReturn || imports[$0.key] == nil } : [:]
         if written.includesAll, columns.isEmpty, written.items.isEmpty { columns = outer.names }
+        columns = columns.filter { !$0.key.text.hasPrefix(ProcedureCall.hitPrefix) }
         // An item replaces the variable of its name in `*`.
         for item in written.items where context.dialect == .cypher9 { columns[CodeUnitKey(item.name)] = nil }
         var items: [Projection.Item] = []

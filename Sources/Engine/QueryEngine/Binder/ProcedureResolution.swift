@@ -9,8 +9,9 @@ extension PlanContext {
     }
 
     private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
-        if let procedure = Procedure.find(call.name) { return procedure }
-        let hint = Procedure.all.map(\.name).nearest(to: call.name).map { "did you mean \($0)? " } ?? ""
+        if let procedure = options.extensions.procedure(named: call.name) { return procedure }
+        let hint =
+            options.extensions.allProcedures.map(\.name).nearest(to: call.name).map { "did you mean \($0)? " } ?? ""
         throw GraphError.syntax(
             "There is no procedure with the name `\(call.name)` registered for this database instance: \(hint)SHOW PROCEDURES lists them",
             at: call.offset, in: source, code: .procedureNotFound)

@@ -17,15 +17,17 @@ struct InnerStatements {
     mutating func removeAll() { if !plans.isEmpty { plans.removeAll() } }
 
     mutating func plan(
-        _ text: String, over transaction: Transaction, _ running: RunningQueries
+        _ text: String, over transaction: Transaction, _ running: RunningQueries, _ extensions: ExtensionCatalog
     ) throws(GraphError) -> PreparedQuery {
         if let known = plans[CodeUnitKey(text)] { return known }
         guard depth < Self.depthMaximum else {
             throw GraphError(
                 .argumentError, "statements run each other more than \(Self.depthMaximum) deep: does one run itself?")
         }
+        var options = QueryEngine.Options()
+        options.extensions = extensions
         let plan = try PreparedQuery(
-            try Parser.parse(text, dialect: .cypher9), over: transaction, QueryEngine.Options(), running, allowance)
+            try Parser.parse(text, dialect: .cypher9), over: transaction, options, running, allowance)
         if plans.count >= Self.planCountMaximum { plans.removeAll() }
         plans[CodeUnitKey(text)] = plan
         return plan
@@ -40,7 +42,7 @@ extension Frame {
     func run(
         _ text: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void
     ) throws(GraphError) {
-        let plan = try innerStatements.plan(text, over: transaction, running)
+        let plan = try innerStatements.plan(text, over: transaction, running, extensions)
         try control.access.require(plan.privilege, at: .innerStatement)
         // The text around it would show the password, and the audit log would miss the change.
         guard plan.isCacheable else {

@@ -56,7 +56,9 @@ private final class SchemaChangeOperator: Operator {
                 guard let code = changes.refusal(rule, on: target, keys, name: name, ifNotExists: ifNotExists) else {
                     return true
                 }
-                throw command.hasLegacySyntax ? error : GraphError(code, error.message)
+                // neomodel looks for the words of Neo4j.
+                let prefix = code == .indexExists ? "There already exists an index on these properties. " : ""
+                throw command.hasLegacySyntax ? error : GraphError(code, prefix + error.message)
             }
         case .drop(let name, let ifExists, let isConstraint):
             let name = try resolve(name)

@@ -185,7 +185,7 @@ extension ExpressionCompiler {
     }
 
     private func plan(_ body: QueryBody) throws(GraphError) -> (planner: Planner, locals: [Subplan.Local]) {
-        guard !body.branches.joined().contains(where: \.writes) else {
+        guard !body.branches.joined().contains(where: context.writes) else {
             throw context.fail("a subquery in an expression only reads", at: body.offset)
         }
         let (scope, locals) = inside()

@@ -6,13 +6,11 @@ extension Clause {
     /// Whether the clause commits what it changes, in transactions of its own.
     var commitsParts: Bool { if case .inTransactions = kind { true } else { false } }
 
-    /// Whether the clause changes existing entities, and does not only make new ones.
-    var changesEntities: Bool {
-        switch kind {
-        case .create: false
-        default: writes
-        }
-    }
+}
+
+extension PlanContext {
+    /// Whether a clause changes existing entities, and does not only make new ones.
+    func changesEntities(_ clause: Clause) -> Bool { if case .create = clause.kind { false } else { writes(clause) } }
 }
 
 extension [PatternPart] {

@@ -81,13 +81,16 @@ extension Clause {
         if case .call(let call) = kind { Procedure.find(call.name)?.commitsBatches ?? false } else { false }
     }
 
-    /// Whether it changes the graph, by itself or through a procedure.
-    var writes: Bool {
-        switch kind {
-        case .call(let call): Procedure.find(call.name)?.isWrite ?? false
+}
+
+extension PlanContext {
+    /// Whether a clause changes the graph, by itself or through a procedure.
+    func writes(_ clause: Clause) -> Bool {
+        switch clause.kind {
+        case .call(let call): options.extensions.procedure(named: call.name)?.isWrite ?? false
         case .subquery(let body, _), .inTransactions(let body, _, _):
-            body.branches.contains { $0.contains(where: \.writes) }
-        default: isUpdating
+            body.branches.contains { $0.contains(where: writes) }
+        default: clause.isUpdating
         }
     }
 }

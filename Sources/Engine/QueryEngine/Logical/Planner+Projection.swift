@@ -58,7 +58,7 @@ extension Planner {
                 throw fail("RETURN * needs at least one variable in scope", at: offset)
             }
             let replaced = Set(projection.items.map { CodeUnitKey(context.symbols.name(of: $0.name)) })
-            items = visible.filter {
+            items = visible.filter { !context.symbols.name(of: $0.name).hasPrefix(ProcedureCall.hitPrefix) }.filter {
                 context.dialect == .cypher18 || !replaced.contains(CodeUnitKey(context.symbols.name(of: $0.name)))
             }.map {
                 Item(expression: Expression(.variable($0.name), at: offset), name: $0.name, offset: offset)

@@ -53,10 +53,12 @@ extension Planner {
     /// Plans the first clauses if they commit their changes themselves although they do not say IN TRANSACTIONS, and returns their
     /// number. These are a procedure that commits batches, and updates behind clauses that have committed.
     func planCommitting(_ clauses: ArraySlice<Clause>) throws(GraphError) -> Int? {
-        guard !context.isWrite, let first = clauses.first, first.writes, !first.commitsParts else { return nil }
+        guard !context.isWrite, let first = clauses.first, context.writes(first), !first.commitsParts else {
+            return nil
+        }
         var count = 1
         if case .call(let call) = first.kind, first.commitsBatches,
-            clauses.allSatisfy({ !$0.writes || $0.commitsBatches })
+            clauses.allSatisfy({ !context.writes($0) || $0.commitsBatches })
         {
             context.commitsParts = true
             // In an open transaction, earlier clauses would see what the batches write.
@@ -64,7 +66,7 @@ extension Planner {
             try self.call(call)
         } else if context.commitsParts {
             let (updates, inner) = (
-                Array(clauses.prefix { $0.writes && !$0.commitsParts }), Planner(context, scope: visibleScope)
+                Array(clauses.prefix { context.writes($0) && !$0.commitsParts }), Planner(context, scope: visibleScope)
             )
             try inner.plan(updates)
             inner.standAlone(inner.scope.visible.filter { scope.find($0.name) == nil }.map { ($0.name, $0.slot) })

@@ -207,11 +207,11 @@ final class Planner {
                 created = parts
             }
             try context.countClause(at: clause.offset)
-            let writes = clause.writes && !clause.commitsParts
+            let writes = context.writes(clause) && !clause.commitsParts
             let searched = try searchBeforeSetting(clause, afterWriting: wroteBefore)
             if searched != nil { readsPending = true }
             // All reading ends before writing begins, and all writing ends before reading goes on.
-            let isEndangered = readsPending || propertyReadsPending && clause.changesEntities
+            let isEndangered = readsPending || propertyReadsPending && context.changesEntities(clause)
             if writes != wroteBefore || writes, isEndangered || wroteBefore, !clause.onlyReturnsCounts {
                 steps.append(.eager)
                 readsPending = false
@@ -233,7 +233,7 @@ final class Planner {
                 try plan(clause, filter, later)
             }
             // Later clauses read what all of its transactions have written.
-            if clause.commitsParts, clause.writes, later.mayReadGraph(plainVariables: clauses.plainVariables) {
+            if clause.commitsParts, context.writes(clause), later.mayReadGraph(plainVariables: clauses.plainVariables) {
                 steps.append(.eager)
             }
             if !writes { recordReads(clause, filter) }

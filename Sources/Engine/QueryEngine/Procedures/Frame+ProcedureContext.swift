@@ -1,3 +1,4 @@
+internal import Security
 internal import FileSystem
 internal import GraphModel
 internal import ProcedureAPI
@@ -5,6 +6,9 @@ internal import Storage
 
 extension Frame: ProcedureContext {
     func check() throws(GraphError) { try checkControl() }
+    func require(_ privilege: Privilege) throws(GraphError) {
+        try control.access.require(privilege, at: .innerStatement)
+    }
 
     var changeCounts: [(name: String, count: Int)] { statistics.counts }
 

@@ -5,7 +5,7 @@ internal import GraphModel
 typealias Procedure = ProcedureDefinition<Frame>
 
 extension Procedure {
-    private init(_ user: UserProcedure) {
+    init(_ user: UserProcedure) {
         let body: Body =
             switch user.body {
             case .rows(let body): .rows { frame, arguments throws(GraphError) in try body(frame, arguments) }

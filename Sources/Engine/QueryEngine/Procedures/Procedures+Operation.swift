@@ -4,6 +4,7 @@ package import GraphModel
 
 /// What an operator can ask of the server around a database. A part is nil where no server offers it.
 package struct ServerOperations: Sendable {
+    package var extensions = ExtensionCatalog.empty
     /// The name, description and attributes of the management beans that fit a pattern.
     package var beans: (@Sendable (_ pattern: String) -> [[Value]])?
     /// Blocks until this member has what the master has committed.

@@ -81,7 +81,7 @@ struct RankedSearch {
         do throws(GraphError) {
             return try TextSearch(query, on: stack, fields: fields, analyzer: analyzer, interruptible: frame)
         } catch {
-            throw error.code == .argumentError
+            throw [.argumentError, .syntaxError].contains(error.code)
                 ? Self.failure(procedure, error.message, cause: "org.apache.lucene.queryparser.classic.ParseException")
                 : error
         }

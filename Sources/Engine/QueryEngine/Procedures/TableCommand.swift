@@ -56,7 +56,7 @@ struct TableCommand: Sendable {
 
     static let all: [TableCommand] = [
         showIndexes, showConstraints, showProcedures, showFunctions, showTransactions, terminateTransactions,
-        showSettings, showDatabases,
+        showSettings, showDatabases, showServers,
     ]
 
     // MARK: Statements

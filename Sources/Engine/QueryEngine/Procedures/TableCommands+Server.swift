@@ -14,8 +14,8 @@ extension TableCommand {
             "deprecatedBy*": .string, "option*": .map,
         ],
         needs: .anyUser,
-        rows: { _, _ in
-            Procedure.all.map { procedure in
+        rows: { frame, _ in
+            frame.extensions.allProcedures.map { procedure in
                 [
                     "name": .string(procedure.name), "description": .string(procedure.summary),
                     "mode": .string(procedure.mode.rawValue), "worksOnSystem": .boolean(true),
@@ -46,8 +46,8 @@ extension TableCommand {
             default: nil
             }
         },
-        rows: { _, _ in
-            FunctionDescription.all.map { function in
+        rows: { frame, _ in
+            frame.extensions.allFunctions.map { function in
                 [
                     "name": .string(function.name), "category": .string(function.category),
                     "description": .string(function.summary), "signature": .string(function.signature),

@@ -30,7 +30,7 @@ package struct NodeFeed {
     private var last: (labels: [TokenID], set: UInt32)?
     private var scratch = ByteWriter()
 
-    fileprivate init(_ importer: BulkImporter, ids: ImportIDMap?) { (self.importer, self.ids) = (importer, ids) }
+    init(_ importer: BulkImporter, ids: ImportIDMap?) { (self.importer, self.ids) = (importer, ids) }
 
     /// Adds a node, unless its id has come before. It sorts the properties, and keeps the first of each key.
     ///

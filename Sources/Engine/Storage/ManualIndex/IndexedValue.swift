@@ -40,7 +40,7 @@ public enum IndexedValue: Sendable {
         }
     }
 
-    private static func text(_ value: Value) -> String {
+    static func text(_ value: Value) -> String {
         switch value {
         case .null: "null"
         case .boolean(let flag): flag ? "true" : "false"

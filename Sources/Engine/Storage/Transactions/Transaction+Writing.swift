@@ -1,7 +1,7 @@
 public import GraphModel
 
 extension Transaction {
-    private func storable(_ value: Value, _ key: String) throws(GraphError) -> Value {
+    static func storable(_ value: Value, _ key: String) throws(GraphError) -> Value {
         if key.isEmpty { throw GraphError(.argumentError, "a property key cannot be empty") }
         guard let stored = value.asProperty else {
             throw GraphError(
@@ -34,7 +34,7 @@ extension Transaction {
         var result: [Property] = []
         result.reserveCapacity(properties.count)
         for (key, value) in properties where !value.isNull {
-            let value = try storable(value, key)
+            let value = try Self.storable(value, key)
             result.append(Property(key: try number(.propertyKey, key), value: value))
         }
         return result.settled()
@@ -125,7 +125,7 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofNode id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
-        let value = value.isNull ? value : try storable(value, key)
+        let value = value.isNull ? value : try Self.storable(value, key)
         let stored = value.stored
         let follows = followsProperties
         let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofNode: id) } : nil
@@ -250,7 +250,7 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofRelationship id: RelationshipID) throws(GraphError) {
         let place = try relationshipDraft(id)
-        let value = value.isNull ? value : try storable(value, key)
+        let value = value.isNull ? value : try Self.storable(value, key)
         let stored = value.stored
         let follows = followsProperties
         let old = stored == nil || follows ? token(.propertyKey, key).flatMap { property($0, ofRelationship: id) } : nil

@@ -10,6 +10,7 @@ extension Database {
     public func closeBlocking() {
         pipeline.closeBlocking()
         workers.close()
+        roles.finish()
     }
 
     /// Runs `body` over a snapshot on this thread. Inside a write transaction of this thread it reads in that one.

@@ -319,6 +319,7 @@ extension Database {
     func makeReady(_ transaction: Transaction, hasLocks: Bool = false) throws(GraphError) -> ReadyTransaction? {
         if let failure = transaction.failure { throw failure }
         guard transaction.hasWrites else { return nil }
+        try requireNotReadOnly()
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {
             let writeSet = try lockForCommit(transaction, hasLocks: hasLocks).finish()

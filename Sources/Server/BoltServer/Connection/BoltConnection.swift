@@ -254,7 +254,7 @@ final class BoltConnection: @unchecked Sendable {
     private func route(_ request: RouteRequest) -> BoltSession.Ending {
         do throws(GraphError) {
             if let name = request.database { try DatabaseName.require(name) }
-            let table = backend.routes(request.address)
+            let table = backend.routes(request)
             output.succeed { writer in
                 writer.key("rt")
                 writer.write(table, database: request.database ?? DatabaseName.standard)

@@ -166,6 +166,8 @@ extension Demand {
 extension RouteRequest {
     init(_ fields: MessageFields, _ version: BoltVersion) throws(GraphError) {
         address = try fields.map(0).checkedString("address")
+        let (named, policy) = try (fields.map(0).checkedString("zone"), fields.map(0).checkedString("policy"))
+        zone = named ?? policy
         if fields.values.count > 1, case .list(let bookmarks) = fields.values[1] {
             bookmark = try TransactionID(latestOf: bookmarks.elements)
         }

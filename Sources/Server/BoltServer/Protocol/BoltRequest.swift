@@ -108,6 +108,8 @@ package struct Demand: Sendable, Equatable {
 }
 
 package struct RouteRequest: Sendable {
+    /// From the routing context, as in `neo4j://host?zone=west`.
+    package var zone: String?
     package var database: String?
     /// The address that the client has reached this server by.
     package var address: String?

@@ -15,7 +15,7 @@ package struct NotificationFilter: Sendable {
     }
 
     func admits(_ notification: QueryNotification) -> Bool {
-        let wording = Wording(notification.subject)
+        let wording = QueryNotification.Wording(notification.subject)
         if minimumSeverity == "OFF" || minimumSeverity == "WARNING" && wording.severity != "WARNING" { return false }
         return !(disabledCategories ?? []).contains(wording.category)
     }
@@ -25,39 +25,10 @@ extension QueryNotification {
     var isWarning: Bool { Wording(subject).severity == "WARNING" }
 }
 
-/// A notification with the codes by which Neo4j's clients know it.
-private struct Wording {
-    let code: String
-    let status: String
-    let title: String
-    let description: String
-    let severity: String
-    let category: String
-
-    init(_ subject: QueryNotification.Subject) {
-        let unknown: (kind: String, name: String)
-        switch subject {
-        case .unknownLabel(let name): (code, status, unknown) = ("UnknownLabelWarning", "01N50", ("label", name))
-        case .unknownType(let name):
-            (code, status, unknown) = ("UnknownRelationshipTypeWarning", "01N51", ("relationship type", name))
-        case .unknownProperty(let name):
-            (code, status, unknown) = ("UnknownPropertyKeyWarning", "01N52", ("property key", name))
-        case .cartesianProduct:
-            (code, status, severity, category) = ("CartesianProduct", "03N90", "INFORMATION", "PERFORMANCE")
-            title = "The query builds a cartesian product."
-            description = "Parts of this pattern are not connected. Each match of one is paired with all of the other."
-            return
-        }
-        (severity, category) = ("WARNING", "UNRECOGNIZED")
-        title = "The query names an unknown \(unknown.kind)."
-        description = "The database has no \(unknown.kind) `\(unknown.name)`. Check its spelling."
-    }
-}
-
 extension PackStreamWriter {
     /// - Parameter isStatus: whether the client takes it as a GQL status.
     mutating func write(_ notification: QueryNotification, isStatus: Bool) {
-        let wording = Wording(notification.subject)
+        let wording = QueryNotification.Wording(notification.subject)
         map(count: 6)
         entry(isStatus ? "neo4j_code" : "code", "Neo.ClientNotification.Statement." + wording.code)
         entry("title", wording.title)

@@ -15,14 +15,17 @@ package struct RoutingTable: Sendable, Equatable {
     ///
     /// Every member passes writes on, and lets them wait for a new master: while there is none, or where the master serves
     /// no Bolt, all of them write.
-    package init?(of status: DatabaseStatus) {
-        let members = status.members.filter { !$0.boltAddress.isEmpty }
+    ///
+    /// - Parameter zone: the client's. Members there serve its reads, if there are any.
+    package init?(of status: DatabaseStatus, zone: String? = nil) {
+        let members = status.members.filter { !$0.boltAddress.isEmpty && !$0.isDrained }
         if status.mode == .single || members.isEmpty { return nil }
         let master = members.filter { $0.id == status.masterID }.map(\.boltAddress)
         let others = members.filter { $0.id != status.masterID }.map(\.boltAddress)
         lifetimeSeconds = 10
         writers = master.isEmpty ? others : master
-        readers = others.isEmpty ? master : others
+        let near = members.filter { $0.zone == zone }.map(\.boltAddress)
+        readers = [near.filter(others.contains), near, others].first { !$0.isEmpty } ?? master
         routers = members.map(\.boltAddress)
     }
 

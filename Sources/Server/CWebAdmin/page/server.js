@@ -22,12 +22,16 @@ function parse(text) {
   });
 }
 
+function exactly(key, value) {
+  return this[key] instanceof Exact ? JSON.rawJSON(this[key].text) : value;
+}
+
 /** Sends a request and gives back `{ status, type, text, headers }`, whatever the status is. */
 export async function send(path, { method = "GET", body, headers = {}, signal } = {}) {
   const options = { method, signal, headers: { Accept: "application/json", ...headers } };
   if (body !== undefined) {
     options.headers["Content-Type"] ??= "application/json";
-    options.body = typeof body === "string" ? body : JSON.stringify(body);
+    options.body = typeof body === "string" ? body : JSON.stringify(body, exactly);
   }
   let answer;
   try {
@@ -63,17 +67,28 @@ export async function ask(path, options) {
  *
  * @param {string} text the statement
  * @param {object} options `parameters`; `signal`, which ends the statement on the server, too; `limit`, the longest time
- *   it may run, in milliseconds
+ *   it may run, in milliseconds; `maxRows`
  * @returns `{ columns, rows, nodes, relationships, statistics, plan, milliseconds }`. `rows` has a list of values for each row,
  *   in which entities are `Entity` objects. `nodes` and `relationships` are all that occur, by id.
  */
-export async function cypher(text, { parameters = {}, signal, limit } = {}) {
+export async function cypher(text, { parameters = {}, signal, limit, maxRows } = {}) {
   const start = performance.now();
   const answer = await ask("db/neo4j/tx/commit", {
     method: "POST",
     signal,
     headers: limit ? { "Max-Execution-Time": String(limit) } : {},
-    body: { statements: [{ statement: text, parameters, resultDataContents: ["row", "graph"], includeStats: true }] },
+    body: {
+      statements: [
+        {
+          statement: text,
+          parameters,
+          resultDataContents: ["row", "graph"],
+          includeStats: true,
+          includeNotifications: true,
+          maxRows,
+        },
+      ],
+    },
   });
   const milliseconds = performance.now() - start;
   const [problem] = answer.errors;
@@ -92,7 +107,16 @@ function reading(result) {
     const marks = [...meta];
     return row.map(value => identified(value, marks, nodes, relationships));
   });
-  return { columns: result.columns, rows, nodes, relationships, statistics: result.stats ?? {}, plan: result.plan };
+  return {
+    columns: result.columns,
+    rows,
+    nodes,
+    relationships,
+    statistics: result.stats ?? {},
+    plan: result.plan,
+    notifications: result.notifications ?? [],
+    omittedRows: result.omittedRows,
+  };
 }
 
 /** A node or a relationship within a row. */

@@ -16,6 +16,8 @@ struct Resource: Sendable {
     var isStatus = false
     /// Whether a body of any type reaches the handler.
     var takesAnyBody = false
+    /// Whether any `Accept` will do.
+    var givesAnyType = false
     /// Whether it reads and writes the typed JSON of the Query API too.
     var hasTypedJSON = false
     /// Whether its address ends with a slash; who asks without one is sent there, since clients put other addresses
@@ -50,7 +52,8 @@ struct RouteTable: Sendable {
     private(set) var resources: [Resource] = []
 
     mutating func add(
-        _ pattern: String, isStatus: Bool = false, takesAnyBody: Bool = false, hasTypedJSON: Bool = false,
+        _ pattern: String, isStatus: Bool = false, takesAnyBody: Bool = false, givesAnyType: Bool = false,
+        hasTypedJSON: Bool = false,
         isDirectory: Bool = false,
         _ handlers: [Resource.Route]
     ) {
@@ -74,6 +77,7 @@ struct RouteTable: Sendable {
         resources.append(
             Resource(
                 pattern: pattern, handlers: handlers, isStatus: isStatus, takesAnyBody: takesAnyBody,
+                givesAnyType: givesAnyType,
                 hasTypedJSON: hasTypedJSON,
                 isDirectory: isDirectory))
     }

@@ -273,6 +273,12 @@ enum APIOperations {
     ]
 
     private static let cluster: [String: APIOperation] = [
+        "GET /db/{name}/cluster/status": APIOperation(
+            "This member's view of the cluster, as Neo4j 5 gives it", .json("Object")),
+        "GET /db/{name}/cluster/writable": APIOperation(
+            "Whether this is a master that takes writes", .text(200), .text(404)),
+        "GET /db/{name}/cluster/read-only": APIOperation("Whether this is a slave that serves", .text(200), .text(404)),
+        "GET /db/{name}/cluster/available": APIOperation("Whether this member serves", .text(200), .text(404)),
         "GET /db/manage/server/ha/members": APIOperation("The members of the cluster", .json("Members")),
         "POST /db/manage/server/ha/switch-master": APIOperation(
             "Makes a member, or the best one, the master", body: "SwitchMaster", needsBody: false, .json("Object")),

@@ -184,6 +184,7 @@ enum APISchemas {
             {"type": "object", "properties": {"statements": {"type": "array", "items": {"type": "object", "required": \
             ["statement"], "properties": {"statement": {"type": "string", "examples": ["MATCH (n) RETURN n LIMIT 1", \
             "CREATE (n {p: 1}) RETURN n"]}, "parameters": {"type": "object"}, "includeStats": {"type": "boolean"}, \
+            "includeNotifications": {"type": "boolean"}, "maxRows": {"type": "integer"}, \
             "resultDataContents": {"type": "array", "items": {"enum": ["row", "graph", "REST"]}}}}}}}
             """
         ),

@@ -29,7 +29,40 @@ struct StatusRoutes: Sendable {
             "/db/manage/server/ha/checksums",
             [(.get, .operate, .own(checksums)), (.post, .operate, .own(compareGraphs))])
         table.add("/db/manage/server/ha/branched-stores", [(.get, .operate, .own(branchedStores))])
+        addClusterCheck("writable", to: &table) { $0.isMaster }
+        addClusterCheck("read-only", to: &table) { $0.isSlave }
+        addClusterCheck("available", to: &table) { $0.isReadable }
+        table.add("/db/{name}/cluster/status", isStatus: true, [(.get, .anyUser, .own(clusterStatus))])
         table.add("/health", isStatus: true, [(.get, .anybody, .own(health))])
+    }
+
+    /// A check of Neo4j 5.
+    private func addClusterCheck(
+        _ name: String, to table: inout RouteTable, _ holds: @escaping @Sendable (Readiness) -> Bool
+    ) {
+        let handler = Handler.own { call throws(GraphError) in
+            try DatabaseName.require(call.parameters[0])
+            return yes(holds(current.readiness))
+        }
+        table.add("/db/{name}/cluster/" + name, isStatus: true, [(.get, .anybody, handler)])
+    }
+
+    private func clusterStatus(_ call: Call) throws(GraphError) -> Answer {
+        try DatabaseName.require(call.parameters[0])
+        let status = database.status
+        let own = status.members.first { $0.id == status.serverID }
+        var json = JSONWriter(.compact)
+        json.beginObject()
+        json.field("core", own?.isSlaveOnly != true)
+        json.field("lastAppliedRaftIndex", status.applied.transactionID.rawValue)
+        json.field("participatingInRaftGroup", own?.isInSyncSet ?? false)
+        json.field("votingMembers", status.syncSet.map { String($0.rawValue) })
+        json.field("healthy", status.isReadable)
+        if let id = status.serverID { json.field("memberId", String(id.rawValue)) }
+        if let id = status.masterID { json.field("leader", String(id.rawValue)) }
+        json.field("millisSinceLastLeaderMessage", status.lag.rawValue)
+        json.endObject()
+        return Answer(.ok, .json, .bytes(json.bytes))
     }
 
     private func yes(_ isYes: Bool, otherwise: HTTPResponse.Status = .notFound) -> Answer {

@@ -8,7 +8,7 @@ package enum AgentReport {
     private static let lagThatCounts: Milliseconds = 100
 
     package static func line(_ status: DatabaseStatus, isDraining: Bool) -> String {
-        if status.isDraining || isDraining { return "drain\n" }
+        if status.isDraining || status.isDrained || isDraining { return "drain\n" }
         guard Readiness(status, isDraining: false).isReadable else { return "down\n" }
         // "ready" takes an earlier "drain" back, which would outlast a restart otherwise.
         return "ready up \(weight(status.lag))%\n"

@@ -11,7 +11,7 @@ package struct Readiness: Sendable, Equatable {
     package let isReadable: Bool
 
     package init(_ status: DatabaseStatus, isDraining: Bool) {
-        let isServing = !status.isDraining && !isDraining
+        let isServing = !status.isDraining && !status.isDrained && !isDraining
         isMaster = isServing && status.isWritableMaster
         isReadable = isServing && status.isReadable
         // Reads are highly available: a member without a master, even one that has just lost its own mastership, goes

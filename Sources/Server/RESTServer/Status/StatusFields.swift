@@ -86,6 +86,9 @@ enum StatusFields {
         .text("http_address", "Where it answers HTTP") { $0.httpAddress },
         .text("backup_address", "Where it serves backups") { $0.backupAddress },
         .flag("slave_only", "Whether it is never elected") { $0.isSlaveOnly },
+        .text("zone", "`ha.zone`") { $0.zone.isEmpty ? nil : $0.zone },
+        .number("priority", "`ha.priority`") { UInt64($0.priority) },
+        .flag("drained", "`ha.drained`") { $0.isDrained },
         .flag("in_sync_set", "Whether its acknowledgements count") { $0.isInSyncSet },
         .number("acknowledged_tx", "The last transaction that it has on its disk; known to the master only") {
             $0.acknowledged?.rawValue

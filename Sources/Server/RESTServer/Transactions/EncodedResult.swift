@@ -1,3 +1,6 @@
+internal import Storage
+internal import QueryEngine
+internal import JSON
 internal import Database
 internal import GraphModel
 
@@ -17,5 +20,31 @@ extension EncodedResult {
                 .queryMemory,
                 "the results of this request take more than \(byteCountMaximum) bytes: ask for fewer rows")
         }
+    }
+}
+
+extension JSONWriter {
+    /// Writes the field `notifications`, if the query has any.
+    mutating func notifications(of query: PreparedQuery?, in transaction: Transaction) {
+        guard let all = query?.notifications.filter({ $0.subject.holds(in: transaction) }), !all.isEmpty else { return }
+        key("notifications")
+        beginList()
+        for notification in all {
+            let wording = QueryNotification.Wording(notification.subject)
+            beginObject()
+            field("code", "Neo.ClientNotification.Statement." + wording.code)
+            field("title", wording.title)
+            field("description", wording.description)
+            field("severity", wording.severity)
+            field("category", wording.category)
+            key("position")
+            beginObject()
+            field("offset", notification.offset)
+            field("line", notification.position.line)
+            field("column", notification.position.column)
+            endObject()
+            endObject()
+        }
+        endList()
     }
 }

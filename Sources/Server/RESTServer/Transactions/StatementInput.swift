@@ -11,6 +11,9 @@ struct StatementInput: Sendable {
     let parameters: [String: Value]
     let contents: [Content]
     let includesStatistics: Bool
+    private(set) var includesNotifications = false
+    /// Further rows are only counted.
+    private(set) var rowCountMaximum = Int.max
 
     /// Most statements of one request.
     static let countMaximum = 100_000
@@ -56,6 +59,8 @@ struct StatementInput: Sendable {
         case let other?:
             throw GraphError(.invalidRequest, "\"includeStats\" must be true or false, not \(other.kindName)")
         }
+        includesNotifications = map["includeNotifications"] == .boolean(true)
+        if case .integer(let count)? = map["maxRows"], count >= 0 { rowCountMaximum = Int(count) }
         switch map["resultDataContents"] {
         case nil, .null?: contents = [.row]
         case .list(let list)?:

@@ -13,6 +13,8 @@ struct StatementResult: EncodedResult {
     private let byteCountMaximum: Int
     private var json: JSONWriter
     private var reservation: MemoryReservation?
+    private var query: PreparedQuery?
+    private var rowCount = 0
 
     /// - Parameters:
     ///   - showsMetadata: whether rows say which entities their values are of, as later versions do.
@@ -28,6 +30,8 @@ struct StatementResult: EncodedResult {
 
     var bytes: [UInt8] { json.bytes }
 
+    mutating func prepare(for query: PreparedQuery) { if input.includesNotifications { self.query = query } }
+
     mutating func begin(columns: [String], in transaction: Transaction) {
         json.beginObject()
         json.field("columns", columns)
@@ -40,7 +44,8 @@ struct StatementResult: EncodedResult {
         // The writer has the only reference to the buffer while it grows.
         json = JSONWriter(layout)
         var values: [Value] = []
-        for row in 0..<batch.rowCount {
+        defer { rowCount += batch.rowCount }
+        for row in 0..<min(batch.rowCount, max(0, input.rowCountMaximum - rowCount)) {
             values.removeAll(keepingCapacity: true)
             for column in 0..<batch.columnCount { values.append(batch.value(row: row, column: column)) }
             self.row(values, &writer)
@@ -55,6 +60,8 @@ struct StatementResult: EncodedResult {
             json.key("stats")
             Self.statistics(statistics, &json)
         }
+        if rowCount > input.rowCountMaximum { json.field("omittedRows", rowCount - input.rowCountMaximum) }
+        json.notifications(of: query, in: transaction)
         statistics.writePlan(to: &json, layout, base, transaction)
         json.endObject()
     }

@@ -12,10 +12,21 @@ internal import Transport
 struct BackupStoreCopier: StoreCopier {
     let clusterName: String
     let security: TLSClient?
+    let fallback: PeerFallback?
     let logger: Logger
 
     func copyStore(
         of member: ClusterRegister.Member, storeID: StoreID, into directory: String, progress: (UInt64) -> Void
+    ) throws(GraphError) {
+        do throws(GraphError) { try copy(member, storeID, directory, security, progress) } catch {
+            guard let fallback else { throw error }
+            try copy(member, storeID, directory, fallback.client, progress)
+        }
+    }
+
+    private func copy(
+        _ member: ClusterRegister.Member, _ storeID: StoreID, _ directory: String, _ security: TLSClient?,
+        _ progress: (UInt64) -> Void
     ) throws(GraphError) {
         guard let source = HostPort(member.backupAddress) else {
             throw GraphError(.network, "member \(member.id.rawValue) has not said where it serves store copies")

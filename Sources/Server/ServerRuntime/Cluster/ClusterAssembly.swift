@@ -14,10 +14,10 @@ extension DatabaseFactories {
     public static let clustered: DatabaseFactory = { configuration, logger throws(GraphError) in
         // Before anything listens.
         _ = try PeerSecurity.ofMember(configuration, logger)
-        let (failures, failed) = AsyncStream.makeStream(of: GraphError.self)
+        let failure = FailureLatch()
         let onFailure: @Sendable (GraphError) -> Void = { error in
             logger.critical("this member cannot go on: \(error.message)")
-            failed.yield(error)
+            failure.set(error)
         }
         let coordinator =
             configuration.value(Settings.coordinator) == nil || configuration.value(Settings.coordination) == .etcd
@@ -38,7 +38,7 @@ extension DatabaseFactories {
             try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
         }
         assembly.httpIsListening = { host, port throws(GraphError) in
-            let announced = configuration.announced(HostPort(host: host, port: port)).description
+            let announced = port == 0 ? "" : configuration.announced(HostPort(host: host, port: port)).description
             try parts.member.start(
                 httpAddress: configuration.value(Settings.webAdvertisedAddress) ?? announced,
                 backupAddress: parts.backup.address)
@@ -46,11 +46,11 @@ extension DatabaseFactories {
         assembly.boltIsListening = { address in
             parts.announcements.announce(address, parts.member.status)
         }
-        assembly.untilServing = { await parts.member.untilServing() }
-        assembly.untilFailure = {
-            for await error in failures { return error }
-            return nil
+        assembly.untilServing = {
+            await parts.member.untilServing()
+            parts.announcements.tell(parts.member.status)
         }
+        assembly.untilFailure = failure.wait
         assembly.beforeListenerCloses = { await parts.member.handOver() }
         assembly.afterClose = {
             await parts.close()
@@ -98,8 +98,9 @@ private struct ClusterParts: Sendable {
         } else {
             security = try PeerSecurity.configured(configuration, logger)
         }
+        let fallback = try PeerFallback.configured(configuration, logger)
         let tcp = TCPNetwork(
-            ownAddress: address, options: .init(identity: .exact(address)), security: security,
+            ownAddress: address, options: .init(identity: .exact(address), fallback: fallback), security: security,
             group: MultiThreadedEventLoopGroup.singleton)
         let network = ProcessNetwork(tcp)
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
@@ -107,14 +108,15 @@ private struct ClusterParts: Sendable {
         let member = try ClusterMember(
             memberConfiguration(configuration, address, coordinators, clusterName),
             fileSystem: try configuration.storeFileSystem(), network: network,
-            copier: BackupStoreCopier(clusterName: clusterName, security: security?.client, logger: logger),
+            copier: BackupStoreCopier(
+                clusterName: clusterName, security: security?.client, fallback: fallback, logger: logger),
             note: { logger.note($0, $1) }, onFailure: onFailure)
         let watch = CoordinatorWatch(
             etcd == nil ? .coordinators : .etcd, coordinators: etcd == nil ? coordinators : [], address: address,
             network: network, logger)
         let announcements = MemberAnnouncements(of: member.id, network)
         let receive: @Sendable ([UInt8]) -> Void = { frame in
-            if announcements.received(frame) { return }
+            if announcements.received(frame, { member.status }) { return }
             if watch.received(frame) { return }
             member.receive(frame)
         }

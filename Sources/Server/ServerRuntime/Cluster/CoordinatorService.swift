@@ -36,7 +36,10 @@ public final class CoordinatorService: Sendable {
         }
         let security = try PeerSecurity.configured(configuration, logger)
         let tcp = TCPNetwork(
-            ownAddress: address, options: .init(identity: .anyBut(Set(coordinators).subtracting([address]))),
+            ownAddress: address,
+            options: .init(
+                identity: .anyBut(Set(coordinators).subtracting([address])),
+                fallback: try .configured(configuration, logger)),
             security: security, group: MultiThreadedEventLoopGroup.singleton)
         let network = ProcessNetwork(tcp)
         let node: CoordinatorNode

@@ -39,12 +39,16 @@ final class MemberAnnouncements: Sendable {
     }
 
     /// Takes a frame for the member; false when it is none of these.
-    func received(_ frame: [UInt8]) -> Bool {
+    func received(_ frame: [UInt8], _ status: () -> DatabaseStatus) -> Bool {
         guard frame.first == Self.mark else { return false }
         var reader = ByteReader(frame[1...])
         if let id: UInt32 = try? reader.read(), let address = try? reader.readString() {
             let role = (try? reader.read(UInt8.self)).flatMap { Self.roles.dropFirst(Int($0)).first }
-            state.withLock { $0.others[MemberID(id)] = Announced(address: address, role: role) }
+            let before = state.withLock {
+                $0.others.updateValue(Announced(address: address, role: role), forKey: MemberID(id))
+            }
+            // A driver whose first routing table has one member cannot fail over.
+            if before?.address != address { tell(status()) }
         }
         return true
     }
@@ -55,7 +59,7 @@ final class MemberAnnouncements: Sendable {
         tell(status)
     }
 
-    private func tell(_ status: DatabaseStatus) {
+    func tell(_ status: DatabaseStatus) {
         var writer = ByteWriter()
         writer.write(Self.mark)
         writer.write(ownID.rawValue)

@@ -18,6 +18,12 @@ extension PeerSecurity {
                 "\(Settings.peerTLS.name)=true and \(Settings.secretFile.name) exclude each other: certificates or a secret"
             )
         }
+        return try byCertificates(configuration, logger)
+    }
+
+    fileprivate static func byCertificates(_ configuration: Configuration, _ logger: Logger) throws(GraphError)
+        -> PeerSecurity
+    {
         func path(_ setting: OptionalSetting<String>) throws(GraphError) -> String {
             try configuration.requiredPath(setting, because: "\(Settings.peerTLS.name)=true needs it")
         }
@@ -52,5 +58,18 @@ extension PeerSecurity {
             logger.info("made a secret for backups", metadata: ["file": path])
         }
         return try PeerSecurity(secretPath: path)
+    }
+}
+
+extension PeerFallback {
+    static func configured(_ configuration: Configuration, _ logger: Logger) throws(GraphError) -> PeerFallback? {
+        guard let way = configuration.value(Settings.peerFallback), let path = configuration.path(Settings.peerFallback)
+        else { return nil }
+        logger.warning("\(Settings.peerFallback.name)=\(way): remove it once all processes have changed over")
+        return switch way {
+        case "plain": PeerFallback(nil)
+        case "certificates": PeerFallback(try PeerSecurity.byCertificates(configuration, logger).client)
+        default: PeerFallback(try PeerSecurity(secretPath: path).client)
+        }
     }
 }

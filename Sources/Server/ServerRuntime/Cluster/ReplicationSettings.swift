@@ -25,6 +25,20 @@ extension ReplicationOptions {
         pullInterval = configuration.value(Settings.pullInterval)
         comparisonInterval = configuration.value(Settings.comparisonInterval)
         branchedDataPolicy = configuration.value(Settings.branchedDataPolicy)
+        (profile.zone, profile.coordinator) = (
+            configuration.value(Settings.zone) ?? "", configuration.value(Settings.coordinator) ?? ""
+        )
+        (profile.priority, profile.isDrained) = (
+            UInt16(configuration.value(Settings.priority)), configuration.value(Settings.drained)
+        )
+        (needsTwoZones, failbackDelay) = (
+            configuration.value(Settings.commitZones) == 2, configuration.value(Settings.failbackDelay)
+        )
+        if needsTwoZones, profile.zone.isEmpty || commitMode == .optimistic {
+            throw GraphError(
+                .configuration,
+                "\(Settings.commitZones.name)=2 needs \(Settings.zone.name) and \(Settings.commitMode.name)=quorum")
+        }
         guard leaseTime.rawValue >= 3 * heartbeatInterval.rawValue else {
             throw GraphError(
                 .configuration,

@@ -149,14 +149,17 @@ public struct Configuration: Sendable {
 
     private mutating func set(_ key: String, _ text: String, _ source: String) throws(GraphError) {
         if try coordinatorFile?.take(key, text, source) ?? false { return }
-        if let settings = ManualKeys.sameMeaning(key, text) {
+        if let settings = ManualKeys.sameMeaning(key, text) ?? Neo4j5Keys.sameMeaning(key, text) {
             for (name, value) in settings {
                 try set(name, value, "\(source), \(key)=\(text)")
                 entries[name]?.otherKey = key
             }
             return
         }
-        if ManualKeys.isWithoutMeaning(key) {
+        if let path = ManualKeys.fixedPaths[key], !text.hasSuffix(path), !text.hasSuffix(path + "/") {
+            return warnings.append("\(source): \(key)=\(text) has no effect: the path is always \(path)/")
+        }
+        if ManualKeys.isWithoutMeaning(key) || Neo4j5Keys.isWithoutMeaning(key) {
             keysWithoutMeaning.insert(key)
             return
         }

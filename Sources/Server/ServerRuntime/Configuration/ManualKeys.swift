@@ -36,6 +36,10 @@ enum ManualKeys {
             || key.hasPrefix("neostore.") && key.hasSuffix(".mapped_memory")
     }
 
+    static let fixedPaths = [
+        "org.neo4j.server.webadmin.data.uri": "/db/data", "org.neo4j.server.webadmin.management.uri": "/db/manage",
+    ]
+
     private static let withoutMeaningByPrefix = ["neo4j.ext.udc.", "wrapper.", "java.util.logging.", "gcr_cache_"]
     private static let withoutMeaning: Set<String> = [
         // Caches and blocks: records lie in mapped files, and the kernel decides what stays in memory.

@@ -3,14 +3,15 @@ extension Settings {
     static let changeable: [SettingKey] = [
         logLevel.key, queryTimeout.key, slowQueryThreshold.key, slowQueryParameters.key, queryMemory.key, dialect.key,
         bookmarkTimeout.key, lockTimeout.key, isolation.key,
-        transactionLimit.key, queryParallelism.key,
+        transactionLimit.key, queryParallelism.key, readOnly.key, drained.key,
     ]
 
     /// All of them, in the order of the documentation.
     public static let all: [SettingKey] = [
         mode.key, location.key, webAddress.key, webPort.key, webAdvertisedAddress.key, secureEnabled.key,
         securePort.key, certificate.key, certificateKey.key,
-        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, boltTLSLevel.key, boltReceiveTimeout.key,
+        boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, router.key, boltTLSLevel.key,
+        boltReceiveTimeout.key,
         boltConnectionLimit.key,
         tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
         allowedOrigins.key, consoleEngines.key, activityLocation.key, drainDelay.key, stopLimit.key, logLevel.key,
@@ -29,12 +30,12 @@ extension Settings {
         serverID.key, haServer.key, haListenAddress.key, mayFound.key, coordinators.key,
         coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,
         etcdCertificate.key, etcdKey.key, etcdUser.key, etcdPassword.key,
-        peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key,
+        peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key, peerFallback.key,
         clusterName.key, commitMode.key, pushFactor.key, pushStrategy.key,
         pullInterval.key, branchedDataPolicy.key, comparisonInterval.key,
         heartbeatInterval.key,
         leaseTime.key, syncTimeout.key, writeTimeout.key,
-        syncSetMinimum.key, slaveOnly.key,
+        syncSetMinimum.key, slaveOnly.key, zone.key, commitZones.key, priority.key, failbackDelay.key, drained.key,
         updateMode.key, protocolVersion.key, bookmarkTimeout.key,
         agentCheckPort.key,
         backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,

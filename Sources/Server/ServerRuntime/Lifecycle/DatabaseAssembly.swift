@@ -57,8 +57,14 @@ public enum DatabaseFactories {
         var options = Store.Options(configuration)
         options.isReadOnly = configuration.value(Settings.readOnly)
         let store = try openStore(configuration, options, logger)
-        var assembly = DatabaseAssembly(try SingleDatabase(store))
-        let pipeline = assembly.pipeline
+        return try await withBackups(try SingleDatabase(store), configuration, logger)
+    }
+
+    /// Adds the backup service to a database that stands alone. After a throw the database is closed.
+    package static func withBackups(_ pipeline: any CommitPipeline, _ configuration: Configuration, _ logger: Logger)
+        async throws(GraphError) -> DatabaseAssembly
+    {
+        var assembly = DatabaseAssembly(pipeline)
         let backup: BackupAssembly?
         do throws(GraphError) {
             backup = try await BackupAssembly.start(

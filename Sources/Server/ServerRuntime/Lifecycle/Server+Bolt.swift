@@ -54,6 +54,7 @@ extension Server {
         }
         options.messageByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         options.security = security
+        options.routesAtServer = configuration.value(Settings.router) == .server
         options.connectionCountMaximum = configuration.value(Settings.boltConnectionLimit)
         options.receiveTimeout = configuration.value(Settings.boltReceiveTimeout)
         options.tlsLevel = configuration.value(Settings.boltTLSLevel)

@@ -57,6 +57,11 @@ extension Server {
         loop: for await event in events {
             switch event {
             case .serving:
+                // Testcontainers waits for these lines of Neo4j.
+                if boltPort != 0 {
+                    logger.info("Bolt enabled on \(configuration.value(Settings.webAddress)):\(boltPort).")
+                }
+                logger.info("Remote interface available at http://localhost:\(httpPort)/")
                 StandardStream.output.writeLine(readyLine)
                 manager.tell("STATUS=\(readyLine)")
             case .stopRequested: break loop

@@ -47,6 +47,7 @@ extension Server {
             current.queryByteCountMaximum = options.queryByteCountMaximum
             current.threadCountOfOneQuery = options.threadCountOfOneQuery
             current.dialect = options.dialect
+            current.isReadOnly = options.isReadOnly
             current.bookmarkTimeout = options.bookmarkTimeout
             current.isolation = options.isolation
             current.lockTimeout = options.lockTimeout
@@ -55,6 +56,7 @@ extension Server {
                 (current.settings[index].value, current.settings[index].isSet) = (setting.value, setting.isSet)
             }
         }
+        database?.setDrained(configuration.value(Settings.drained))
         if let database { logSlowQueries(of: database, configuration) }
         let changes = configuration.changes(since: earlier)
         if changes.isEmpty { logger.info("the configuration has not changed") }

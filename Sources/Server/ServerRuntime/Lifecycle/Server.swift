@@ -1,10 +1,10 @@
+package import RESTServer
+package import QueryEngine
 internal import Authentication
 internal import BoltServer
 public import Database
 public import FileSystem
 public import GraphModel
-internal import QueryEngine
-internal import RESTServer
 internal import Synchronization
 internal import Transport
 
@@ -22,6 +22,7 @@ public final class Server: Sendable {
         let assembly: DatabaseAssembly
         let security: ServerSecurity
         let database: Database
+        let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
         let changes: ChangeLogKeeper
@@ -55,6 +56,22 @@ public final class Server: Sendable {
 
     /// Opens the database and listens. After a throw nothing is left open. The error names the key that has to change.
     public func start() async throws(GraphError) {
+        try await open(Embedding())
+        try await listen(joins: true)
+    }
+
+    /// What a program brings to a server that runs inside it.
+    package struct Embedding: Sendable {
+        package var extensions = ExtensionCatalog.empty
+        package var routes: [CustomRoute] = []
+        /// One that is open already. It keeps its options.
+        package var database: Database?
+
+        package init() {}
+    }
+
+    /// Opens the database, with no port for clients. A member does not join its cluster yet.
+    package func open(_ embedding: Embedding) async throws(GraphError) {
         for warning in configuration.warnings { logger.warning("\(warning)") }
         if configuration.value(Settings.dumpsConfiguration) {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
@@ -73,40 +90,65 @@ public final class Server: Sendable {
             requestLog?.close()
             throw error
         }
-        var databaseOptions = Database.Options(configuration)
-        security.complete(&databaseOptions)
-        databaseOptions.spill = spill
-        if assembly.isClustered, let id = configuration.value(Settings.serverID) {
-            databaseOptions.serverName = "\(id)"
-        }
-        databaseOptions.operations.changeSetting = { [weak self] key, text, client throws(GraphError) in
-            try self?.changeSetting(key, to: text, for: client)
-        }
-        let database = Database(assembly.pipeline, options: databaseOptions)
+        let database = makeDatabase(assembly, embedding, security, spill)
         logSlowQueries(of: database, configuration)
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
         let authenticator = security.makeAuthenticator(database)
+        var options = httpOptions(assembly, security, authenticator, resources, requestLog)
+        options.routes = embedding.routes
         let http = RESTService(
-            database, options: httpOptions(assembly, security, authenticator, resources, requestLog),
+            database, options: options,
             control: assembly.control, logger: logger)
         parts.withLock {
             $0 = Parts(
-                assembly: assembly, security: security, database: database, http: http, resources: resources,
+                assembly: assembly, security: security, database: database, authenticator: authenticator, http: http,
+                resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
         }
         security.recordStart()
+    }
+
+    private func makeDatabase(
+        _ assembly: DatabaseAssembly, _ embedding: Embedding, _ security: ServerSecurity, _ spill: SpillDirectory?
+    ) -> Database {
+        var options = Database.Options(configuration)
+        options.operations.extensions = embedding.extensions
+        let database = embedding.database ?? Database(assembly.pipeline, options: options)
+        database.change { options in
+            security.complete(&options)
+            (options.spill, options.settings) = (spill, configuration.descriptions)
+            if assembly.isClustered, let id = configuration.value(Settings.serverID) { options.serverName = "\(id)" }
+            options.operations.changeSetting = { [weak self] key, text, client throws(GraphError) in
+                try self?.changeSetting(key, to: text, for: client)
+            }
+        }
+        return database
+    }
+
+    /// Joins the cluster before listening. The other members learn the HTTP port only if the configuration names it.
+    package func join() async throws(GraphError) {
+        let port = configuration.isSet(Settings.webPort) ? configuration.value(Settings.webPort) : 0
+        try await parts.withLock { $0?.assembly }?.httpIsListening(configuration.value(Settings.webAddress), port)
+    }
+
+    /// Opens the ports for clients. After a throw the server is stopped.
+    package func listen(joins: Bool) async throws(GraphError) {
+        guard let open = parts.withLock({ $0 }), open.http.port == 0 else {
+            throw GraphError(.unavailable, "the database is closed, or is served already")
+        }
+        let (assembly, database, http) = (open.assembly, open.database, open.http)
         do throws(GraphError) {
             let port = try await listen(http)
             let host = configuration.value(Settings.webAddress)
             warnWhenOpen(host)
             logger.info("HTTP listens", metadata: ["address": "\(host):\(port)"])
             let certificate = try await listenSecurely(http)
-            let bolt = try await listenForBolt(database, http, certificate, authenticator, security.audit)
+            let bolt = try await listenForBolt(database, http, certificate, open.authenticator, open.security.audit)
             parts.withLock { $0?.bolt = bolt }
             if let agentPort = configuration.value(Settings.agentCheckPort) {
                 try await startAgentCheck(HostPort(host: host, port: agentPort), database, http)
             }
-            try await assembly.httpIsListening(host, port)
+            if joins { try await assembly.httpIsListening(host, port) }
             if let bolt {
                 database.boltAddress = bolt.address
                 assembly.boltIsListening(bolt.address)
@@ -204,7 +246,7 @@ public final class Server: Sendable {
     }
 
     /// Returns when the database cannot go on and the process should end; nil when it never says so.
-    func untilFailure() async -> GraphError? {
+    package func untilFailure() async -> GraphError? {
         guard let parts = parts.withLock({ $0 }) else { return nil }
         return await parts.assembly.untilFailure()
     }
@@ -254,50 +296,5 @@ public final class Server: Sendable {
 
     private func attempt(_ what: String, _ step: DatabaseAssembly.Step) async {
         do throws(GraphError) { try await step() } catch { logger.error("\(what): \(error.message)") }
-    }
-}
-
-extension Database.Options {
-    /// What the configuration says about running queries.
-    public init(_ configuration: Configuration) {
-        self.init()
-        queryThreadCount = configuration.value(Settings.queryThreads)
-        threadCountOfOneQuery = configuration.value(Settings.queryParallelism)
-        queryNiceness = configuration.value(Settings.queryNiceness)
-        queryTimeout = configuration.value(Settings.queryTimeout)
-        queryByteCountMaximum = Int(clamping: configuration.value(Settings.queryMemory))
-        dialect = configuration.value(Settings.dialect).dialect
-        isReadOnly = configuration.value(Settings.readOnly)
-        isolation = configuration.value(Settings.isolation)
-        lockTimeout = configuration.value(Settings.lockTimeout)
-        transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
-        bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
-        importDirectory = configuration.path(Settings.importDirectory)
-        download = CSVDownloads(allowed: configuration.value(Settings.csvSources) ?? []).open
-        settings = configuration.descriptions
-    }
-}
-
-extension RESTService.Options {
-    init(_ configuration: Configuration, isClustered: Bool) {
-        self.init()
-        host = configuration.value(Settings.webAddress)
-        port = configuration.value(Settings.webPort)
-        bodyByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
-        transactionTimeout = configuration.value(Settings.transactionTimeout)
-        generatesWADL = configuration.value(Settings.wadl)
-        if let value = configuration.value(Settings.allowedOrigins) { allowedOrigins = value }
-        if let allowed = configuration.value(Settings.documentSources), !allowed.isEmpty {
-            let documents = ScriptDocuments(allowed: allowed)
-            loadDocument = { address throws(GraphError) in try await documents.load(address) }
-        }
-        consoleEngines = configuration.value(Settings.consoleEngines).compactMap {
-            RESTService.ConsoleEngine(rawValue: $0)
-        }
-        let directory = configuration.path(Settings.activityLocation)
-        activityFile = RESTService.ActivityFile(
-            directory.map { $0 + "/activity" } ?? configuration.path(Settings.location) + ".activity")
-        self.configuration = configuration.descriptions.map { ($0.name, $0.meaning, $0.value) }
-        self.isClustered = isClustered
     }
 }

@@ -14,9 +14,9 @@ extension ExpressionCompiler {
             let test = try predicate(expression)
             return { frame, row throws(GraphError) in try test(frame, row).value }
         }
-        guard let function = Function.find(name, context.dialect) else {
+        guard let function = Function.find(name, context.dialect) ?? context.options.extensions.functions[name] else {
             let advice =
-                FunctionDescription.all.map(\.name).nearest(to: name).map { "did you mean \($0)()?" }
+                context.options.extensions.allFunctions.map(\.name).nearest(to: name).map { "did you mean \($0)()?" }
                 ?? "SHOW FUNCTIONS lists them"
             throw context.fail("Unknown function '\(name)': \(advice)", at: expression.offset)
         }

@@ -11,7 +11,10 @@ extension Function {
     }
 
     /// - Parameter name: in lower case.
-    static func traits(of name: String) -> UserFunction.Traits { userTraits[name] ?? [] }
+    static func traits(of name: String) -> UserFunction.Traits {
+        // Any other name with a namespace belongs to an extension, which may read the whole graph.
+        userTraits[name] ?? (name.contains(".") && all[name] == nil ? .searchesGraph : [])
+    }
 
     init(_ user: UserFunction, _ category: Category) {
         self.init(

@@ -12,14 +12,14 @@ const withoutPrefix = text => text.replace(/^\s*(?:explain|profile)\b/i, "");
  *
  * @param {boolean} isMeasured false to explain it without running it
  */
-export async function planOf(text, isMeasured, signal) {
+export async function planOf(text, isMeasured, signal, parameters) {
   const statement = withoutPrefix(text);
-  const explained = await cypher(`EXPLAIN ${statement}`, { signal });
+  const explained = await cypher(`EXPLAIN ${statement}`, { signal, parameters });
   const writes = steps(explained.plan.operators).some(({ operator }) =>
     /^(Create|Merge|Set|Delete|DetachDelete|Remove|Foreach|SchemaChange)/.test(operator),
   );
   if (!isMeasured || writes) return { ...explained, isMeasured: false, writes };
-  return { ...(await cypher(`PROFILE ${statement}`, { signal })), isMeasured: true, writes };
+  return { ...(await cypher(`PROFILE ${statement}`, { signal, parameters })), isMeasured: true, writes };
 }
 
 /** @param {function} again called after an index was made that may help */

@@ -27,6 +27,23 @@ export function parts(text) {
   return found;
 }
 
+/** The statements of a script. A command such as `:param` also ends with its line, unless a bracket is open. */
+export function splitScript(script) {
+  const statements = [];
+  let [current, depth] = ["", 0];
+  for (const [kind, text] of parts(script)) {
+    if (kind === "remark" && !current) continue;
+    for (const piece of kind ? [text] : text) {
+      depth += "([{".includes(piece) - ")]}".includes(piece);
+      if (piece === ";" || (piece === "\n" && !depth && /^:(?!auto)/.test(current))) {
+        statements.push(current);
+        [current, depth] = ["", 0];
+      } else if (current || piece.trim()) current += piece;
+    }
+  }
+  return [...statements, current].map(text => text.trim()).filter(Boolean);
+}
+
 const beginning =
   /^\s*(?:\/\/|\/\*|(?:match|optional\s+match|start|create|merge|return|with|unwind|call|show|profile|explain|cypher|drop|foreach|load|terminate|detach\s+delete)(?=[\s({*'"`]|$))/i;
 

@@ -8,6 +8,12 @@ import { colourOf } from "./looks.js";
 
 const counted = 60;
 
+const sample = `UNWIND [['Danube', ['Vienna', 'Budapest', 'Belgrade']], ['Sava', ['Zagreb', 'Belgrade']], ['Tisza', ['Szeged']]] AS row
+MERGE (danube:River {name: 'Danube'}) MERGE (river:River {name: row[0]})
+FOREACH (name IN row[1] | MERGE (city:City {name: name}) MERGE (city)-[:LIES_ON]->(river))
+FOREACH (other IN [r IN [danube] WHERE r <> river] | MERGE (river)-[:FLOWS_INTO]->(other))
+WITH count(*) AS rows MATCH (a)-[r]->(b) RETURN a, r, b`;
+
 /** @param {function} run called with a statement */
 export function startScreen(run) {
   const element = make("div", { class: "start" });
@@ -24,6 +30,11 @@ export function startScreen(run) {
           "p",
           { class: "soft" },
           "Add a first node with the button above, or load data with the command martlet import.",
+        ),
+        make(
+          "div",
+          { class: "row" },
+          button("Create a small sample graph", () => run(sample), { class: "main" }),
         ),
       );
       return;

@@ -44,7 +44,7 @@ export function create() {
   async function refresh() {
     const [found, constraints] = await Promise.all([
       cypher(
-        "SHOW INDEXES YIELD name, state, populationPercent, entityType, labelsOrTypes, properties, owningConstraint",
+        "SHOW INDEXES YIELD name, state, populationPercent, entityType, labelsOrTypes, properties, owningConstraint, type",
       ),
       cypher("SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties"),
     ]);
@@ -53,14 +53,14 @@ export function create() {
         .filter(row => !row[6])
         .map(([title, state, percent, ...rest]) => ({
           title,
-          kind: "index",
-          state: state === "ONLINE" ? "in use" : state === "POPULATING" ? `${Math.floor(percent)} % built` : "failed",
+          kind: rest[4] === "RANGE" ? "index" : `${rest[4].toLowerCase()} index`,
+          state: state === "ONLINE" ? "online" : state === "POPULATING" ? `${Math.floor(percent)} % built` : "failed",
           rest,
         })),
       ...constraints.rows.map(([title, type, ...rest]) => ({
         title,
         kind: type.toLowerCase().replaceAll("_", " "),
-        state: "in force",
+        state: "online",
         rest,
       })),
     ];
@@ -105,7 +105,7 @@ export function create() {
               "Drop",
               () => {
                 if (confirm(`Drop ${title}? Queries that use it become slower.`))
-                  attempt(() => cypher(`DROP ${kind === "index" ? "INDEX" : "CONSTRAINT"} ${name(title)}`));
+                  attempt(() => cypher(`DROP ${kind.endsWith("index") ? "INDEX" : "CONSTRAINT"} ${name(title)}`));
               },
               { class: "harm" },
             ),

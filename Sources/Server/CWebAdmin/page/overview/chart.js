@@ -1,5 +1,5 @@
 // A line over time, with the value under the pointer.
-import { draw, make } from "../dom.js";
+import { draw, make, put } from "../dom.js";
 
 const width = 320;
 const height = 76;
@@ -22,12 +22,14 @@ export function chart(title, write, { startsAtZero = false } = {}) {
     line,
     mark,
   );
+  const valueAxis = make("div", { class: "axis values" });
+  const timeAxis = make("div", { class: "axis times" });
   const element = make(
     "section",
     { class: "card chart" },
     make("div", { class: "row spread" }, make("h3", {}, title), when),
     current,
-    picture,
+    make("div", { class: "plot" }, valueAxis, picture, timeAxis),
   );
   let times = [];
   let values = [];
@@ -59,7 +61,15 @@ export function chart(title, write, { startsAtZero = false } = {}) {
     show(newTimes, newValues) {
       times = newTimes;
       values = newValues;
-      const { top, bottom } = paths(times, values, startsAtZero);
+      const { top, bottom, ticks } = paths(times, values, startsAtZero);
+      put(
+        valueAxis,
+        ticks.map(value => make("small", {}, write(value))),
+      );
+      put(
+        timeAxis,
+        (top ? [times[0], times.at(-1)] : []).map(time => make("small", {}, moment(time, times.at(-1) - times[0]))),
+      );
       line.setAttribute("d", top);
       area.setAttribute("d", bottom);
       latest();
@@ -72,7 +82,7 @@ const place = (time, times) => ((time - times[0]) / Math.max(1, times.at(-1) - t
 /** The line, and the same closed along the lower edge. A gap in the values is a gap in the line. */
 function paths(times, values, startsAtZero) {
   const known = values.filter(value => value !== null);
-  if (known.length < 2) return { top: "", bottom: "" };
+  if (known.length < 2) return { top: "", bottom: "", ticks: [] };
   const highest = Math.max(...known);
   const lowest = startsAtZero ? 0 : Math.min(...known);
   // A value that never changes is a line in the middle.
@@ -93,7 +103,7 @@ function paths(times, values, startsAtZero) {
     const isLast = index === values.length - 1 || values[index + 1] === null;
     if (isLast) bottom += `${top.slice(top.lastIndexOf("M"))}L${x} ${height}L${start} ${height}Z`;
   });
-  return { top, bottom };
+  return { top, bottom, ticks: [...new Set([highest, lowest])] };
 }
 
 function moment(time, span) {

@@ -1,0 +1,50 @@
+package import GraphModel
+package import ProcedureAPI
+
+/// The procedures and functions that a program adds to one engine. Their names have a namespace.
+package final class ExtensionCatalog: Sendable {
+    package static let empty = ExtensionCatalog()
+
+    /// By their names in lower case.
+    let procedures: [String: Procedure]
+    let functions: [String: Function]
+
+    private init() { (procedures, functions) = ([:], [:]) }
+
+    /// Throws `.argumentError` for a name that is taken or has no namespace.
+    package init(_ procedures: [UserProcedure], _ functions: [UserFunction]) throws(GraphError) {
+        self.procedures = try Self.table(procedures.map { ($0.name, Procedure($0)) }, builtIn: Procedure.find)
+        self.functions = try Self.table(functions.map { ($0.name, Function($0, .added)) }) { Function.all[$0] }
+    }
+
+    private static func table<T>(_ entries: [(String, T)], builtIn: (String) -> T?) throws(GraphError) -> [String: T] {
+        var table: [String: T] = [:]
+        for (name, entry) in entries {
+            guard name.contains(".") else {
+                throw GraphError(.argumentError, "`\(name)` needs a namespace, as in app.\(name)")
+            }
+            guard builtIn(name.lowercased()) == nil, table.updateValue(entry, forKey: name.lowercased()) == nil else {
+                throw GraphError(.argumentError, "`\(name)` is defined already: choose another name")
+            }
+        }
+        return table
+    }
+
+    func procedure(named name: String) -> Procedure? { Procedure.find(name) ?? procedures[name.lowercased()] }
+
+    /// With the built-in ones.
+    var allProcedures: [Procedure] { (Procedure.all + procedures.values).sorted { $0.name < $1.name } }
+
+    var allFunctions: [FunctionDescription] {
+        let own = functions.values.map {
+            FunctionDescription(name: $0.name, category: "", signature: $0.signature, summary: $0.summary)
+        }
+        return (FunctionDescription.all + own).sorted { $0.name.lowercased() < $1.name.lowercased() }
+    }
+}
+
+extension Frame {
+    var extensions: ExtensionCatalog {
+        (control.surroundings as? any OperatedSurroundings)?.operations.extensions ?? .empty
+    }
+}

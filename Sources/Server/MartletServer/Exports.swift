@@ -1,0 +1,3 @@
+@_exported public import Martlet
+@_exported public import struct RESTServer.RouteRequest
+@_exported public import struct RESTServer.RouteResponse
