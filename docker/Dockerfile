@@ -1,7 +1,7 @@
 # Martlet in a container. From the top of the repository:
 #
 #     docker build -f docker/Dockerfile -t martlet .
-#     docker run -p 127.0.0.1:7474:7474 -v martlet:/data martlet
+#     docker run -p 127.0.0.1:7474:7474 -p 127.0.0.1:7687:7687 -e NEO4J_AUTH=neo4j/PASSWORD -v martlet:/data martlet
 #
 # docker/as-processes runs these steps where there is no container engine.
 
@@ -9,7 +9,7 @@ ARG SWIFT_VERSION=6.3
 
 FROM swift:${SWIFT_VERSION}-bookworm AS build
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libssl-dev libutf8proc-dev libzstd-dev zlib1g-dev \
+    && apt-get install -y --no-install-recommends libssl-dev libstemmer-dev libutf8proc-dev libzstd-dev zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -24,22 +24,24 @@ RUN install -D -s .build/release/martlet /out/martlet
 
 FROM debian:bookworm-slim
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libssl3 libstdc++6 libutf8proc2 libzstd1 zlib1g \
+    && apt-get install -y --no-install-recommends \
+        ca-certificates libedit2 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata wget zlib1g \
     && rm -rf /var/lib/apt/lists/*
-RUN useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin martlet
-RUN install -d -o martlet -g martlet /data
+RUN useradd --uid 10001 --no-create-home --home-dir /data --shell /usr/sbin/nologin martlet
+RUN install -d -o martlet -g martlet /import /logs /var/lib/neo4j /data
+RUN ln -s /import /logs /var/lib/neo4j
 COPY --from=build /out/martlet /usr/local/bin/martlet
+COPY docker/entrypoint deploy/packaging/neo4j/cypher-shell /usr/local/bin/
 
 # Every setting has such a variable: docs/reference/settings.md.
 ENV MARTLET_ORG_NEO4J_SERVER_DATABASE_LOCATION=/data/graph.db
-# All addresses of the container; a member of a cluster names its own instead, for the others.
 ENV MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS=0.0.0.0
 
-USER martlet
 WORKDIR /data
 VOLUME /data
-# HTTP, backups, replication, coordinator.
-EXPOSE 7474 6362 6001 5001
+# HTTP, HTTPS, Bolt, backups, replication, coordinator.
+EXPOSE 7474 7473 7687 6362 6001 5001
 HEALTHCHECK --interval=5s --timeout=3s --start-period=30s CMD ["/usr/local/bin/martlet", "server", "health"]
-ENTRYPOINT ["/usr/local/bin/martlet"]
+# It changes to the user martlet.
+ENTRYPOINT ["/usr/local/bin/entrypoint"]
 CMD ["server", "console"]

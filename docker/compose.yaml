@@ -1,13 +1,14 @@
 # A cluster of three behind HAProxy:
 #
 #     echo "CLUSTER_SECRET=$(openssl rand -hex 32)" > docker/.env      # once
+#     echo "NEO4J_AUTH=neo4j/PASSWORD" >> docker/.env
 #     docker compose -f docker/compose.yaml up --build
 #
-# Clients log in as neo4j. NEO4J_AUTH=neo4j/PASSWORD in docker/.env gives the first password. Without it one member makes a
-# password, says so in its log, and has it in /data/graph.db.password.
+# Clients log in as neo4j with that password. With NEO4J_AUTH=none one member makes a password, says so in its log, and has
+# it in /data/graph.db.password.
 #
-# Writes at port 7480, reads at port 7481 of this machine. docker/as-processes runs the same without containers; it reads
-# a part of YAML only, and says so when a line is beyond it.
+# Drivers use neo4j://localhost:7687. HTTP writes go to port 7480, reads to port 7481. docker/as-processes runs the same
+# without containers; it reads a part of YAML only, and says so when a line is beyond it.
 
 name: martlet
 
@@ -21,15 +22,18 @@ x-member: &member
   stop_grace_period: 40s
   secrets:
     - cluster
+    - auth
 
 x-settings: &settings
   MARTLET_ORG_NEO4J_SERVER_DATABASE_MODE: HA
   MARTLET_HA_COORDINATORS: member1:5001,member2:5001,member3:5001
   MARTLET_MARTLET_SHUTDOWN_DRAIN: 1s
+  MARTLET_HA_PROTOCOL_VERSION: "5"
+  # Routing tables name the address that the driver has used, which is HAProxy's.
+  MARTLET_DBMS_ROUTING_DEFAULT_ROUTER: SERVER
   MARTLET_DBMS_SECURITY_AUTH_ENABLED: "true"
   MARTLET_MARTLET_SECURITY_SECRET_FILE: /run/secrets/cluster
-  # Without a value it is passed on from the environment.
-  NEO4J_AUTH:
+  NEO4J_AUTH_FILE: /run/secrets/auth
 
 services:
   member1:
@@ -40,7 +44,6 @@ services:
       MARTLET_HA_SERVER_ID: "1"
       MARTLET_HA_SERVER: member1:6001
       MARTLET_HA_COORDINATOR: member1:5001
-      MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS: member1
     volumes:
       - member1:/data
   member2:
@@ -51,7 +54,6 @@ services:
       MARTLET_HA_SERVER_ID: "2"
       MARTLET_HA_SERVER: member2:6001
       MARTLET_HA_COORDINATOR: member2:5001
-      MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS: member2
     volumes:
       - member2:/data
   member3:
@@ -62,7 +64,6 @@ services:
       MARTLET_HA_SERVER_ID: "3"
       MARTLET_HA_SERVER: member3:6001
       MARTLET_HA_COORDINATOR: member3:5001
-      MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS: member3
     volumes:
       - member3:/data
   haproxy:
@@ -80,6 +81,7 @@ services:
     ports:
       - "127.0.0.1:7480:7480"
       - "127.0.0.1:7481:7481"
+      - "127.0.0.1:7687:7687"
 
 volumes:
   member1:
@@ -89,3 +91,5 @@ volumes:
 secrets:
   cluster:
     environment: CLUSTER_SECRET
+  auth:
+    environment: NEO4J_AUTH

@@ -111,7 +111,7 @@ class Pod:
             value = entry.get("value") or fields[entry["valueFrom"]["fieldRef"]["fieldPath"]]
             # As Kubernetes does it: variables that stand above.
             own[entry["name"]] = re.sub(r"\$\((\w+)\)", lambda found: own[found.group(1)], value)
-        variables.update(own)
+        variables.update(own, MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS="127.0.0.1")
         for mount in self.container["volumeMounts"]:
             directory = self.nodes.volume(self.name, self.spec, mount["name"])
             variables = {name: re.sub("^" + mount["mountPath"], directory, value) for name, value in variables.items()}

@@ -322,6 +322,12 @@ answers_to_neo4j() {
         inside neo4j stop && ! inside neo4j status && inside neo4j start && serves_within
 }
 
+backs_up_on_a_timer() {
+    sed -n 's,.*BACKUP_PORT=,FROM=single://127.0.0.1:,p' "$root/etc/default/martlet" >"$root/etc/default/martlet-backup"
+    inside systemctl enable --now martlet-backup.timer && inside systemctl start martlet-backup &&
+        grep '^martlet_backup_last_success' "$root/var/lib/martlet-backup/martlet-backup.prom"
+}
+
 coordinates() {
     local address
     address=127.0.0.1:$(free_ports 1)
@@ -386,6 +392,7 @@ if [ -n "$init" ]; then
     check "the service runs" runs_as_service
     check "a process that hangs is replaced" replaces_what_hangs
     check "Neo4j's names do what they did" answers_to_neo4j
+    check "the backup service runs" backs_up_on_a_timer
     check "the coordinator's service runs" coordinates
     check "an upgrade restarts it, and keeps data and settings" upgrades
     check "removal keeps the data" leaves_data

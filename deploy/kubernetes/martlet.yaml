@@ -4,8 +4,9 @@
 #     kubectl apply -f deploy/kubernetes/martlet.yaml
 #
 # Needs Kubernetes 1.28 or later, and the image of docker/Dockerfile under a name that the nodes can pull (image, below).
-# Clients within the namespace use http://martlet:7474 and bolt://martlet:7687. Every member takes writes and passes them on to
-# the master. The policy at the end keeps other namespaces out.
+# Clients within the namespace use http://martlet:7474 and neo4j://martlet:7687. Every member takes writes and passes them on to
+# the master. From outside: kubectl port-forward service/martlet 7474 7687. For a load balancer, give that service
+# `type: LoadBalancer`, and add the clients' `ipBlock` to the policy at the end, which keeps others out.
 #
 # Clients log in as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
 # password, says so in its log, and has it in /data/graph.db.password.
@@ -84,8 +85,11 @@ spec:
               value: HA
             - name: MARTLET_HA_SERVER_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
-            - name: MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS
-              value: $(POD).$(MEMBERS)
+            - name: MARTLET_HA_PROTOCOL_VERSION
+              value: "5"
+            # Routing tables name the address that the driver has used. Remove this if all drivers reach the pods.
+            - name: MARTLET_DBMS_ROUTING_DEFAULT_ROUTER
+              value: SERVER
             - name: MARTLET_HA_SERVER
               value: $(POD).$(MEMBERS):6001
             - name: MARTLET_HA_COORDINATOR

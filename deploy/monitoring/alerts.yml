@@ -93,3 +93,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the machine's memory is left"
           description: "The kernel ends the process that holds most when there is none. Lower martlet.query.memory."
+
+      # From `martlet backup --metrics-file`, through the node exporter.
+      - alert: MartletBackupIsOld
+        expr: time() - martlet_backup_last_success_timestamp_seconds > 26 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the last good backup is {{ $value | humanizeDuration }} old"
+          description: "journalctl -u martlet-backup says why it fails."

@@ -104,3 +104,11 @@ tests:
           - { labels: '{alertname="MartletDiskFillsUp"}', value: 1 }
           - { labels: '{alertname="MartletFewDescriptors"}', value: 1 }
           - { labels: '{alertname="MartletLittleMemory"}', value: 1 }
+
+  - name: a nightly backup is missed
+    interval: 5s
+    input_series:
+      - { series: 'martlet_backup_last_success_timestamp_seconds{instance="a"}', values: -93500x100 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="MartletBackupIsOld"})', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count(ALERTS{alertname="MartletBackupIsOld"})', eval_time: 3m, exp_samples: [{ value: 1 }] }

@@ -35,7 +35,7 @@ class Stage:
 
     def __init__(self, name, root):
         self.name, self.root = name, root
-        self.workdir, self.user, self.env, self.volumes = "/", None, {}, []
+        self.workdir, self.env, self.volumes = "/", {}, []
         self.entrypoint, self.command, self.health = [], [], None
         self.users, self.exposed = {}, []
         os.makedirs(root)
@@ -106,7 +106,8 @@ class Builder:
         elif words[0] == "useradd":
             self.stage.users[words[-1]] = int(words[words.index("--uid") + 1])
         elif words[:2] == ["install", "-d"]:
-            os.makedirs(self.stage.path(words[-1]), exist_ok=True)
+            for path in (word for word in words if word.startswith("/")):
+                os.makedirs(self.stage.path(path), exist_ok=True)
         else:
             own = [self.stage.path(word) if word.startswith("/") else word for word in words]
             environment = {**os.environ, **self.stage.env}
@@ -163,11 +164,6 @@ class Builder:
         if " " in value:
             raise Problem("one variable a line, and no blanks in it")
         self.stage.env[name] = value
-
-    def do_user(self, rest):
-        if rest not in self.stage.users:
-            raise Problem(f"no RUN useradd made the user {rest}")
-        self.stage.user = rest
 
     def do_volume(self, rest):
         self.stage.volumes.append(rest)

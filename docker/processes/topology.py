@@ -76,8 +76,9 @@ class Service:
             variables = {**image.env, **(self.entry.get("environment") or {})}
             for name, value in variables.items():
                 self.environment[name] = os.environ.get(name, "") if value is None else self.localised(value)
-            self.arguments = [image.path(image.entrypoint[0])] + image.entrypoint[1:] + image.command
-            self.user, self.health = image.users.get(image.user), image.health
+            # The entry point needs the image's own root, which IntegrationTests/containers gives it.
+            self.arguments = [image.path("/usr/local/bin/martlet")] + image.command
+            self.user, self.health = image.users["martlet"], image.health
             for volume in image.volumes:
                 if volume not in self.mounts:
                     raise Problem(f"compose.yaml: {self.name}: nothing is mounted at {volume}")
@@ -118,7 +119,7 @@ class Service:
         for target, source in self.mounts.items():
             if value == target or value.startswith(target + "/"):
                 return source + value[len(target) :]
-        return self.topology.with_addresses(value)
+        return self.address if value == "0.0.0.0" else self.topology.with_addresses(value)
 
     def may_start(self):
         try:
@@ -194,7 +195,7 @@ class Topology:
             compose = parse_yaml(file.read(), path)
         self.volumes = set(compose.get("volumes") or {})
         self.secrets = {
-            name: os.environ.get(entry["environment"]) or os.urandom(32).hex()
+            name: os.environ.get(entry["environment"]) or ("none" if name == "auth" else os.urandom(32).hex())
             for name, entry in (compose.get("secrets") or {}).items()
         }
         network = self.free_network(len(compose["services"]))

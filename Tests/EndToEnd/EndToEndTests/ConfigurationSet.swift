@@ -47,7 +47,10 @@ final class ConfigurationSet {
     /// Containers have addresses of their own, with the same ports, and names that only their engine knows.
     private static func outsideOfContainers(_ text: String) -> String {
         var text = text.replacing("bind :", with: "bind 127.0.0.1:")
-        for number in 1...3 { text = text.replacing("member\(number):7474", with: "127.0.0.1:\(7473 + number)") }
+        for number in 1...3 {
+            text = text.replacing("member\(number):7474", with: "127.0.0.1:\(7473 + number)")
+                .replacing("member\(number):7687 port 7474", with: "127.0.0.1:\(7690 + number) port \(7473 + number)")
+        }
         let ofEngine = ["resolvers engine", "nameserver dns", "hold valid"]
         return text.split(separator: "\n", omittingEmptySubsequences: false)
             .filter { line in !ofEngine.contains { line.contains($0) } }
@@ -81,7 +84,7 @@ final class ConfigurationSet {
         var text = String(decoding: try fileSystem.readAll("\(directory)/member\(other).properties"), as: UTF8.self)
         text = text.replacing("ha.server_id=\(other)", with: "ha.server_id=\(number)").replacing(
             "/member\(other)/", with: "/member\(number)/")
-        let numbers = [7473, 7490, 6000, 6361]
+        let numbers = [7473, 7490, 7686, 6000, 6361]
         for (first, free) in zip(numbers, try freePorts(numbers.count)) {
             ports[first + number] = free
             for mark in ["=", ":"] {
