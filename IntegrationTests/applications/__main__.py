@@ -48,20 +48,44 @@ SUITES = {
     "retrieval": ("retrieval", ["frameworks/test_mem0.py", "frameworks/test_lightrag.py"]),
     "cognee": ("cognee", ["frameworks/test_cognee.py"]),
     "graphio": ("graphio", ["test"]),
-    "langchain-neo4j": ("graphrag", ["tests/integration_tests", "-k", "not invalid_credentials"]),
-    "neo4j-graphrag": ("graphrag", ["tests/e2e", *(f"--ignore-glob=*{db}*" for db in ("weaviate", "qdrant", "pinecone"))]),
+    "langchain-neo4j": (
+        "graphrag",
+        ["tests/integration_tests", "--override-ini=addopts=", "-k", "not invalid_credentials"],
+    ),
+    "neo4j-graphrag": (
+        "graphrag",
+        ["tests/e2e", *(f"--ignore-glob=*{db}*" for db in ("weaviate", "qdrant", "pinecone"))],
+    ),
     "graphiti-core": ("memory", [f"tests/test_{name}.py" for name in ("node_int", "edge_int", "graphiti_mock")]),
     "mcp-neo4j-memory": ("memory", ["--noconftest", "tests/integration/test_neo4j_memory_IT.py"]),
-    "cartography": ("cartography", ["tests/integration", "--override-ini=addopts=", "--ignore-glob=*/azure/test_deferred_cleanup.py"]),
+    # Two files cannot be imported with the current Azure and Kubernetes packages.
+    "cartography": (
+        "cartography",
+        [
+            "tests/integration",
+            "--override-ini=addopts=",
+            "--ignore-glob=*/azure/test_deferred_cleanup.py",
+            "--ignore-glob=*/kubernetes/test_storage.py",
+        ],
+    ),
 }
-OWN_SUITES = {"neomodel", "graphio", "cartography", "langchain-neo4j", "neo4j-graphrag", "graphiti-core", "mcp-neo4j-memory"}
+OWN_SUITES = {
+    "neomodel",
+    "graphio",
+    "cartography",
+    "langchain-neo4j",
+    "neo4j-graphrag",
+    "graphiti-core",
+    "mcp-neo4j-memory",
+}
 VARIABLES = {
     "NEO4J_URL": "bolt://localhost:7687",
     "GRAPHIO_TEST_TARGETS": '[{"name": "martlet", "uri": "bolt://localhost:7687", "user": "neo4j", "password": "x"}]',
     "AWS_EC2_METADATA_DISABLED": "true",
     "LITELLM_LOCAL_MODEL_COST_MAP": "true",
-    "DISABLE_FALKORDB": "1", "GRAPHITI_TELEMETRY_ENABLED": "false",
-"MEM0_TELEMETRY": "false",
+    "DISABLE_FALKORDB": "1",
+    "GRAPHITI_TELEMETRY_ENABLED": "false",
+    "MEM0_TELEMETRY": "false",
     "TELEMETRY_DISABLED": "1",
 }
 

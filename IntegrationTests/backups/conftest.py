@@ -165,6 +165,7 @@ def store(tmp_path, moto_port, monkeypatch):
     threading.Thread(target=gate.serve_forever, args=[0.02], daemon=True).start()
     for name in [name for name in os.environ if name.startswith("AWS_")]:
         monkeypatch.delenv(name)
+    monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "true")
     (tmp_path / "config").write_text(f"[default]\nregion=eu-west-1\nendpoint_url=http://127.0.0.1:{gate.server_port}\n")
     monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
     monkeypatch.setenv("AWS_SHARED_CREDENTIALS_FILE", str(tmp_path / "credentials"))

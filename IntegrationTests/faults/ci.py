@@ -4,7 +4,7 @@ import os
 import shutil
 import tempfile
 
-from . import large, list_append, schedule, selftest
+from . import large, list_append, schedule, selftest, zones
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -39,7 +39,11 @@ def run(net, program):
         else:
             print(outcome.line(), flush=True)
         passed, failed = passed + holds, failed + (not holds)
-    for holds in list_append.run(net, program, rounds=1) + large.run(net, program, [large.SLOW_LINK]):
+    for holds in (
+        list_append.run(net, program, rounds=1)
+        + large.run(net, program, [large.SLOW_LINK])
+        + zones.run(net, program, rounds=1)
+    ):
         passed, failed = passed + holds, failed + (not holds)
     if failed:
         print(f"what they left is in {directory}")

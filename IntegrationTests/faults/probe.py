@@ -24,7 +24,7 @@ class Probe:
 
     def __init__(self, cluster, query=QUERY, timeout=8.0, pause=0.002):
         self.cluster, self.query, self.timeout, self.pause = cluster, query, timeout, pause
-        self.notes = []
+        self.notes, self.acknowledged_keys = [], set()
         self.is_over = False
         self.threads = [threading.Thread(target=self._run, args=(member,), daemon=True) for member in cluster.members]
         for thread in self.threads:
@@ -37,7 +37,10 @@ class Probe:
             count += 1
             began = time.monotonic()
             try:
-                answer = client.cypher(self.query, {"key": member.number * 1_000_000_000 + count})
+                key = member.number * 1_000_000_000 + count
+                answer = client.cypher(self.query, {"key": key})
+                if answer.status == 200:
+                    self.acknowledged_keys.add(key)
                 self.notes.append(
                     Note(member.number, began, time.monotonic(), answer.status, answer.epoch, answer.code)
                 )

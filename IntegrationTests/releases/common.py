@@ -63,7 +63,11 @@ class Release:
 def environment():
     """Without what would change a server's configuration, and with credentials for the checks' own object store."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("MARTLET_", "AWS_"))}
-    return kept | {"AWS_ACCESS_KEY_ID": "released", "AWS_SECRET_ACCESS_KEY": "released"}
+    return kept | {
+        "AWS_ACCESS_KEY_ID": "released",
+        "AWS_SECRET_ACCESS_KEY": "released",
+        "AWS_EC2_METADATA_DISABLED": "true",
+    }
 
 
 def run(program, *words, code=0):

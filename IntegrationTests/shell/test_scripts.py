@@ -105,3 +105,33 @@ def test_scripts_for_neo4j_browser_and_cypher_shell(shell, script):
 
 def test_the_option_for_encryption_is_taken(shell):
     assert shell.using("--encryption", "false")("RETURN 7") == ["7", "7"]
+
+
+def test_options_and_commands_of_cypher_shell(shell):
+    assert "read access mode" in shell.using("--access-mode", "read").error("CREATE (:N);")
+    assert shell.using("--access-mode", "read")(f":access-mode write\nCREATE (:N); {COUNT}")[-1] == "1"
+    assert ":connect" in shell.error(":disconnect\nRETURN 1;")
+    assert shell(":disconnect\n:connect\nRETURN 1;")[-1] == "1"
+    assert "TimedOut" in shell.using("--transaction-timeout", "50ms", "--log", "-").error(
+        "CALL apoc.util.sleep(30000);"
+    )
+    assert "| (:N)-[:R]->(:M {a: 1}) |" in shell.using("--cypher-shell", "--format", "verbose")(
+        "CREATE p = (:N)-[:R]->(:M {a: 1}) RETURN p"
+    )
+    assert b"no label `X`" in shell.using("--notifications").run("MATCH (n:X) RETURN n").stderr
+
+
+def test_load_scripts_for_browser_and_neo4j_4(shell, tmp_path):
+    (tmp_path / "a.csv").write_text("id\n1\n2\n")
+    (tmp_path / "a.json").write_text('{"ids": [3, 4]}')
+    (tmp_path / "settings").write_text(f"server.directories.import={tmp_path}")
+    script = """:param {
+          root: 'file:///'
+        };
+        CREATE CONSTRAINT ON (n:N) ASSERT n.id IS UNIQUE;
+        :auto LOAD CSV WITH HEADERS FROM $root + 'a.csv' AS row
+        CALL { WITH row MERGE (order:N {id: toInteger(row.id)}) } IN TRANSACTIONS;
+        CALL apoc.periodic.iterate("CALL apoc.load.json('file:///a.json') YIELD value UNWIND value.ids AS id RETURN id",
+          'MERGE (:N {id: id})', {batchSize: 1});
+    """
+    assert shell.using("--config", tmp_path / "settings")(script + COUNT)[-1] == "4"

@@ -11,7 +11,7 @@ import pytest
 def test_the_manuals_transcripts(shell, tmp_path, name):
     (tmp_path / "conf").write_text("node_auto_indexing=true\nnode_keys_indexable=name,age\n")
     untimed = lambda lines: [re.sub(r"^\d+ ms$", "ms", line) for line in lines]
-    with shell.using("-config", tmp_path / "conf").terminal() as terminal:
+    with shell.using("--prefer-cypher-18", "-config", tmp_path / "conf").terminal() as terminal:
         terminal.answer()
         assert "Enter 'help'" in terminal.before
         for step in re.split("\n(?=neo4j-sh)", pathlib.Path(__file__).with_name(name).read_text())[1:]:
@@ -68,7 +68,7 @@ def test_tables_fit_the_terminal(terminal):
 
 def test_the_graph_cannot_steer_the_terminal(shell):
     evil = "\x1b]0;x\x07\x9b"
-    shell(f"MATCH (n) SET n.name = '{evil}', n.`{evil}` = 1, n:`{evil}` CREATE (n)-[:`{evil}`]->(n)")
+    shell(f"pwd && MATCH (n) SET n.name = '{evil}', n.`{evil}` = 1, n:`{evil}` CREATE (n)-[:`{evil}`]->(n)")
     with shell.terminal() as terminal:
         terminal.answer()
         for line in ["ls", "rmnode", *(f":format {form} && MATCH (n) RETURN n, n.name;" for form in "vpcj")]:
@@ -79,3 +79,10 @@ def test_the_graph_cannot_steer_the_terminal(shell):
 @pytest.mark.parametrize("paste", ['\x1b[200~RETURN\tsize("x\té")\n\tAS s;\x1b[201~', 'RETURN size("x\té") AS s;'])
 def test_pasted_tabs_are_text(terminal, paste):
     assert "| 3 |" in terminal.enter(paste)
+
+
+def test_a_row_that_is_too_wide_gets_a_line_for_each_column(shell):
+    with shell.terminal(columns=60) as terminal:
+        terminal.answer()
+        lines = terminal.enter("WITH 'twenty letters in it' AS a RETURN a, a AS b, a AS c, a AS d, a AS e;")
+        assert '| e | "twenty letters in it" |' in lines

@@ -3,6 +3,8 @@
 import threading
 import urllib.error
 
+from conftest import Site
+from harness import Instance, temporary, until
 from playwright.sync_api import expect
 
 
@@ -127,3 +129,37 @@ def test_gremlin_runs_where_the_server_has_it(cluster, open_page):
     page.get_by_label("Script").fill("g.V.has('name', 'Ada Lovelace').out('KNOWS').name.toList().sort()")
     page.get_by_role("button", name="Run", exact=True).click()
     expect(page.locator("pre.result")).to_contain_text("Charles Babbage")
+
+
+def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
+    page = open_page(cluster.master, "#/console")
+    script = """// a comment;
+        :param a => 9007199254740993
+        :param {b: 'x;y',
+                c: 1.0}
+        RETURN $b + $a + ' ' + $c / 2 AS v; MATCH (n:Persn) RETURN n; :auto UNWIND range(1, 1234) AS i RETURN i;
+        RETURN nothing; CREATE (:Never)"""
+    run(page, script)
+    expect(page.get_by_role("cell", name="x;y9007199254740993 0.5")).to_be_visible()
+    expect(page.get_by_text("has no label `Persn`")).to_be_visible()
+    expect(page.get_by_text("leaves out 234 more")).to_be_visible()
+    expect(page.get_by_label("Statement")).to_have_value("RETURN nothing;\nCREATE (:Never)")
+    assert cluster.master.query("MATCH (n:Never) RETURN n") == []
+
+
+def test_sample_graph_schema_and_saved_queries(open_page):
+    with temporary(Instance) as server:
+        site = Site(server.url + "/")
+        page = open_page(site, "#/graph")
+        page.get_by_role("button", name="Create a small sample graph").click()
+        expect(page.get_by_text("River").last).to_be_visible()
+        page = open_page(site, "#/console")
+        run(page, "// All rivers\nMATCH (r:River) RETURN r", "Save")
+        page.reload()
+        page.get_by_role("button", name="All rivers", exact=True).click()
+        expect(page.get_by_label("Statement")).to_have_value("// All rivers\nMATCH (r:River) RETURN r")
+        # The page has not brought about the reference node.
+        until("the sample is there", lambda: site.query("RETURN COUNT { () }, COUNT { ()-->() }") == [[8, 8]], 20)
+        page.get_by_role("button", name="Schema").click()
+        for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
+            expect(page.get_by_role("img", name="Schema")).to_contain_text(name)

@@ -63,7 +63,7 @@ def everything() -> list[Stage]:
         *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["shell", "drivers", "neo4j_5", "kubernetes", "monitoring"]),
+        *map(suite, ["shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [
@@ -82,6 +82,8 @@ def soak() -> list[Stage]:
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [
         suite("package"),
+        suite("containers"),
+        suite("library", MARTLET_DEPENDENCY="1"),
         suite("conformance", "tck"),
         suite("drivers", MARTLET_DRIVER="5"),
         suite("rest_clients", "openapi"),

@@ -22,6 +22,16 @@ async def use_storage():
         assert (len(graph.nodes), len(graph.edges)) == sizes
     assert await storage.get_popular_labels(1) == ["tower"]
     assert sorted(await storage.search_labels("tow")) == names[1:]
+    # Without its index it would fall back to a scan.
+    (index,), _, _ = await storage._driver.execute_query("SHOW FULLTEXT INDEXES YIELD name")
+    assert (
+        len(
+            (
+                await storage._driver.execute_query("CALL db.index.fulltext.queryNodes($name, 'tow*')", dict(index))
+            ).records
+        )
+        == 2
+    )
     await storage.delete_node("swift")
     assert await storage.get_all_labels() == names[1:]
     assert (await storage.drop())["status"] == "success"
