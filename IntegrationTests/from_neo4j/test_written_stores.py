@@ -195,16 +195,14 @@ def test_rules_are_taken_over_or_named(tmp_path):
     store.node([1], integer(1))
     store.rule(b"\x0c\x3e" + bytes(8), struct.pack(">BiHi", 91, 1, 1, 0), "violated")
     done = store.imported()
-    assert done.left_out == ["uniqueness constraint violated on :L1(a)"]
+    assert done.left_out == ["FULLTEXT index words on :L0(c)", "uniqueness constraint violated on :L1(a)"]
     with done.served() as server:
         assert dict(server.ask("SHOW CONSTRAINTS YIELD name, type")) == {
             "key": "NODE_KEY",
             "exists": "NODE_PROPERTY_EXISTENCE",
             "pair": "UNIQUENESS",
         }
-        assert dict(server.ask("SHOW INDEXES YIELD name, state")) == dict.fromkeys(
-            ["plain", "key", "pair", "words"], "ONLINE"
-        )
+        assert dict(server.ask("SHOW INDEXES YIELD name, state")) == dict.fromkeys(["plain", "key", "pair"], "ONLINE")
 
 
 def test_damage_is_named_with_file_and_record(tmp_path):

@@ -6,7 +6,9 @@ import Testing
     private let directory = TemporaryDirectory()
 
     @Test func aBatchBecomesAStoreWithIndexes() throws {
-        try BatchInserter.run(into: directory.path) { batch in
+        var options = BulkImporter.Options()
+        options.memoryByteCountMaximum = 8 << 20
+        try BatchInserter.run(into: directory.path, options: options) { batch in
             let actors = try batch.createIndex("actors", ["type": "fulltext"], cachedKeys: ["name"])
             batch.autoIndex(["step"], of: .relationship)
             var previous = try batch.createNode()
@@ -16,7 +18,7 @@ import Testing
                     labels: ["L\(number % 20)"], properties: ["k": .integer(number), "none": .null])
                 try batch.createRelationship(
                     "NEXT", from: previous, to: node,
-                    properties: ["step": .integer(number), "text": "twenty letters in it"])
+                    properties: ["step": .integer(number), "text": .string(String(repeating: "x", count: 80))])
                 try actors.add(.node(node), key: "name", value: "actor n\(number)")
                 previous = node
             }

@@ -13,21 +13,22 @@ public import GraphModel
 public final class BatchInserter {
     private let importer: BulkImporter
     private var nodes: NodeFeed
-    /// The importer needs all nodes before the first relationship.
-    private var relationships: RecordSpool
+    private var relationships: RelationshipQueue
     private var (nodeCount, relationshipCount): (UInt64, UInt64) = (0, 0)
     private let indexes: BatchIndexes
     private var labels: [TokenID] = []
     private var properties: [Property] = []
-    /// The first names. Comparing a few strings is faster than hashing one.
-    private var tokenCache: [(kind: TokenKind, name: String, token: TokenID)] = []
+    /// The first names by their bit patterns, which spares hashing literals. `cachedNames` keeps their addresses in use.
+    private var tokenCache: [(kind: TokenKind, bits: (UInt, UInt), token: TokenID)] = []
+    private var cachedNames: [String] = []
     /// Set after a failed write, which may have left half a record, and at the end.
     private var failure: GraphError?
 
     private init(_ work: String, _ options: BulkImporter.Options) {
         importer = BulkImporter(into: work + "/store", options: options)
         nodes = NodeFeed(importer, ids: nil)
-        relationships = RecordSpool(work + "/relationships")
+        relationships = RelationshipQueue(
+            spoolPath: work + "/relationships", byteCountMaximum: options.heldByteCountMaximum / 2)
         indexes = BatchIndexes(spoolPath: work + "/entries")
     }
 
@@ -52,7 +53,7 @@ public final class BatchInserter {
                     }
                     if let failure = batch.failure { throw failure }
                 } relationships: { feed throws(GraphError) in
-                    try batch.replayRelationships(into: &feed)
+                    try batch.relationships.drain(into: &feed)
                 }
                 try batch.indexes.build(in: work + "/store")
                 return statistics
@@ -99,13 +100,7 @@ public final class BatchInserter {
         try take(entries)
         let type = try token(.relationshipType, type)
         try writing { () throws(GraphError) in
-            relationships.writer.write(UInt64(type) << 32 | UInt64(properties.count))
-            relationships.writer.write(start.rawValue << 32 | end.rawValue)
-            for property in properties {
-                relationships.writer.write(property.key)
-                ValueCodec.encode(property.value, into: &relationships.writer)
-            }
-            try relationships.endRecord()
+            try relationships.append(type, UInt32(start.rawValue), UInt32(end.rawValue), &properties)
         }
         relationshipCount += 1
         return RelationshipID(relationshipCount - 1)
@@ -140,7 +135,7 @@ public final class BatchInserter {
     }
 
     private func take(_ entries: some Sequence<(key: String, value: Value)>) throws(GraphError) {
-        properties.removeAll(keepingCapacity: true)
+        if !properties.isEmpty { properties.removeAll(keepingCapacity: true) }
         for (key, value) in entries where !value.isNull {
             let value = try Transaction.storable(value, key)
             properties.append(Property(key: try token(.propertyKey, key), value: value))
@@ -148,23 +143,16 @@ public final class BatchInserter {
     }
 
     private func token(_ kind: TokenKind, _ name: String) throws(GraphError) -> TokenID {
-        for known in tokenCache where known.kind == kind && codeUnitsEqual(known.name, name) { return known.token }
+        let bits = unsafeBitCast(name, to: (UInt, UInt).self)
+        for index in tokenCache.indices where tokenCache[index].bits == bits && tokenCache[index].kind == kind {
+            return tokenCache[index].token
+        }
         if name.isEmpty { throw GraphError(.argumentError, "a label or relationship type cannot be empty") }
         let token = importer.token(kind, name)
-        if tokenCache.count < 12 { tokenCache.append((kind, name, token)) }
-        return token
-    }
-
-    private func replayRelationships(into feed: inout RelationshipFeed) throws(GraphError) {
-        var (id, properties) = (UInt64(0), [Property]())
-        try relationships.forEach { reader in
-            let (head, ends): (UInt64, UInt64) = (try reader.read(), try reader.read())
-            properties.removeAll(keepingCapacity: true)
-            for _ in 0..<head & 0xFFFF_FFFF {
-                properties.append(Property(key: try reader.read(), value: try ValueCodec.decode(&reader)))
-            }
-            _ = try feed.add(id, type: TokenID(head >> 32), from: ends >> 32, to: ends & 0xFFFF_FFFF, &properties)
-            id += 1
+        if tokenCache.count < 32 {
+            tokenCache.append((kind, bits, token))
+            cachedNames.append(name)
         }
+        return token
     }
 }
