@@ -57,6 +57,7 @@ extension SimulatedCluster {
             return finish(client, .notApplied(error.message))
         }
         let (answers, index, operation) = (answers, client.index, client.operation)
+        let mayBranch = schedule.commitMode == .optimistic
         engine.commit(writeSet, lockSession: lock.number, now: node.now) { result in
             let outcome: SimulatedClient.Outcome =
                 switch result {
@@ -64,6 +65,9 @@ extension SimulatedCluster {
                 case .failure(let error):
                     switch error.code {
                     case .outcomeUnknown: .unknown
+                    // A slave may still hold a former master's optimistic commits. That refusal says nothing about the lock.
+                    case .conflict where mayBranch && error.message.contains("is not in this log"):
+                        .notApplied(error.message)
                     case .conflict where lock.holdsEverywhere: .overtaken(error.message)
                     default: .notApplied(error.message)
                     }
