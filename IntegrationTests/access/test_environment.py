@@ -26,7 +26,7 @@ def test_settings_come_from_neo4j_variables(tmp_path, monkeypatch):
     monkeypatch.setenv("NEO4J_server_memory_heap_max__size", "1G")
     monkeypatch.setenv("NEO4J_AUTH", "none")
     with Instance(PROGRAM, str(tmp_path)) as server:
-        assert status(server, None) == 401 and "server.memory.heap.max_size is ignored" in server.log()
+        assert status(server, None) == 401 and "without them: server.memory.heap.max_size" in server.log()
 
 
 @pytest.mark.parametrize("value", ["xyzzy", "admin/xyzzyxyzzy", "neo4j/xyzzy"])

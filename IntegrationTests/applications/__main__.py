@@ -99,6 +99,9 @@ def source(suite):
         words = ["download", "-q", "--no-deps", "--no-binary", suite, "-d", PLACE, package]
         subprocess.run([*pip, *words], check=True)
         with tarfile.open(glob.glob(place + ".tar.gz")[0]) as archive:
+            for member in archive:
+                # In a user namespace, root cannot write the files of other users.
+                member.uid, member.gid, member.uname, member.gname = os.getuid(), os.getgid(), "", ""
             archive.extractall(PLACE)
         # Some of neomodel's tests write there.
         os.makedirs(os.path.join(place, "test", "data"), exist_ok=True)

@@ -3,7 +3,7 @@
 import re
 import socket
 
-PLACE = re.compile(r"((?:\d+(?:\.\d+){2}\.(?:\d+|\$\w+)|localhost):|(?<![a-z])port[ =])(\d{4,5})\b")
+PLACE = re.compile(r"((?:\d+(?:\.\d+){2}\.(?:\d+|\$\w+)|localhost|_address=):|(?<![a-z])port[ =])(\d{4,5})\b")
 MACHINE = re.compile(r"\b10\.0\.0\.")
 # What commands and configurations use that name no port: HTTPS, HAProxy, and for five members HTTP, coordinator,
 # replication, backup.

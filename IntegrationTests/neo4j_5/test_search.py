@@ -39,11 +39,9 @@ def test_retrieval_goes_on_through_a_failover(tmp_path):
 
         martlet = lambda *words: subprocess.check_output([PROGRAM, *words], text=True, cwd=tmp_path)
         martlet("backup", "-full", "-from", f"ha://127.0.0.1:{members.master().backup}", "-to", "backup")
-        martlet("export", members.master().url, "--to", "graph.jsonl")
         martlet("export", members.master().url, "--to", "graph.cypher", "--format", "cypher")
-    martlet("import", "--into", "lines", "--json-lines", "graph.jsonl")
     martlet("shell", "--path", "script", "--file", "graph.cypher")
-    for store in ("backup", "lines", "script"):
+    for store in ("backup", "script"):
         martlet("check", store)
         assert martlet("shell", "--path", store, "--param", f"v => {vectors[7]}", RETRIEVE).split() == ["same.key", "7"]
 

@@ -38,7 +38,7 @@ def test_it_can_be_kept_from_founding_a_cluster(tmp_path):
 
 def test_locks_have_holders_and_waiters_and_transactions_are_counted(tmp_path):
     with (
-        Instance(PROGRAM, str(tmp_path)) as server,
+        Instance(PROGRAM, str(tmp_path), {"martlet.reference_node": "true"}) as server,
         neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}") as driver,
     ):
 

@@ -3,6 +3,7 @@
 import threading
 import urllib.error
 
+import pytest
 from conftest import Site
 from harness import Instance, temporary, until
 from playwright.sync_api import expect
@@ -147,19 +148,23 @@ def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
     assert cluster.master.query("MATCH (n:Never) RETURN n") == []
 
 
-def test_sample_graph_schema_and_saved_queries(open_page):
+@pytest.fixture
+def site():
     with temporary(Instance) as server:
-        site = Site(server.url + "/")
-        page = open_page(site, "#/graph")
-        page.get_by_role("button", name="Create a small sample graph").click()
-        expect(page.get_by_text("River").last).to_be_visible()
-        page = open_page(site, "#/console")
-        run(page, "// All rivers\nMATCH (r:River) RETURN r", "Save")
-        page.reload()
-        page.get_by_role("button", name="All rivers", exact=True).click()
-        expect(page.get_by_label("Statement")).to_have_value("// All rivers\nMATCH (r:River) RETURN r")
-        # The page has not brought about the reference node.
-        until("the sample is there", lambda: site.query("RETURN COUNT { () }, COUNT { ()-->() }") == [[8, 8]], 20)
-        page.get_by_role("button", name="Schema").click()
-        for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
-            expect(page.get_by_role("img", name="Schema")).to_contain_text(name)
+        yield Site(server.url + "/")
+
+
+def test_sample_graph_schema_and_saved_queries(site, open_page):
+    page = open_page(site, "#/graph")
+    page.get_by_role("button", name="Create a small sample graph").click()
+    expect(page.get_by_text("River").last).to_be_visible()
+    page = open_page(site, "#/console")
+    run(page, "// All rivers\nMATCH (r:River) RETURN r", "Save")
+    page.reload()
+    page.get_by_role("button", name="All rivers", exact=True).click()
+    expect(page.get_by_label("Statement")).to_have_value("// All rivers\nMATCH (r:River) RETURN r")
+    # The page has not brought about the reference node.
+    until("the sample is there", lambda: site.query("RETURN COUNT { () }, COUNT { ()-->() }") == [[8, 8]], 20)
+    page.get_by_role("button", name="Schema").click()
+    for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
+        expect(page.get_by_role("img", name="Schema")).to_contain_text(name)

@@ -104,6 +104,7 @@ extension EndToEnd {
                     "\"nodes\":2505,\"relationships\":1002"))
             let otherDirectory = try TestCluster.temporaryDirectory("export-upsert")
             let other = try ProcessTests.SingleServer(directory: otherDirectory)
+            #expect(try BlockingHTTPClient(port: other.port).request("GET", "/db/data/node/0").status == 200)
             for word in ["\"created\": 2504", "\"unchanged\": 2504"] {
                 let upsert = try Program.run([
                     "import", "--upsert", "127.0.0.1:\(other.port)", "--json-lines", lines, "--json", "--batch", "700",

@@ -6,7 +6,9 @@ import Synchronization
 final class MockMember: Sendable {
     struct State {
         /// What the status paths that HAProxy checks answer.
-        var statuses = ["/hastatus/master": 404, "/hastatus/slave": 404, "/hastatus/read": 200]
+        var statuses = [
+            "/hastatus/master": 404, "/hastatus/slave": 404, "/hastatus/read": 200, "/hastatus/available": 200,
+        ]
         /// So many of the next checks of a path end without an answer.
         var silentChecks: [String: Int] = [:]
         /// Checks that came, by path.

@@ -67,7 +67,7 @@ extension EndToEnd {
                 for (member, (checks, agentChecks)) in zip(members, before) {
                     try waitUntil("HAProxy has looked at every member") {
                         member.state.withLock { state in
-                            let hasAsked = state.statuses.keys.allSatisfy {
+                            let hasAsked = [ProxyFilesTests.master, "/hastatus/slave", "/hastatus/read"].allSatisfy {
                                 (state.checks[$0] ?? 0) >= (checks[$0] ?? 0) + 4
                             }
                             return hasAsked && (!hasAgent || state.agentChecks >= agentChecks + 2)

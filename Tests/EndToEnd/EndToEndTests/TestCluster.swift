@@ -42,7 +42,8 @@ final class TestCluster: Sendable {
         options.directory = directory
         options.usesFreePorts = true
         options.program = Self.program
-        options.settings = settings
+        // Otherwise the first read of a test would be a write.
+        options.settings = [("martlet.reference_node", "true")] + settings
         options.etcdEndpoints = etcdEndpoints
         cluster = try LocalCluster(options)
         try prepare(cluster)

@@ -71,6 +71,7 @@ import Testing
         let db = try GraphDatabase.inMemory()
         defer { db.close() }
         try db.query("CREATE CONSTRAINT FOR (n:N) REQUIRE n.k IS UNIQUE")
+        try db.query("CALL db.awaitIndexes()")
         for round in 0..<4 {
             try db.execute("UNWIND range(1, 500) AS i CREATE (:N {k: \(round) * 500 + i})-[:R]->()")
             try db.query("CALL db.checkpoint()")

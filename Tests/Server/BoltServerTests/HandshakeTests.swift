@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func versionsThatAreNotSpokenAreRefused() {
-        for proposal in [0x0000_0003, 0x0000_0006, 0x0000_0905, 0x0002_0204, 0] as [UInt32] {
+        for proposal in [0x0000_0003, 0x0000_0007, 0x0000_0905, 0x0002_0204, 0] as [UInt32] {
             #expect(outcome(proposals(proposal, 0, 0, 0)) == .refused([0, 0, 0, 0]), "\(proposal)")
         }
     }
@@ -33,7 +33,8 @@ import Testing
     @Test func theManifestListsWhatIsSpoken() {
         var handshake = Handshake()
         var bytes = ByteBuffer(bytes: proposals(0x0000_01FF, 0x0008_0805, 0x0002_0404, 3))
-        #expect(handshake.receive(&bytes) == .offer([0, 0, 1, 0xFF, 3, 0, 2, 8, 5, 0, 4, 4, 5, 0, 1, 4, 4, 0]))
+        #expect(
+            handshake.receive(&bytes) == .offer([0, 0, 1, 0xFF, 4, 0, 0, 0, 6, 0, 2, 8, 5, 0, 4, 4, 5, 0, 1, 4, 4, 0]))
         #expect(handshake.receive(&bytes) == .incomplete)
         bytes.writeBytes([0, 0, 6, 5])
         #expect(handshake.receive(&bytes) == .incomplete)
@@ -44,7 +45,7 @@ import Testing
 
     @Test func aChoiceThatWasNotOfferedIsRefused() {
         for choice in [
-            [0, 0, 9, 5, 0], [0, 0, 0, 6, 0], [1, 0, 4, 5, 0], [0, 0, 4, 5] + [UInt8](repeating: 0xFF, count: 10),
+            [0, 0, 9, 5, 0], [0, 0, 0, 7, 0], [1, 0, 4, 5, 0], [0, 0, 4, 5] + [UInt8](repeating: 0xFF, count: 10),
         ] {
             var handshake = Handshake()
             var bytes = ByteBuffer(bytes: proposals(0x0000_01FF, 0, 0, 0) + choice)

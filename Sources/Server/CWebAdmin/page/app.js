@@ -68,4 +68,4 @@ document.querySelector(".skip").addEventListener("click", event => {
 addEventListener("hashchange", open);
 open();
 // People go on to the graph.
-setTimeout(() => views.graph.load(), 1500);
+setTimeout(() => views.graph.load().catch(() => {}), 1500);
