@@ -213,6 +213,8 @@ def make(arguments):
 
 def statements(arguments):
     """Sends the statements of a block, which end with `;`, to the page's server, and prints the answers."""
+    if serving():
+        return 1
     for text in re.split(r";\s*$", read(os.path.join(STATE, f"statements.{arguments[0]}")), flags=re.MULTILINE):
         if not text.strip():
             continue
