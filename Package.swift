@@ -373,8 +373,17 @@ if sanitizesThreads {
     targets.removeAll { !needed.contains($0.name) }
 }
 
+/// A module and all that it needs. SwiftPM applies an application's module aliases only two levels below a product's targets.
+func closure(of module: String, in targets: [Target]) -> [String] {
+    var needed: Set = [module]
+    for target in targets.reversed() where needed.contains(target.name) {
+        for case .byNameItem(let name, _) in target.dependencies { needed.insert(name) }
+    }
+    return targets.filter { $0.type == .regular && needed.contains($0.name) }.map(\.name)
+}
+
 let products = [("Martlet", "Martlet"), ("MartletServer", "MartletServer"), ("MartletBackup", "Backup")]
     .filter { _, module in targets.contains { $0.name == module } }
-    .map { name, module in Product.library(name: name, targets: [module]) }
+    .map { name, module in Product.library(name: name, targets: closure(of: module, in: targets)) }
 
 let package = Package(name: "Martlet", products: products, dependencies: dependencies, targets: targets)
