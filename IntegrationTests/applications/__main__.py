@@ -48,9 +48,10 @@ SUITES = {
     "retrieval": ("retrieval", ["frameworks/test_mem0.py", "frameworks/test_lightrag.py"]),
     "cognee": ("cognee", ["frameworks/test_cognee.py"]),
     "graphio": ("graphio", ["test"]),
+    # The server takes any password, and no test may connect to another port.
     "langchain-neo4j": (
         "graphrag",
-        ["tests/integration_tests", "--override-ini=addopts=", "-k", "not invalid_credentials"],
+        ["tests/integration_tests", "--override-ini=addopts=", "-k", "not invalid_credentials and not invalid_url"],
     ),
     "neo4j-graphrag": (
         "graphrag",
