@@ -183,7 +183,8 @@ def test(suite, program, strangers, is_cluster):
         *plugins,
         *tests,
     ]
-    settings = {"ha.protocol_version": 5} if is_cluster else {}
+    # The tools may reach one address only.
+    settings = {"ha.protocol_version": 5, "dbms.routing.default_router": "SERVER"} if is_cluster else {}
     with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:
         environment["MARTLET_BOLT"] = (server.slave() if is_cluster else server).bolt_address
         outcome = subprocess.run(
