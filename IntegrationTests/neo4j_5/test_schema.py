@@ -3,6 +3,8 @@
 import signal
 import subprocess
 
+import neo4j
+import pytest
 from harness import PROGRAM, Instance, Members, until
 
 RULES = [
@@ -45,3 +47,17 @@ def test_they_are_recovered_and_exported(tmp_path):
             assert rules(server.start().ready()) == set(RULES)
         script = subprocess.check_output([PROGRAM, "export", server.url, "--to", "-", "--format", "cypher"], text=True)
         assert all(words in script for words in ("TEXT INDEX", "POINT INDEX", "IS :: STRING | LIST<DATE NOT NULL>"))
+
+
+def test_a_new_constraint_holds_at_once_on_a_slave(tmp_path):
+    with (
+        Members(PROGRAM, str(tmp_path)) as members,
+        neo4j.GraphDatabase.driver("bolt://" + members.slave().bolt_address) as driver,
+        driver.session() as session,
+    ):
+        for number in range(20):
+            session.run(f"CREATE CONSTRAINT FOR (n:L{number}) REQUIRE n.k IS UNIQUE").consume()
+            with session.begin_transaction() as transaction:
+                transaction.run(f"CREATE (:L{number} {{k: 1}})").consume()
+            with pytest.raises(neo4j.exceptions.ConstraintError), session.begin_transaction() as transaction:
+                transaction.run(f"CREATE (:L{number} {{k: 2}}), (:L{number} {{k: 1}})").consume()

@@ -25,7 +25,10 @@ extension Database {
         let rules = try pipeline.readableStore().beginRead().schemaRules
         let new = rules.filter { $0.kind != .index && !known.contains($0.id) }
         guard let failed = new.first(where: { $0.state == .failed }) else {
-            return new.allSatisfy { $0.state == .online }
+            // The master may declare a constraint online before this member has populated its index.
+            return try pipeline.readableStore().schemaStatus().allSatisfy { status in
+                status.state == .online || !new.contains { $0.id == status.rule.id }
+            }
         }
         // A key has two rules: without the one that has failed, the other is not what was asked for.
         let broken = new.filter { $0.entity == failed.entity && $0.token == failed.token && $0.keys == failed.keys }
