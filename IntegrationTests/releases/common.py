@@ -33,6 +33,9 @@ class Release:
     def path(self, name):
         return os.path.join(self.directory, name)
 
+    def version(self) -> list[int]:
+        return [int(number) for number in self.text("version.txt").split(".")]
+
     def files(self, start, end):
         return sorted(name for name in os.listdir(self.directory) if name.startswith(start) and name.endswith(end))
 

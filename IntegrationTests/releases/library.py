@@ -97,14 +97,23 @@ def dump(module, modules, to):
     words = ["-dump-sdk", "-module", module, "-I", modules, "-o", to]
     # Modules of C have their maps beside what the package builds of them, or beside their sources. What ends in -tool
     # is built a second time, for plugins.
-    maps = glob.glob(os.path.join(os.path.dirname(modules), "*.build", "module.modulemap"))
-    for path in maps + glob.glob(os.path.join(ROOT, "Sources", "*", "*", "module.modulemap")):
+    products = os.path.realpath(os.path.dirname(modules))
+    checkouts = os.path.join(products, "..", "..", "checkouts")
+    maps = glob.glob(os.path.join(products, "*.build", "module.modulemap"))
+    maps += glob.glob(os.path.join(ROOT, "Sources", "*", "*", "module.modulemap"))
+    maps += glob.glob(os.path.join(checkouts, "*", "Sources", "*", "include", "module.modulemap"))
+    for path in maps:
         if not os.path.dirname(path).endswith("-tool.build"):
             words += ["-I", os.path.dirname(path)]
     said = _digester(*words)
     with open(to) as file:
-        if not json.load(file)["ABIRoot"].get("children"):
-            raise Failed(f"the module {module} in {modules} cannot be read: {said[-1000:]}")
+        content = json.load(file)
+    if not content["ABIRoot"].get("children"):
+        raise Failed(f"the module {module} in {modules} cannot be read: {said[-1000:]}")
+    # These are paths of the machine.
+    content["ABIRoot"].pop("tool_arguments", None)
+    with open(to, "w") as file:
+        json.dump(content, file)
 
 
 def _keep_public(path):

@@ -15,7 +15,7 @@ from faults.client import Broken, Unreachable
 from faults.cluster import NotInTime
 from harness import PROGRAM
 
-from . import accounts, balanced, bolt, bucket, exports, interfaces, library, record, selftest, stores, upgrade
+from . import accounts, balanced, bolt, bucket, exports, interfaces, large, library, record, selftest, stores, upgrade
 from .common import HERE, ROOT, Failed, LeftOut, Release
 
 CHECKS = {
@@ -39,6 +39,8 @@ CHECKS = {
 OF_FILES = {
     ("store-", ".tar.xz"): stores.store,
     ("backup-", ".tar.xz"): stores.backup,
+    (large.STORE, ".tar.xz"): large.store,
+    (large.BACKUP, ".tar.xz"): large.backup,
     (accounts.NAME, ".tar.xz"): accounts.check,
     (bucket.NAME, ".tar.xz"): bucket.check,
     (bolt.NAME, ".json"): bolt.check,
@@ -114,10 +116,12 @@ def _record(to, case):
 
 
 def _releases(options):
-    directories = options.release or [os.path.join(HERE, name) for name in sorted(os.listdir(HERE))]
-    return [
+    """In the order in which they are named, or else the oldest first."""
+    directories = options.release or [os.path.join(HERE, name) for name in os.listdir(HERE)]
+    releases = [
         Release(os.path.abspath(path)) for path in directories if os.path.exists(os.path.join(path, "queries.json"))
     ]
+    return releases if options.release else sorted(releases, key=Release.version)
 
 
 def main(text):
