@@ -10,12 +10,18 @@ import tarfile
 from faults.checks import settle
 from faults.cluster import Cluster, wait_until
 
-from . import accounts, bolt, bucket, exports, interfaces, library
+from . import accounts, bolt, bucket, exports, interfaces, large, library
 from .common import Failed, Server, ask, run
 from .stores import SETTINGS
 
 COPIED = ("queries.json", "writes.json", "backup-queries.json", "cluster-queries.json", "fill.json")
 EARLY = "martlet.checkpoint.threshold=1"
+# A recorded export has what fill.json and writes.json have left in its store, and they are about to run again.
+WITHOUT_EARLIER_FILLING = {
+    "name": "the graph before it was filled",
+    "query": "CYPHER 9 MATCH (n) WHERE n:Once OR n.indexed IS NOT NULL OR (n)-[:INDEXED]-() DETACH DELETE n",
+    "status": 200,
+}
 
 
 def record(case, to):
@@ -27,6 +33,8 @@ def record(case, to):
         shutil.copy(case.release.path(name), to)
     _interfaces(case, to)
     _stores(case, to)
+    for directory in large.record(case, to):
+        _pack(to, directory)
     _services(case, to)
     _cluster(case, to)
     _library(case, to)
@@ -56,6 +64,7 @@ def _interfaces(case, to):
         page = run(case.program, *words, "--help")
         pages.append(f"=== martlet {' '.join(words)} --help\n{page}\n")
         waiting += [words + [name] for name in sorted(interfaces.Command(page).subcommands)]
+    _write(to, "version.txt", run(case.program, "--version").split()[0] + "\n")
     _write(to, "help.txt", "".join(pages))
     _write(to, "configuration.txt", run(case.program, "server", "config", "--dump"))
     with Server(case.program, os.path.join(case.directory, "new.db")) as server:
@@ -71,7 +80,7 @@ def _stores(case, to):
     questions = case.release.json("queries.json")
     server = Server(case.program, store, *SETTINGS)
     wrong = ask(server.client, [exports.EMPTY]) + exports.run_statements(server, case.release.path("graph.cypher.gz"))
-    wrong += ask(server.client, case.release.json("fill.json") + questions)
+    wrong += ask(server.client, [WITHOUT_EARLIER_FILLING] + case.release.json("fill.json") + questions)
     backup = os.path.join(case.directory, "backup-with-incremental")
     _backup(case, server, "-full", backup)
     wrong += ask(server.client, case.release.json("writes.json"))
