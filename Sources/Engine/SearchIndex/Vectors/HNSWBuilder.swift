@@ -2,12 +2,18 @@ internal import CMartlet
 internal import GraphModel
 
 /// Gives a part its codes and its graph.
+///
+/// Equal vectors enter the graph once. Thousands of them, such as zeros for "no embedding yet", would be on every level, and
+/// might be nearer to each cluster than the other clusters are. The heuristic would then drop all links between clusters in
+/// favour of them. So only the representative of a group is inserted, and its copies hang on it in a chain on the lowest level.
+/// A search that wants the representative follows the chain until it has enough, since all have the same distance.
 final class HNSWBuilder {
     private let flat: VectorPart
     private let sections: [any Section]
     private let header: Buffer<UInt32>
     private let graph: HNSWGraph
     private let rows: Matrix
+    private let equal: EqualVectors
     private let beam: BeamSearch
     private let width: Int
     private let candidates = Buffer<Neighbour>()
@@ -32,6 +38,7 @@ final class HNSWBuilder {
         sections = [flat.sections[0], flat.sections[1], parameters, codes, header, upperStarts, links]
         graph = HNSWGraph(header: header, upperStarts: upperStarts, links: links)
         rows = stride > 0 ? Matrix(codes, stride: stride, areCodes: true) : flat.floats
+        equal = EqualVectors(rows, count: flat.count, topLevel: graph.topLevel)
         beam = BeamSearch(graph, rows)
         (self.flat, width) = (flat, max(degree, options.efConstruction))
     }
@@ -59,12 +66,14 @@ final class HNSWBuilder {
         }
         let linked = largest.map(inherit) ?? Bitset()
         // Input that is sorted by topic would give a badly connected graph. This order is random, with the upper levels first.
-        let pending = (0..<flat.count).lazy.filter { !linked.contains($0) }
+        let pending = (0..<flat.count).lazy.filter { [equal] in !linked.contains($0) && !equal.isCopy(UInt32($0)) }
             .map { [flat] in Self.hash(flat.ids[$0]) & ~0xFFFF_FFFF | UInt64($0) }.sorted()
         for (index, next) in pending.enumerated() {
             if index % 64 == 0 { try progress(Double(index) / Double(pending.count)) }
             insert(next.ordinal)
         }
+        equal.groups.forEach(chain)
+        invariant(entry.map(equal.isCopy) != true, "a copy has no links by which a search could leave its group")
         header[1] = entry ?? 0
         return VectorPart(sections)
     }
@@ -79,20 +88,32 @@ final class HNSWBuilder {
         guard removedCount * 6 <= source.count else { return Bitset() }
         header[2] = UInt32(removedCount)
         var linked = Bitset()
-        for case (let from, let to?) in zip(UInt32(0)..., moved) where source.topLevel(from) == graph.topLevel(to) {
+        // Chains are made anew, so they count neither as kept nor as lost links.
+        func isCopy(_ from: UInt32) -> Bool { moved[Int(from)].map(equal.isCopy) ?? false }
+        for case (let from, let to?) in zip(UInt32(0)..., moved)
+        where source.topLevel(from) == graph.topLevel(to) && !isCopy(from) {
             var isWellLinked = true
             for level in 0...graph.topLevel(to) {
-                let (before, after) = (source.links(from, level).prefix { $0 != HNSWGraph.noLink }, links(to, level))
-                let kept = after.update(
-                    from: before.lazy.compactMap { moved[Int($0)] }.filter { [graph] in graph.topLevel($0) >= level }
-                ).index
-                if kept * 4 < before.count * 3 { isWellLinked = false }
+                let before = source.links(from, level).prefix { $0 != HNSWGraph.noLink }.filter { !isCopy($0) }
+                let survivors = before.lazy.compactMap { moved[Int($0)] }
+                let kept = links(to, level).update(from: survivors.filter { [graph] in graph.topLevel($0) >= level })
+                    .index
+                // One that was a copy until now has only the link of its chain.
+                if kept * 4 < before.count * 3 || level == 0 && kept <= 1 { isWellLinked = false }
             }
             guard isWellLinked else { continue }
             linked.insert(Int(to))
             offerAsEntry(to)
         }
         return linked
+    }
+
+    /// Links each member of a group to the next. Where the list of the representative is full, its last link gives way.
+    private func chain(_ group: [UInt32]) {
+        for (member, next) in zip(group, group.dropFirst()) {
+            let slots = links(member, 0)
+            slots[slots.firstIndex(of: HNSWGraph.noLink) ?? slots.count - 1] = next
+        }
     }
 
     private func links(_ ordinal: UInt32, _ level: Int) -> UnsafeMutableBufferPointer<UInt32> {
@@ -131,13 +152,12 @@ final class HNSWBuilder {
         for (slot, kept) in diverse(sorted, limit: slots.count).enumerated() { slots[slot] = kept.ordinal }
     }
 
-    /// The paper's heuristic: it drops a candidate that is nearer to a chosen one than to the vector itself. Duplicates of the
-    /// vector get at most half of the links, or a search could not leave them.
+    /// The paper's heuristic: it drops a candidate that is nearer to a chosen one than to the vector itself.
     private func diverse(_ sorted: UnsafeMutableBufferPointer<Neighbour>, limit: Int) -> Slice<
         UnsafeMutableBufferPointer<Neighbour>
     > {
         var count = 0
-        for candidate in sorted where count < (candidate.distance == 0 ? limit / 2 : limit) {
+        for candidate in sorted where count < limit {
             let row = rows[candidate.ordinal]
             if sorted[..<count].contains(where: { rows.distance(row, $0.ordinal) < candidate.distance }) { continue }
             (sorted[count], count) = (candidate, count + 1)

@@ -15,6 +15,8 @@ struct Matrix {
 
     subscript(ordinal: UInt32) -> UnsafeRawPointer { start + Int(ordinal) &* stride }
 
+    func bytes(of ordinal: UInt32) -> UnsafeRawBufferPointer { .init(start: self[ordinal], count: stride) }
+
     /// Squared distances: integers for codes, bit patterns for floats.
     @inline(__always)
     func distances(
