@@ -13,9 +13,9 @@ try db.write { tx in
     try mary.createRelationship("TAUGHT", to: ada)
 }
 
-// Cypher, with parameters and typed columns.
-let known = try db.query(
-    "MATCH (a:Person {name: $name})-[k:KNOWS]->(b) RETURN b.name AS name, k.since AS since", ["name": "Ada"])
+// Cypher, with typed columns. An interpolated value is bound as a parameter.
+let who = "Ada"
+let known = try db.execute("MATCH (a:Person {name: \(who)})-[k:KNOWS]->(b) RETURN b.name AS name, k.since AS since")
 for row in known.rows {
     print("Ada knows", try row.get("name", as: String.self), "since", try row.get("since", as: Int.self))
 }

@@ -8,7 +8,7 @@ extension GraphDatabase {
     ///   as one character is the same name as `é` as two. For names of properties and labels these are different.
     /// - Throws: `.syntaxError` with line, column and caret, errors of the running query, and errors of the commit.
     @available(*, noasync, message: "blocks its thread: use the async query")
-    @discardableResult
+    @discardableResult @_disfavoredOverload
     public func query(
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) throws(GraphError) -> QueryResult {
@@ -17,7 +17,7 @@ extension GraphDatabase {
     }
 
     /// The same on a thread of the database.
-    @discardableResult
+    @discardableResult @_disfavoredOverload
     public func query(
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) async throws(GraphError) -> QueryResult {
@@ -26,7 +26,7 @@ extension GraphDatabase {
     }
 
     /// Runs a query in an open transaction. It sees all that the transaction sees, including what that has written.
-    @discardableResult
+    @discardableResult @_disfavoredOverload
     public func query(
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9, in transaction: Transaction
     ) throws(GraphError) -> QueryResult {
@@ -46,7 +46,7 @@ extension GraphDatabase {
     /// A query that writes is committed only after its last row. If it loses against another transaction, it runs
     /// again, and `body` gets all rows again.
     @available(*, noasync, message: "blocks its thread: use the async forEachRow")
-    @discardableResult
+    @discardableResult @_disfavoredOverload
     public func forEachRow(
         of text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
         _ body: (Row) throws -> Void
@@ -61,7 +61,7 @@ extension GraphDatabase {
     }
 
     /// The same on a thread of the database.
-    @discardableResult
+    @discardableResult @_disfavoredOverload
     public func forEachRow(
         of text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
         _ body: @escaping @Sendable (Row) throws -> Void
