@@ -30,6 +30,11 @@ package struct ISOText {
         return Int64(exactly: number)
     }
 
+    /// Reads a month, week, day, hour, minute or second. Where a separator ends it, one digit will do, as in Neo4j.
+    private mutating func field(isExtended: Bool) -> Int64? {
+        digits(isExtended && !isStrict && digitCount == 1 ? 1 : 2)
+    }
+
     /// Reads a date, in days since 1970-01-01. nil when no date comes next, or the calendar does not have it.
     package mutating func date() -> Int64? {
         let isNegative = rest.first == UInt8(ascii: "-")
@@ -45,7 +50,7 @@ package struct ISOText {
             return Calendar.date(year, month, day)
         }
         if take("W") {
-            guard let week = digits(2) else { return nil }
+            guard let week = field(isExtended: isExtended) else { return nil }
             var day: Int64 = 1
             if isExtended ? take("-") : digitCount > 0 {
                 guard let number = digits(1) else { return nil }
@@ -57,17 +62,17 @@ package struct ISOText {
             guard let quarter = digits(1) else { return nil }
             var day: Int64 = 1
             if isExtended ? take("-") : digitCount > 0 {
-                guard let number = digits(2) else { return nil }
+                guard let number = field(isExtended: isExtended) else { return nil }
                 day = number
             }
             return Calendar.quarter(year, quarter, day)
         }
         switch digitCount {
         case 0: return isExtended ? nil : Calendar.date(year, 1, 1)
-        case 2:
-            guard let month = digits(2) else { return nil }
+        case 1, 2:
+            guard let month = field(isExtended: isExtended) else { return nil }
             if isExtended, take("-") {
-                guard let day = digits(2) else { return nil }
+                guard let day = field(isExtended: true) else { return nil }
                 return Calendar.date(year, month, day)
             }
             return Calendar.date(year, month, 1)
@@ -81,14 +86,14 @@ package struct ISOText {
 
     /// Reads a time, in nanoseconds since midnight. nil when no time comes next.
     package mutating func time() -> Int64? {
-        guard let hours = digits(2), hours < 24 else { return nil }
+        guard let hours = field(isExtended: true), hours < 24 else { return nil }
         let isExtended = rest.first == UInt8(ascii: ":")
         if isStrict, !isExtended { return nil }
         guard isExtended ? take(":") : digitCount > 0 else { return hours * 3_600_000_000_000 }
-        guard let minutes = digits(2), minutes < 60 else { return nil }
+        guard let minutes = field(isExtended: isExtended), minutes < 60 else { return nil }
         var nanoseconds = (hours * 3600 + minutes * 60) * 1_000_000_000
         guard isExtended ? take(":") : digitCount > 0 else { return nanoseconds }
-        guard let seconds = digits(2), seconds < 60 else { return nil }
+        guard let seconds = field(isExtended: isExtended), seconds < 60 else { return nil }
         nanoseconds += seconds * 1_000_000_000
         if take(".") || take(",") {
             let count = digitCount

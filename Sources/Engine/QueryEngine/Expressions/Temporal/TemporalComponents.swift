@@ -8,16 +8,18 @@ enum TemporalComponents {
         try Component(key).value(of: value)
     }
 
-    /// The component for a key. The key is looked up once, and then read from many values.
+    /// The component for a key. The key, in any case, is looked up once and then read from many values.
     struct Component: Sendable {
         private let key: String
+        private let lowercaseKey: String
         private let temporal: TemporalComponent?
         private let duration: DurationComponent?
 
         init(_ key: String) {
             self.key = key
-            temporal = TemporalComponent(rawValue: key)
-            duration = DurationComponent(rawValue: key)
+            lowercaseKey = key.lowercased()
+            temporal = TemporalComponent.byLowercaseName[lowercaseKey]
+            duration = DurationComponent.byLowercaseName[lowercaseKey]
         }
 
         func value(of value: Value) throws(GraphError) -> Value {
@@ -29,13 +31,13 @@ enum TemporalComponents {
                     return result
                 }
                 throw GraphError(.argumentError, "a \(value.content.sort.name) has no component '\(key)'")
-            case .point(let point): return try Self.component(point, key)
+            case .point(let point): return try component(of: point)
             default: throw GraphError(.typeError, "a value of type \(value.kindName) has no property '\(key)'")
             }
         }
 
-        private static func component(_ point: PointValue, _ key: String) throws(GraphError) -> Value {
-            switch key {
+        private func component(of point: PointValue) throws(GraphError) -> Value {
+            switch lowercaseKey {
             case "x": return .float(point.x)
             case "y": return .float(point.y)
             case "longitude" where point.system.isGeographic: return .float(point.x)
@@ -52,10 +54,12 @@ enum TemporalComponents {
     }
 }
 
-private enum TemporalComponent: String, Sendable {
+private enum TemporalComponent: String, Sendable, CaseIterable {
     case year, quarter, month, week, weekYear, day, ordinalDay, weekDay, dayOfWeek, dayOfQuarter, quarterDay
     case hour, minute, second, millisecond, microsecond, nanosecond
     case timezone, offset, offsetMinutes, offsetSeconds, epochSeconds, epochMillis
+
+    static let byLowercaseName = Dictionary(uniqueKeysWithValues: allCases.map { ($0.rawValue.lowercased(), $0) })
 
     /// - Throws: `.arithmeticError` when milliseconds do not fit in 64 bits, 292 million years away.
     func value(of temporal: Temporal) throws(GraphError) -> Value? {
@@ -109,10 +113,12 @@ private enum TemporalComponent: String, Sendable {
     }
 }
 
-private enum DurationComponent: String, Sendable {
+private enum DurationComponent: String, Sendable, CaseIterable {
     case years, quarters, months, weeks, days, hours, minutes, seconds, milliseconds, microseconds, nanoseconds
     case quartersOfYear, monthsOfYear, monthsOfQuarter, daysOfWeek, minutesOfHour, secondsOfMinute
     case millisecondsOfSecond, microsecondsOfSecond, nanosecondsOfSecond
+
+    static let byLowercaseName = Dictionary(uniqueKeysWithValues: allCases.map { ($0.rawValue.lowercased(), $0) })
 
     /// - Throws: `.arithmeticError` when the number does not fit in 64 bits.
     func value(_ months: Int64, _ days: Int64, _ seconds: Int64, _ nanoseconds: Int32) throws(GraphError) -> Value {
