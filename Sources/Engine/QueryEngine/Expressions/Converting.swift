@@ -48,10 +48,17 @@ enum Converting {
         switch value {
         case .null, .float: return value
         case .integer(let number): return .float(Double(number))
-        case .string(let text): return number(trim(text.text, start: true, end: true)).map { .float($0) } ?? .null
+        case .string(let text):
+            let trimmed = trim(text.text, start: true, end: true)
+            return (number(trimmed) ?? nonFinite[trimmed]).map { .float($0) } ?? .null
         default: throw GraphError(.typeError, "toFloat() takes a number or a string, not \(value.kindName)")
         }
     }
+
+    /// As `toString()` writes them, and as Neo4j reads them.
+    private static let nonFinite: [String: Double] = [
+        "NaN": .nan, "+NaN": .nan, "-NaN": .nan, "Infinity": .infinity, "+Infinity": .infinity, "-Infinity": -.infinity,
+    ]
 
     /// Reads a decimal number. `Double` would also accept hexadecimal numbers and "nan".
     private static func number(_ text: String) -> Double? {

@@ -31,19 +31,19 @@ extension Function {
                 return .string(whole.part(from: max(0, whole.count(by: unit) - wanted), length: .max, by: unit))
             })
         return [
-            size("length", "path", [.path, .list, .string], "The number of relationships of a path.", unit),
+            size("length", "path", "The number of relationships of a path.", unit),
             size(
-                "size", "value", [.list, .string, .map, .bytes],
+                "size", "value",
                 "The number of elements of a list, or of characters of a string.", unit),
             length, length.named("character_length"), substring, left, right,
         ]
     }
 
     private static func size(
-        _ name: String, _ parameter: String, _ types: TypeSet, _ summary: String, _ unit: TextUnit
+        _ name: String, _ parameter: String, _ summary: String, _ unit: TextUnit
     ) -> Function {
         Function(
-            name, .scalar, [parameter: types], .integer, summary,
+            name, .scalar, [parameter: [.list, .string, .path, .map, .bytes]], .integer, summary,
             .unary { value throws(GraphError) in
                 switch value {
                 case .list(let list): return .integer(Int64(list.elements.count))

@@ -5,7 +5,7 @@ internal import GraphModel
 extension Function {
     static let spatialFunctions: [Function] = [
         Function(
-            "point", .spatial, ["components": .map], .point,
+            "point", .spatial, ["components": [.map, .point]], .point,
             "The point of a map: {x, y} or {longitude, latitude}, with z or height where there are three dimensions.",
             .unary { value throws(GraphError) in
                 switch value {
@@ -16,15 +16,13 @@ extension Function {
             }),
         distance, distance.named("distance"),
         Function(
-            "point.withinBBox", .spatial, ["point": .point, "lowerLeft": .point, "upperRight": .point], .boolean,
-            "Whether a point lies in the box between two others, the edges included.",
-            .strict { _, values throws(GraphError) in
-                var points: [PointValue] = []
-                for value in values {
-                    guard case .point(let point) = value else { throw wrong("point.withinBBox", "points", value) }
-                    points.append(point)
-                }
-                return isWithin(points[0], points[1], points[2])
+            "point.withinBBox", .spatial, ["point": .any, "lowerLeft": .any, "upperRight": .any], .boolean,
+            "Whether a point lies in the box between two others, the edges included; null for other values than points.",
+            .strict { _, values in
+                guard case .point(let point) = values[0], case .point(let lowerLeft) = values[1],
+                    case .point(let upperRight) = values[2]
+                else { return .null }
+                return isWithin(point, lowerLeft, upperRight)
             }),
     ]
 

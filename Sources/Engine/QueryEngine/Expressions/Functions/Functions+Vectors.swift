@@ -11,7 +11,7 @@ extension Function {
         Function(
             "vector_dimension_count", .list, ["vector": .list], .integer, "The number of coordinates.",
             .one { _, vector throws(GraphError) in
-                vector.isNull ? .null : .integer(Int64(try list("vector_dimension_count", vector).count))
+                vector.isNull ? .null : .integer(Int64(try coordinates("vector_dimension_count", vector).count))
             }),
         Function(
             "vector_distance", .list, ["a": .list, "b": .list, "metric": .string], .float,
@@ -19,15 +19,21 @@ extension Function {
             .values { _, values throws(GraphError) in
                 let name = "vector_distance"
                 return values.contains(where: \.isNull)
-                    ? .null : try vectorDistance(name, list(name, values[0]), list(name, values[1]), values[2])
+                    ? .null
+                    : try vectorDistance(name, coordinates(name, values[0]), coordinates(name, values[1]), values[2])
             }),
         Function(
             "vector_norm", .list, ["vector": .list, "metric": .string], .float, "The distance from the origin.",
             .binary { vector, metric throws(GraphError) in
-                let coordinates = try list("vector_norm", vector)
+                let coordinates = try Self.coordinates("vector_norm", vector)
                 return try vectorDistance("vector_norm", coordinates, coordinates.map { _ in .integer(0) }, metric)
             }),
     ]
+
+    private static func coordinates(_ name: String, _ vector: Value) throws(GraphError) -> [Value] {
+        guard case .list(let list) = vector else { throw wrong(name, "a vector or a list", vector) }
+        return list.elements
+    }
 
     private static func makeVector(_ values: [Value]) throws(GraphError) -> Value {
         guard let type = CoordinateType(name: try text("vector", values[2])) else {
