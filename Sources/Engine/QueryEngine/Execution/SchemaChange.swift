@@ -53,12 +53,12 @@ private final class SchemaChangeOperator: Operator {
             do throws(GraphError) {
                 try changes.create(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
             } catch  where error.code == .schemaRuleExists {
-                guard let code = changes.refusal(rule, on: target, keys, name: name, ifNotExists: ifNotExists) else {
+                guard let conflict = changes.conflict(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
+                else {
                     return true
                 }
-                // neomodel looks for the words of Neo4j.
-                let prefix = code == .indexExists ? "There already exists an index on these properties. " : ""
-                throw command.hasLegacySyntax ? error : GraphError(code, prefix + error.message)
+                let code = command.hasLegacySyntax ? error.code : conflict.code
+                throw GraphError(code, conflict.opening + error.message)
             }
         case .drop(let name, let ifExists, let isConstraint):
             let name = try resolve(name)
@@ -93,26 +93,28 @@ private struct SchemaChanges {
         if rule == .index { frame.statistics.indexesAdded += 1 } else { frame.statistics.constraintsAdded += 1 }
     }
 
-    /// Neo4j's code for a rule that another one is in the way of; nil when IF NOT EXISTS accepts that other one. It accepts
+    /// How another rule is in the way of a new one; nil when IF NOT EXISTS accepts that other one. It accepts
     /// only an index in place of an index, and only a constraint in place of a constraint.
-    fileprivate func refusal(
+    fileprivate func conflict(
         _ rule: SchemaCommand.Rule, on target: SchemaCommand.Target, _ keys: [String], name: String?, ifNotExists: Bool
-    ) -> ErrorCode? {
+    ) -> SchemaConflict? {
         let kind = rule.storedKind
         let namesake = name.flatMap(frame.transaction.schemaRule(named:))
         let kinds: [SchemaRule.Kind] = kind == .existence ? [.existence] : [.index, .uniqueness]
         let covering = kinds.lazy.compactMap { find($0, target, keys, inForce: true) }.first
-        if let covering, kind != .index, covering.variant != variant { return .constraintExists }
+        if let covering, kind != .index, covering.variant != variant { return .constraintOnProperties }
         let others = [namesake, covering].compactMap(\.self)
         if ifNotExists, others.contains(where: { $0.kind != (kind == .index ? .existence : .index) }) { return nil }
         if let covering, covering.kind == kind,
             name == nil
                 ? covering.name.hasPrefix(kind.generatedName(target.name, keys, variant)) : namesake?.id == covering.id
         {
-            return .schemaRuleExists
+            return kind == .index ? .equivalentIndex(covering.name) : .equivalentConstraint(covering.name)
         }
-        if let namesake { return namesake.kind == .index ? .indexNameExists : .constraintNameExists }
-        return covering?.kind == .index ? .indexExists : .constraintExists
+        if let namesake {
+            return namesake.kind == .index ? .indexNamed(namesake.name) : .constraintNamed(namesake.name)
+        }
+        return covering?.kind == .index ? .indexOnProperties : .constraintOnProperties
     }
 
     /// Makes the two rules of a key (``Constraint``), as far as they are missing. Returns whether any was.
