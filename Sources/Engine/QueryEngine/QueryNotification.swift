@@ -6,8 +6,22 @@ package import Storage
 package struct QueryNotification: Sendable {
     package enum Subject: Sendable, Equatable {
         case unknownLabel(String), unknownType(String), unknownProperty(String)
+        /// No relationship can have the types that a pattern asks for.
+        case unsatisfiableTypes
+        case hintedIndexNotFound(labelOrType: String, keys: [String])
+        /// A hint or an option that only Neo4j needs, as the message names it.
+        case ignoredDirective(String)
+        case unknownOption(String)
         /// A part of a pattern is connected with no other, and is scanned for each row.
         case cartesianProduct
+
+        /// A statement that writes may introduce such a name itself.
+        var isUnknownName: Bool {
+            switch self {
+            case .unknownLabel, .unknownType, .unknownProperty: true
+            default: false
+            }
+        }
 
         /// Whether it holds for this state of the graph.
         package func holds(in transaction: Transaction) -> Bool {
@@ -15,7 +29,16 @@ package struct QueryNotification: Sendable {
             case .unknownLabel(let name): transaction.token(.label, name) == nil
             case .unknownType(let name): transaction.token(.relationshipType, name) == nil
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
-            case .cartesianProduct: true
+            case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
+            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct: true
+            }
+        }
+
+        private static func hasIndex(_ labelOrType: String, _ keys: [String], in transaction: Transaction) -> Bool {
+            let wanted = keys.map { transaction.token(.propertyKey, $0) }
+            return transaction.schemaRules.contains { rule in
+                let token = transaction.token(rule.entity == .node ? .label : .relationshipType, labelOrType)
+                return rule.kind != .existence && !rule.variant.isSearch && rule.token == token && rule.keys == wanted
             }
         }
     }
@@ -41,37 +64,20 @@ extension PlanContext {
                 subject: subject, offset: source.prefix(offset).count { !UTF8.isContinuation($0) },
                 position: (position.line, position.column)))
     }
-}
 
-extension QueryNotification {
-    /// A notification with the codes by which Neo4j's clients know it.
-    package struct Wording {
-        package let code: String
-        package let status: String
-        package let title: String
-        package let description: String
-        package let severity: String
-        package let category: String
-
-        package init(_ subject: QueryNotification.Subject) {
-            let unknown: (kind: String, name: String)
-            switch subject {
-            case .unknownLabel(let name): (code, status, unknown) = ("UnknownLabelWarning", "01N50", ("label", name))
-            case .unknownType(let name):
-                (code, status, unknown) = ("UnknownRelationshipTypeWarning", "01N51", ("relationship type", name))
-            case .unknownProperty(let name):
-                (code, status, unknown) = ("UnknownPropertyKeyWarning", "01N52", ("property key", name))
-            case .cartesianProduct:
-                (code, status, severity, category) = ("CartesianProduct", "03N90", "INFORMATION", "PERFORMANCE")
-                title = "The query builds a cartesian product."
-                description =
-                    "Parts of this pattern are not connected. Each match of one is paired with all of the other."
-                return
+    /// Tells the client of each hint and option that has no effect.
+    func notifyOfDirectives() {
+        for directive in query.directives {
+            let subject: QueryNotification.Subject
+            switch directive.kind {
+            case .indexHint(let labelOrType, let keys):
+                let missing = QueryNotification.Subject.hintedIndexNotFound(labelOrType: labelOrType, keys: keys)
+                subject = missing.holds(in: transaction) ? missing : .ignoredDirective("USING INDEX")
+            case .hint(let text): subject = .ignoredDirective(text)
+            case .option(let name): subject = .ignoredDirective("the option `\(name)`")
+            case .unknownOption(let name): subject = .unknownOption(name)
             }
-            (severity, category) = ("WARNING", "UNRECOGNIZED")
-            title = "The query names an unknown \(unknown.kind)."
-            description = "The database has no \(unknown.kind) `\(unknown.name)`. Check its spelling."
+            notify(subject, at: directive.offset)
         }
     }
-
 }

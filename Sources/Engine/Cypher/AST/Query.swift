@@ -15,6 +15,9 @@ public struct Query: Sendable {
     public let statement: Statement
     /// The bytes of the query, to find line and column of an error. Without the strings when it changes users.
     public let source: [UInt8]
+    /// Whether it begins with `CYPHER 25`.
+    package var isCypher25 = false
+    package var directives: [Directive] = []
 }
 
 /// The clauses of a query or subquery. There are several lists of them when UNION joins several queries.

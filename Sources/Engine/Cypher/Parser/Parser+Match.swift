@@ -14,7 +14,10 @@ extension Parser {
             }
             parts[index].allowsRepeats = true
         }
-        while accept(.using) { try hint() }
+        while isNext(.using) {
+            let offset = current.start
+            directives.append(Directive(kind: try hint(), offset: offset))
+        }
         return parts
     }
 
@@ -29,25 +32,26 @@ extension Parser {
         return isRepeatable
     }
 
-    /// Parses what follows USING. Hints correct Neo4j's cost model, so they are dropped.
-    private mutating func hint() throws(GraphError) {
+    /// Parses USING and what follows it. Hints correct Neo4j's cost model, so no plan follows them.
+    private mutating func hint() throws(GraphError) -> Directive.Kind {
+        let offset = current.start
+        try expect(.using)
         if accept(.join) {
             try expect(.on)
             _ = try list { parser throws(GraphError) in try parser.name("a variable") }
-            return
+            return .hint(text(from: offset))
         }
-        let isScan = accept(.scan)
-        if !isScan {
-            _ = accept(.range) || accept(.text) || accept(.point)
-            guard accept(.index) else { throw expected("INDEX, SCAN or JOIN") }
-            if !isNext(.colon, 1) { try expectWord("SEEK") }
-        }
-        _ = try name("a variable")
-        if isScan {
+        if accept(.scan) {
+            _ = try name("a variable")
             try expect(.colon)
             _ = try symbolicName("a label or a type")
-        } else {
-            _ = try oldTarget()
+            return .hint(text(from: offset))
         }
+        _ = accept(.range) || accept(.text) || accept(.point) || acceptWord("BTREE")
+        guard accept(.index) else { throw expected("INDEX, SCAN or JOIN") }
+        if !isNext(.colon, 1) { try expectWord("SEEK") }
+        _ = try name("a variable")
+        let (labelOrType, keys) = try oldTarget()
+        return .indexHint(labelOrType: labelOrType, keys: keys)
     }
 }

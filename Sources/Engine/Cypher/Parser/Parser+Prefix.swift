@@ -29,6 +29,7 @@ extension Parser {
         guard Self.options.contains(name.lowercased()) else {
             throw fail("unknown option \(name); one of them is runtime, another planner")
         }
+        directives.append(Directive(kind: .option(name), offset: current.start))
         position += 2
         guard [.word, .quotedName, .string, .integer, .float].contains(current.kind) else {
             throw expected("a value for \(name)")

@@ -14,6 +14,8 @@ extension Parser {
             guard isNext(.index, 2) else { return nil }
             position += 1
             if !isNext(.lookup) { variant = try SchemaVariant(indexType: current.keyword.text.uppercased()) }
+        // Neo4j 4's name for a range index.
+        case (.create, _) where isWord("BTREE", 1) && isNext(.index, 2): position += 1
         case (.drop, .index), (.drop, .constraint): return try drop(offset)
         case (.drop, _): throw fail("expected INDEX or CONSTRAINT after DROP", at: ahead(1).start)
         default: return nil
@@ -48,11 +50,23 @@ extension Parser {
             guard isNext(.openBrace) || isNext(.dollar) else { throw expected("a map of options") }
             options = try primary()
         }
-        // The options of other indexes choose and tune Neo4j's providers.
+        if let options, !variant.isSearch { noteIgnored(options) }
         return SchemaCommand(
             action: .create(name: name, rule, on: targets[0], keys: keys, ifNotExists: ifNotExists), offset: offset,
             hasLegacySyntax: hasLegacySyntax, nameParameter: isParameter ? name : nil, variant: variant,
             otherTargets: targets.dropFirst().map(\.name), options: variant.isSearch ? options : nil)
+    }
+
+    /// The options of other indexes than those for search choose and tune Neo4j's providers.
+    private mutating func noteIgnored(_ options: Expression) {
+        guard case .map(let entries) = options.kind else {
+            return directives.append(Directive(kind: .option(text(from: options.offset)), offset: options.offset))
+        }
+        for entry in entries {
+            let isKnown = ["indexprovider", "indexconfig"].contains(entry.key.lowercased())
+            let kind: Directive.Kind = isKnown ? .option(entry.key) : .unknownOption(entry.key)
+            directives.append(Directive(kind: kind, offset: entry.value.offset))
+        }
     }
 
     /// `FOR (n:A|B)` or `FOR ()-[r:A|B]-()`.

@@ -75,7 +75,7 @@ struct Plan: Sendable {
         columns = logical.columns
         isWrite = logical.isWrite
         // A statement that writes may introduce the names itself.
-        notifications = logical.context.notifications.filter { !logical.isWrite || $0.subject == .cartesianProduct }
+        notifications = logical.context.notifications.filter { !logical.isWrite || !$0.subject.isUnknownName }
         (commitsParts, needsCommits) = (logical.context.commitsParts, logical.context.needsCommits)
         changesAccounts = logical.steps.contains { if case .accounts = $0 { true } else { false } }
         privilege = max(logical.steps.privilege, logical.context.privilege)

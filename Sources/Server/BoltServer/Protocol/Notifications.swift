@@ -30,7 +30,7 @@ extension PackStreamWriter {
     mutating func write(_ notification: QueryNotification, isStatus: Bool) {
         let wording = QueryNotification.Wording(notification.subject)
         map(count: 6)
-        entry(isStatus ? "neo4j_code" : "code", "Neo.ClientNotification.Statement." + wording.code)
+        entry(isStatus ? "neo4j_code" : "code", wording.code)
         entry("title", wording.title)
         entry("description", wording.description)
         if isStatus {

@@ -32,7 +32,7 @@ extension JSONWriter {
         for notification in all {
             let wording = QueryNotification.Wording(notification.subject)
             beginObject()
-            field("code", "Neo.ClientNotification.Statement." + wording.code)
+            field("code", wording.code)
             field("title", wording.title)
             field("description", wording.description)
             field("severity", wording.severity)
