@@ -9,12 +9,7 @@ struct UpdatePlan: OperatorPlan {
 
     init(_ updates: [Step.Update]) {
         assignments = updates.map(\.assignment)
-        if case .property(let target, _, _)? = updates.first, case .slot(let slot) = target.shape, slot.holding == .node
-        {
-            nodes = slot
-        } else {
-            nodes = nil
-        }
+        nodes = updates.first?.assignedNodes
     }
 
     func make(_ frame: Frame, next: Operator) -> Operator { UpdateOperator(frame, next: next, self) }
@@ -48,6 +43,15 @@ struct Assignment: Sendable {
 }
 
 extension Step.Update {
+    /// The slot of the nodes whose properties it assigns.
+    fileprivate var assignedNodes: Slot? {
+        switch self {
+        case .property(let target, _, _), .properties(let target, _):
+            if case .slot(let slot) = target.shape, slot.holding == .node { slot } else { nil }
+        default: nil
+        }
+    }
+
     var assignment: Assignment {
         switch self {
         case .property(let target, let key, let value):
@@ -55,6 +59,7 @@ extension Step.Update {
                 let entity = try target(frame, row)
                 try frame.set(key, try value(frame, row), of: entity)
             }
+        case .properties(let target, let all): Self.assignment(of: all, to: target.evaluate)
         case .removeProperty(let target, let key):
             Assignment { [target = target.evaluate] frame, row throws(GraphError) in
                 try frame.set(key, .null, of: try target(frame, row))
@@ -72,6 +77,18 @@ extension Step.Update {
             Assignment { [target = target.evaluate] frame, row throws(GraphError) in
                 try frame.change(labels + frame.names(dynamic, row), isRemoval, of: try target(frame, row))
             }
+        }
+    }
+
+    private static func assignment(of properties: [PendingProperty], to target: @escaping Evaluator) -> Assignment {
+        let parts = properties.map { (key: $0.key, evaluate: $0.value.evaluate, local: $0.local) }
+        return Assignment { frame, row throws(GraphError) in
+            let entity = try target(frame, row)
+            for part in parts {
+                let value = try part.evaluate(frame, row)
+                frame.locals[part.local] = value
+            }
+            for part in parts { try frame.set(part.key, exchange(&frame.locals[part.local], with: .null), of: entity) }
         }
     }
 }

@@ -152,7 +152,7 @@ extension Planner {
                         try labelled(variable, item.offset), labels, try compile(dynamic), isRemoval: isRemoval))
             }
         }
-        return updates
+        return joiningAssignments(updates, of: items)
     }
 
     /// A variable whose labels are changed.

@@ -161,6 +161,7 @@ extension Step.Update {
     var reads: Set<Slot> {
         switch self {
         case .property(let target, _, let value): target.slots.union(value.slots)
+        case .properties(let target, let all): all.reduce(into: target.slots) { $0.formUnion($1.value.slots) }
         case .removeProperty(let target, _), .labels(let target, _, _): target.slots
         case .dynamicLabels(let target, _, let labels, _): labels.reduce(into: target.slots) { $0.formUnion($1.slots) }
         case .all(let target, let map, _): target.slots.union(map.slots)

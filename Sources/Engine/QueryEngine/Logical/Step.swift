@@ -403,6 +403,8 @@ indirect enum Step: Sendable {
 
     enum Update: Sendable {
         case property(Compiled, key: String, value: Compiled)
+        /// Several properties of one entity. All values are computed before the first is stored.
+        case properties(Compiled, [PendingProperty])
         case removeProperty(Compiled, key: String)
         case all(Compiled, map: Compiled, adds: Bool)
         case labels(Compiled, [String], isRemoval: Bool)

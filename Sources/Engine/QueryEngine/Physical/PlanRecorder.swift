@@ -103,7 +103,11 @@ extension Step {
         case .expand(let expansion): expansion.hopTests?.conditions.flatMap(\.subqueries) ?? []
         case .update(let updates):
             updates.flatMap { update -> [PlanRecorder.Subquery] in
-                if case .property(_, _, let value) = update { value.subqueries } else { [] }
+                switch update {
+                case .property(_, _, let value): value.subqueries
+                case .properties(_, let all): all.flatMap(\.value.subqueries)
+                default: []
+                }
             }
         default: []
         }

@@ -72,7 +72,8 @@ extension QueryGenerator {
     private mutating func setItem() -> String {
         let nodes = names(.node)
         let target = pick(names(.node, .relationship))
-        switch number(0...8) {
+        switch number(0...9) {
+        case 9: return "\(target).x = \(integer(1)), \(target).y = toFloat(\(target).x)"
         case 0, 1, 2: return "\(target).x = \(integer(2))"
         case 3: return "\(target).s = \(string(1))"
         case 4: return "\(target).b = \(boolean(1))"

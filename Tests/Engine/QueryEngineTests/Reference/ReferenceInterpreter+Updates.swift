@@ -170,10 +170,19 @@ extension ReferenceInterpreter {
 
     private func apply(_ items: [SetItem], isRemoval: Bool, _ row: Row) throws {
         let environment = Environment(row: row)
-        for item in items {
+        // In openCypher, assignments wait until the next item is no assignment to the same expression.
+        var waiting: [(key: String, value: Value, entity: Value)] = []
+        for (index, item) in items.enumerated() {
             switch item.kind {
             case .property(let target, let key, let value):
-                try set(key, evaluate(value, environment), of: evaluate(target, environment))
+                waiting.append((key, try evaluate(value, environment), try evaluate(target, environment)))
+                if dialect == .cypher9, index + 1 < items.count, !items[index + 1].beginsClause,
+                    case .property(let next, _, _) = items[index + 1].kind, next.isSame(as: target)
+                {
+                    continue
+                }
+                for assignment in waiting { try set(assignment.key, assignment.value, of: assignment.entity) }
+                waiting = []
             case .all(let variable, let map, let adds):
                 let entity = try evaluate(Expression(.variable(variable), at: 0), environment)
                 if entity.isNull { continue }

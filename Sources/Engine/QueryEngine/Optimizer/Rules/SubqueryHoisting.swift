@@ -29,7 +29,7 @@ extension Planner {
             }
             updates.append(.property(target, key: assignment.key, value: value))
         }
-        return updates
+        return joiningAssignments(updates, of: items)
     }
 
 }
