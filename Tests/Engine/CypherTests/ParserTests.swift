@@ -102,8 +102,9 @@ import Testing
     @Test func operatorsBindAsTheManualSays() throws {
         guard case .or(_, let right) = try expression("a OR b AND NOT c = d"), case .and(_, let negated) = right.kind,
             case .not(let compared) = negated.kind, case .compare = compared.kind,
-            case .and(let low, let high) = try expression("1 < a <= 3"), case .compare(.less, _, _) = low.kind,
-            case .compare(.lessOrEqual, _, _) = high.kind,
+            case .comparisonChain(_, let links)? = SharedOperand(.init(try expression("1 < a <= 3"), at: 0)),
+            links.count == 2,
+            case .compare(.less, _, _) = links[0].kind, case .compare(.lessOrEqual, _, _) = links[1].kind,
             case .arithmetic(.add, _, let product) = try expression("1 + 2 * 3 ^ 2"),
             case .arithmetic(.multiply, _, let power) = product.kind, case .arithmetic(.power, _, _) = power.kind
         else {

@@ -23,16 +23,42 @@ public struct Clause: Sendable {
         /// Without columns it is FINISH.
         case `return`(Projection)
     }
+
+    /// The clauses that `Kind`, which is public, has no case for. Each has its parts in the nearest kind. The query engine
+    /// lowers them to plain clauses after names and types are checked.
+    package enum Form: Sendable {
+        /// The clause is what its kind says.
+        case plain
+        /// FILTER, as a `.filter`. It belongs to no other clause.
+        case filter
+        /// LET, as the items of a `.with`. Each sees those before it.
+        case `let`
+        /// ORDER BY, SKIP or LIMIT on their own, as a `.with`.
+        case ordering
+        /// NEXT, as a `.with`. It passes on the result of the clauses before it.
+        case next
+        /// A UNION in braces or beside NEXT, as a `.subquery`. Each branch gets all rows, and their results take the place of these.
+        case union
+        /// WHEN, as a `.subquery`, with the condition of each branch but ELSE. Each row goes to the first branch that it fits.
+        case conditional([Expression])
+    }
+
     public let kind: Kind
     /// Byte offset in the source.
     public let offset: Int
 
     /// Whether it is an OPTIONAL CALL.
     package var isOptional: Bool
+    package let form: Form
 
-    package init(kind: Kind, offset: Int, isOptional: Bool = false) {
-        (self.kind, self.offset, self.isOptional) = (kind, offset, isOptional)
+    package init(kind: Kind, offset: Int, isOptional: Bool = false, form: Form = .plain) {
+        self.kind = kind
+        self.offset = offset
+        self.isOptional = isOptional
+        self.form = form
     }
+
+    package var isPlain: Bool { if case .plain = form { true } else { false } }
 }
 
 /// One starting point of a START clause, such as `n=node(1, 2)`.
@@ -63,6 +89,8 @@ public struct SetItem: Sendable {
     }
     public let kind: Kind
     public let offset: Int
+    /// Whether a SET of its own stands before it, where MERGE has several for one case.
+    package var beginsClause = false
 }
 
 /// The columns of a RETURN or WITH, with their order and the part of the rows that is wanted.
@@ -88,6 +116,8 @@ public struct Projection: Sendable {
     public let order: [Order]
     public let skip: Expression?
     public let limit: Expression?
+    /// Whether the columns of `*` come in the order of YIELD. Those of another RETURN in openCypher are sorted by name.
+    package var keepsYieldOrder = false
 
     public init(
         isDistinct: Bool, includesAll: Bool, items: [Item], order: [Order], skip: Expression?, limit: Expression?
@@ -125,11 +155,17 @@ public struct ProcedureCall: Sendable {
 
 extension Projection {
     /// `*`
-    static let all = Projection([], includesAll: true)
+    package static let all = Projection([], includesAll: true)
 
-    init(_ columns: [(name: String, value: Expression)], includesAll: Bool = false, isDistinct: Bool = false) {
+    package init(_ columns: [(name: String, value: Expression)], includesAll: Bool = false, isDistinct: Bool = false) {
         self.init(
             isDistinct: isDistinct, includesAll: includesAll,
             items: columns.map { Item(expression: $1, name: $0, hasAlias: true) }, order: [], skip: nil, limit: nil)
+    }
+
+    var inYieldOrder: Projection {
+        var result = self
+        result.keepsYieldOrder = true
+        return result
     }
 }

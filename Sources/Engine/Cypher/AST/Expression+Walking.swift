@@ -147,6 +147,7 @@ extension Clause {
                 }
             }
         }
+        if case .conditional(let conditions) = form { add(conditions) }
         switch kind {
         case .start(let items):
             names.formUnion(items.map(\.variable))

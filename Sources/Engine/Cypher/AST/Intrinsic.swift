@@ -1,4 +1,4 @@
-/// Functions that the parser writes in place of some syntax. They are not listed, and their names are no identifiers.
+/// Functions that the parser writes in place of some syntax. They are not listed, and no statement can call them by name.
 package enum Intrinsic: String {
     /// `value IS :: type`, with the type's `literal`.
     case isTyped = "is typed"
@@ -6,6 +6,16 @@ package enum Intrinsic: String {
     case labelsOrType = "labels or type"
     /// A map with one computed key, for `SET n[key] = value`.
     case mapEntry = "map entry"
+    /// `text IS NORMALIZED`, with the name of the form.
+    case isNormalized = "is normalized"
 
-    func call(_ arguments: Expression...) -> Expression.Kind { .function(rawValue, distinct: false, arguments) }
+    // The nodes of ``SharedOperand``. No plan has them.
+    case comparisonChain = "comparison chain"
+    case extendedCase = "extended case"
+    case labelTest = "label test"
+    case subject = "the subject"
+
+    func call(_ arguments: Expression...) -> Expression.Kind { call(arguments) }
+
+    func call(_ arguments: [Expression]) -> Expression.Kind { .function(rawValue, distinct: false, arguments) }
 }

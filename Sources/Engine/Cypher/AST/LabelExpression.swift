@@ -93,7 +93,7 @@ public indirect enum LabelExpression: Sendable {
         case .dynamic(let expression, let needsAll):
             // A single name becomes a list by being added to one.
             let wanted = at(.arithmetic(.add, at(.list([])), expression))
-            let variable = "  label at \(expression.offset)"
+            let variable = "  label"
             return at(
                 .quantifier(
                     needsAll ? .all : .any, variable: variable, list: wanted,
@@ -104,7 +104,7 @@ public indirect enum LabelExpression: Sendable {
 
 extension Expression {
     /// Joins expressions by an associative operator, into a tree that is as flat as possible.
-    static func joined(_ parts: [Expression], _ combine: (Expression, Expression) -> Kind) -> Expression {
+    package static func joined(_ parts: [Expression], _ combine: (Expression, Expression) -> Kind) -> Expression {
         var level = parts
         while level.count > 1 {
             level = stride(from: 0, to: level.count, by: 2).map { index in

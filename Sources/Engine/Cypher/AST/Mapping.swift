@@ -104,7 +104,7 @@ extension SetItem {
             case .dynamicLabels(let name, let labels, let others):
                 .dynamicLabels(variable: try rename(name, offset), labels, try others.map(map))
             }
-        return SetItem(kind: new, offset: offset)
+        return SetItem(kind: new, offset: offset, beginsClause: beginsClause)
     }
 }
 

@@ -42,7 +42,7 @@ extension Parser {
         case .load: return [clause(.call(try loadCSV()))]
         default: break
         }
-        if dialect == .cypher9, let clauses = try shortProjection(offset) { return clauses }
+        if dialect == .cypher9, let short = try shortClause(offset) { return [short] }
         if dialect == .cypher18, isNext(.equal), isNext(.equal, 1), isNext(.equal, 2) { return try oldWith(offset) }
         if let updating = try updatingClause(offset) { return [updating] }
         let start = position
@@ -59,25 +59,26 @@ extension Parser {
                 : "MATCH, WITH, UNWIND, CREATE, MERGE, SET, REMOVE, DELETE, FOREACH, CALL or RETURN")
     }
 
-    /// Parses a clause that stands for a WITH or RETURN; nil when another one comes next.
-    private mutating func shortProjection(_ offset: Int) throws(GraphError) -> [Clause]? {
+    /// Parses FINISH, ORDER BY, SKIP, LIMIT, FILTER or LET; nil when another clause comes next.
+    private mutating func shortClause(_ offset: Int) throws(GraphError) -> Clause? {
         switch current.keyword {
         case .finish:
             position += 1
-            return [Clause(kind: .return(Projection([])), offset: offset)]
+            return Clause(kind: .return(Projection([])), offset: offset)
         case .order, .skip, .offset, .limit:
-            return [Clause(kind: .with(try ordered(isDistinct: false, includesAll: true, items: [])), offset: offset)]
+            let projection = try ordered(isDistinct: false, includesAll: true, items: [])
+            return Clause(kind: .with(projection), offset: offset, form: .ordering)
         case .filter:
             position += 1
             _ = accept(.where)
-            return Clause.filter(try expression())
+            return Clause(kind: .filter(try expression()), offset: offset, form: .filter)
         case .none where acceptWord("LET"):
-            return try list { parser throws(GraphError) in
+            let definitions = try list { parser throws(GraphError) in
                 let name = try parser.name("a variable")
                 try parser.expect(.equal)
-                let value = try parser.expression()
-                return try parser.binding(name, to: value)
+                return (name: name, value: try parser.expression())
             }
+            return Clause(kind: .with(Projection(definitions, includesAll: true)), offset: offset, form: .let)
         default: return nil
         }
     }
@@ -126,7 +127,8 @@ extension Parser {
             let creates = isNext(.create)
             guard accept(.create) || accept(.match) else { throw expected("CREATE or MATCH") }
             try expect(.set)
-            let items = try list { parser throws(GraphError) in try parser.setItem() }
+            var items = try list { parser throws(GraphError) in try parser.setItem() }
+            items[0].beginsClause = true
             if creates { onCreate += items } else { onMatch += items }
         }
         return Clause(kind: .merge(part, onCreate: onCreate, onMatch: onMatch), offset: offset)

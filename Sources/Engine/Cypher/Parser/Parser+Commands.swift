@@ -10,7 +10,7 @@ extension Parser {
         while isNext(.show) || isNext(.terminate) { clauses += try commandClauses(isFirst: clauses.isEmpty) }
         let returnOffset = current.start
         let returned = accept(.return) ? try projection(needsAliases: false) : .all
-        clauses.append(Clause(kind: .return(returned), offset: returnOffset))
+        clauses.append(Clause(kind: .return(returned.inYieldOrder), offset: returnOffset))
         return QueryBody(branches: [clauses], unionIsDistinct: true, offset: offset, text: text(from: offset))
     }
 
@@ -86,6 +86,6 @@ extension Parser {
         guard case .call(let call)? = clauses.first?.kind, call.yields != nil, !call.loadsCSV else { return nil }
         let others = clauses.dropFirst()
         guard others.allSatisfy({ if case .filter = $0.kind { true } else { false } }) else { return nil }
-        return Clause(kind: .return(.all), offset: call.offset)
+        return Clause(kind: .return(.all.inYieldOrder), offset: call.offset)
     }
 }

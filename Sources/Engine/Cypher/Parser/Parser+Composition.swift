@@ -1,6 +1,6 @@
 internal import GraphModel
 
-// Queries that are made of others: UNION, NEXT, WHEN and braces. All but UNION become subqueries and projections.
+// Queries that are made of others: UNION, NEXT, WHEN and braces.
 extension Parser {
     var isAtNext: Bool { dialect == .cypher9 && current.keyword == .none && isWord("NEXT") }
 
@@ -10,24 +10,12 @@ extension Parser {
         let outside = exchange(&deepest, with: 0)
         defer { deepest = max(deepest, outside) }
         let first = try union(isSubquery: isSubquery)
-        guard isAtNext else { return first }
-        var clauses = try linear(first)
-        while acceptWord("NEXT") {
-            let at = current.start
-            if let projection = clauses.returned {
-                clauses[clauses.count - 1] = Clause(kind: .with(projection), offset: at)
-            } else {
-                // A query without a result hands on one row without columns.
-                clauses += [Projection([("  rows at \(at)", Expression(.countAll, at: at))]), Projection([])].map {
-                    Clause(kind: .with($0), offset: at)
-                }
-            }
-            let next = try union(isSubquery: isSubquery)
-            if next.branches.count > 1, let clause = next.branches.joined().first(where: \.needsAllRows) {
-                throw fail(
-                    "a UNION after NEXT cannot aggregate, sort or limit: do that after another NEXT", at: clause.offset)
-            }
-            clauses += try linear(next)
+        guard isAtNext else { return first.withoutBraces }
+        var clauses = first.asClauses
+        while isAtNext {
+            clauses.append(Clause(kind: .with(.all), offset: current.start, form: .next))
+            position += 1
+            clauses += try union(isSubquery: isSubquery).asClauses
         }
         return body([clauses], from: offset)
     }
@@ -39,7 +27,7 @@ extension Parser {
 
     private mutating func union(isSubquery: Bool) throws(GraphError) -> QueryBody {
         let offset = current.start
-        if dialect == .cypher9, isNext(.when) { return body([try conditionalQuery()], from: offset) }
+        if dialect == .cypher9, isNext(.when) { return body([[try conditionalQuery()]], from: offset) }
         var branches = [try branch(isSubquery: isSubquery)]
         var unionIsDistinct: Bool?
         while isNext(.union) {
@@ -60,96 +48,40 @@ extension Parser {
         guard dialect == .cypher9, accept(.openBrace) else { return try clauses(isSubquery: isSubquery) }
         let inner = try nested { parser throws(GraphError) in try parser.queryBody(isSubquery: isSubquery) }
         try expect(.closeBrace)
-        return try linear(inner)
+        return inner.asClauses
     }
 
-    /// `WHEN … THEN … ELSE …` chooses a branch before any of them runs, and is the union of the guarded branches.
-    private mutating func conditionalQuery() throws(GraphError) -> [Clause] {
+    /// `WHEN … THEN … ELSE …`
+    private mutating func conditionalQuery() throws(GraphError) -> Clause {
         let offset = current.start
-        func at(_ kind: Expression.Kind) -> Expression { Expression(kind, at: offset) }
-        let name = "  branch at \(offset)"
-        var (choices, branches, isLast) = ([Expression.Branch](), [[Clause]](), false)
+        var conditions: [Expression] = []
+        var branches: [[Clause]] = []
+        // A plan has each branch inside two subqueries.
         depth += 2
         defer { depth -= 2 }
-        while !isLast, accept(.when) || isNext(.else) {
-            isLast = accept(.else)
-            let number = at(.literal(.integer(Int64(choices.count))))
-            choices.append(.init(condition: isLast ? at(.literal(.boolean(true))) : try expression(), result: number))
-            if !isLast { try expect(.then) }
-            let (start, clauses) = (current.start, try branch(isSubquery: false))
-            branches.append(
-                try Clause.filter(at(.compare(.equal, at(.variable(name)), number)))
-                    + call(body([clauses], from: start)))
+        while accept(.when) {
+            conditions.append(try expression())
+            try expect(.then)
+            branches.append(try branch(isSubquery: false))
         }
-        let choice = try bounded(.conditional(subject: nil, branches: choices, otherwise: nil), at: offset)
-        return try [binding(name, to: choice)] + call(body(branches, isDistinct: false, from: offset))
+        if accept(.else) { branches.append(try branch(isSubquery: false)) }
+        let body = body(branches, isDistinct: false, from: offset)
+        return Clause(kind: .subquery(body, imports: ["*"]), offset: offset, form: .conditional(conditions))
     }
+}
 
+extension QueryBody {
     /// The same query as one list of clauses.
-    private func linear(_ body: QueryBody) throws(GraphError) -> [Clause] {
-        body.branches.count == 1 ? body.branches[0] : try call(body)
+    fileprivate var asClauses: [Clause] {
+        branches.count == 1
+            ? branches[0] : [Clause(kind: .subquery(self, imports: ["*"]), offset: offset, form: .union)]
     }
 
-    /// `CALL (*) { body } RETURN columns`. In between the columns have other names, since outer variables may have theirs.
-    private func call(_ body: QueryBody) throws(GraphError) -> [Clause] {
-        func clause(_ kind: Clause.Kind) -> Clause { Clause(kind: kind, offset: body.offset) }
-        func variable(_ name: String) -> Expression { Expression(.variable(name), at: body.offset) }
-        func hidden(_ name: String) -> String { "  \(name) at \(body.offset)" }
-        let branches = try body.branches.map { clauses throws(GraphError) -> [Clause] in
-            guard let old = clauses.returned else { return clauses }
-            if old.includesAll {
-                throw fail("RETURN * is not possible here: list the columns", at: clauses[clauses.count - 1].offset)
-            }
-            let isOrdered = !old.order.isEmpty || old.skip != nil || old.limit != nil
-            let new = Projection(
-                old.items.map { (hidden($0.name), isOrdered ? variable($0.name) : $0.expression) },
-                isDistinct: old.isDistinct && !isOrdered)
-            return clauses.dropLast() + (isOrdered ? [clause(.with(old))] : []) + [clause(.return(new))]
-        }
-        let subquery = clause(.subquery(body.with(branches, text: body.text), imports: ["*"]))
-        guard let items = body.branches[0].returned?.items else { return [subquery] }
-        return [
-            subquery,
-            clause(
-                .return(
-                    Projection(
-                        items.map { ($0.name, variable(hidden($0.name))) },
-                        isDistinct: branches.count > 1 && body.unionIsDistinct))),
-        ]
-    }
-
-    /// `WITH *, value AS name`
-    func binding(_ name: String, to value: Expression) throws(GraphError) -> Clause {
-        if let aggregate = value.first(where: \.isAggregate) {
-            throw fail("an aggregate stands only in WITH and RETURN", at: aggregate.offset)
-        }
-        return Clause(kind: .with(Projection([(name, value)], includesAll: true)), offset: value.offset)
-    }
-}
-
-extension Clause {
-    /// `WITH * WHERE condition`
-    static func filter(_ condition: Expression) -> [Clause] {
-        [Kind.with(.all), .filter(condition)].map { Clause(kind: $0, offset: condition.offset) }
-    }
-
-    fileprivate var needsAllRows: Bool {
-        switch kind {
-        case .with(let projection), .return(let projection):
-            projection.isDistinct || !projection.order.isEmpty || projection.skip != nil || projection.limit != nil
-                || projection.items.contains(where: \.expression.containsAggregate)
-        default: false
-        }
-    }
-}
-
-extension [Clause] {
-    /// nil for a query without a result.
-    fileprivate var returned: Projection? {
-        if case .return(let projection)? = last?.kind, projection.includesAll || !projection.items.isEmpty {
-            projection
-        } else {
-            nil
-        }
+    /// Braces around a whole query mean nothing.
+    fileprivate var withoutBraces: QueryBody {
+        guard branches.count == 1, branches[0].count == 1, let clause = branches[0].first,
+            case .union = clause.form, case .subquery(let inner, _) = clause.kind
+        else { return self }
+        return inner
     }
 }

@@ -78,21 +78,26 @@ extension Parser {
 
     private func notEqual() -> GraphError { fail("unknown operator \"!=\": not equal is written <>") }
 
+    /// Parses a comparison, or a chain such as `a < b <= c`.
     private mutating func comparison() throws(GraphError) -> Expression {
         let first = try predicated()
-        var result: Expression?
-        var left = first
+        var links: [Expression] = []
         while true {
             if isNext(.exclamation), isNext(.equal, 1) { throw notEqual() }
-            guard let comparison = comparisonOperator() else { return result ?? first }
+            guard let comparison = comparisonOperator() else { break }
             let offset = current.start
             position += 1
             let right = try predicated()
-            let next = try bounded(.compare(comparison, left, right), at: offset)
-            left = right
-            // `a < b <= c` means `a < b AND b <= c`.
-            if let before = result { result = try bounded(.and(before, next), at: offset) } else { result = next }
+            if links.isEmpty, comparisonOperator() == nil, !isNext(.exclamation) {
+                return try bounded(.compare(comparison, first, right), at: offset)
+            }
+            guard links.count < Self.expressionDepthMaximum else {
+                throw fail("an expression nested deeper than \(Self.expressionDepthMaximum) levels", at: offset)
+            }
+            links.append(try bounded(.compare(comparison, .subject(at: offset), right), at: offset))
         }
+        guard let offset = links.first?.offset else { return first }
+        return try bounded(SharedOperand.comparisonChain(first: first, links: links).kind, at: offset)
     }
 
     /// Parses IS NULL, IN, =~, STARTS WITH and similar predicates.
@@ -206,8 +211,7 @@ extension Parser {
                 result = try subscripted(result, offset)
             case .colon where beginsLabels() && mayHaveLabels(result):
                 position += 1
-                let test = try labelExpression(takesBar: !isBeforeBar).condition(onNode: result)
-                result = try bounded(test.kind, at: offset)
+                result = try labelTest(of: result, at: offset)
             case .openBrace:
                 guard case .variable = result.kind, let projected = try mapProjection(result, offset) else {
                     return result

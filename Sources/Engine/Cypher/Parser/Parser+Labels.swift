@@ -34,6 +34,16 @@ extension Parser {
         return result
     }
 
+    /// Parses the labels that an expression is tested for.
+    mutating func labelTest(of subject: Expression, at offset: Int) throws(GraphError) -> Expression {
+        let labels = try labelExpression(takesBar: !isBeforeBar)
+        if subject.isVariable || labels.namesOfAll != nil {
+            return try bounded(labels.condition(onNode: subject).kind, at: offset)
+        }
+        let condition = labels.condition(onNode: .subject(at: subject.offset))
+        return try bounded(SharedOperand.labelTest(subject: subject, condition: condition).kind, at: offset)
+    }
+
     private mutating func alternatives(_ takesBar: Bool) throws(GraphError) -> LabelExpression {
         var parts = [try conjunction()]
         while takesBar, isNext(.bar), beginsLabel(1) || isNext(.colon, 1) {
@@ -122,13 +132,12 @@ extension Parser {
         if form != nil || isWord("NORMALIZED", 1 + negation) {
             position += 2 + negation + (form == nil ? 0 : 1)
             let arguments = [left, Expression(.literal(.string(form ?? "NFC")), at: offset)]
-            let normal = try bounded(.function("normalize", distinct: false, arguments), at: offset)
-            test = try bounded(.compare(.equal, left, normal), at: offset)
+            test = try bounded(Intrinsic.isNormalized.call(arguments), at: offset)
         } else {
             guard isWord("LABELED", 1 + negation) || beginsLabel(1 + negation) else { return nil }
             position += 1 + negation
             _ = acceptWord("LABELED")
-            test = try labelExpression(takesBar: !isBeforeBar).condition(onNode: left)
+            test = try labelTest(of: left, at: offset)
         }
         if negation == 1 { test = try bounded(.not(test), at: offset) }
         return test

@@ -93,6 +93,7 @@ extension Parser {
             let token = tokens[position + index]
             name += token.kind == .dot ? "." : Literals.name(token, source)
         }
+        guard Intrinsic(rawValue: name.lowercased()) == nil else { throw fail("Unknown function '\(name)'") }
         position += count + 1
         return name.lowercased()
     }

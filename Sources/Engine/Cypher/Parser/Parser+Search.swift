@@ -9,6 +9,8 @@ extension ProcedureCall {
 }
 
 extension Parser {
+    private static let innerSearchCountMaximum = 8
+
     /// Parses what follows SEARCH: `n IN (VECTOR INDEX name FOR query WHERE filter LIMIT k) SCORE AS s`. With its MATCH it becomes
     ///
     ///     CALL search(name, query, k, isNode, tokens, COLLECT { MATCH pattern WHERE filter RETURN id(n) }) YIELD id, score AS s
@@ -50,6 +52,14 @@ extension Parser {
         if isOptional, let clause = outer.first {
             throw fail("in an OPTIONAL MATCH, write the WHERE inside the parentheses of SEARCH", at: clause.offset)
         }
+
+        // The pattern and its filter stand twice in the result, so each SEARCH inside them doubles its size.
+        guard searchOffsets.reversed().prefix(while: { $0 > start }).count <= Self.innerSearchCountMaximum else {
+            throw fail(
+                "more than \(Self.innerSearchCountMaximum) SEARCH clauses inside another: pass their hits through WITH",
+                at: offset)
+        }
+        searchOffsets.append(offset)
 
         let (id, names) = (
             at(.function("id", distinct: false, [at(.variable(variable))])),

@@ -19,10 +19,13 @@ public struct Parser {
     var noComprehensionAt: Set<Int> = []
     /// The keywords that the query has declared as variables, as it spells them.
     var declaredKeywords: Set<String> = []
+    /// The offsets of the SEARCH clauses so far.
+    var searchOffsets: [Int] = []
+    var directives: [Directive] = []
     var dialect: Dialect
     var isCypher25 = false
     static let depthMaximum = 200
-    static let expressionDepthMaximum = 250
+    package static let expressionDepthMaximum = 250
     /// The longest query that is accepted, in bytes.
     public static let queryByteCountMaximum = 16 << 20
 
@@ -141,7 +144,9 @@ public struct Parser {
         }
         _ = accept(.semicolon)
         guard current.kind == .end else { throw expected("the end of the query") }
-        return Query(dialect: dialect, mode: mode, statement: statement, source: shown)
+        return Query(
+            dialect: dialect, mode: mode, statement: statement, source: shown, isCypher25: isCypher25,
+            directives: directives)
     }
 
     private var isAtEnd: Bool {
