@@ -9,12 +9,12 @@ struct BoundProjection {
     /// For ORDER BY and WHERE. These see the columns, and the earlier variables that no column hides.
     let binder: ExpressionBinder
 
-    init(_ written: Projection, isReturn: Bool, _ outer: ExpressionBinder, imports: Binder.Names) throws(GraphError) {
+    /// - Parameter renames: whether a variable that is passed on gets a new symbol too.
+    init(
+        _ written: Projection, isReturn: Bool, _ outer: ExpressionBinder, imports: Binder.Names, renames: Bool = false
+    ) throws(GraphError) {
         let context = outer.context
-        // A subquery does not return what it has imported.
-        var columns = written.includesAll ? outer.names.filter { !isReturn || imports[$0.key] == nil } : [:]
-        if written.includesAll, columns.isEmpty, written.items.isEmpty { columns = outer.names }
-        columns = columns.filter { !$0.key.text.hasPrefix(ProcedureCall.hitPrefix) }
+        var columns = written.includesAll ? written.starColumns(outer.names, without: isReturn ? imports : [:]) : [:]
         // An item replaces the variable of its name in `*`.
         for item in written.items where context.dialect == .cypher9 { columns[CodeUnitKey(item.name)] = nil }
         var items: [Projection.Item] = []
@@ -30,8 +30,9 @@ struct BoundProjection {
                     "Variable `\(item.name)` already declared in outer scope: choose another name",
                     at: expression.offset)
             }
-            let symbol =
-                columns[key] ?? (item.passesOn ? outer.names[key] : nil) ?? context.symbols.makeSymbol(for: item.name)
+            let known = columns[key] ?? (item.passesOn && !renames ? outer.names[key] : nil)
+            let types = context.inference.variableTypes(of: expression)
+            let symbol = known ?? context.symbols.makeSymbol(for: item.name, types)
             columns[key] = symbol
             if case .property(let subject, _, _) = expression.kind, case .variable(let name) = subject.kind,
                 context.symbols.patternElements.contains(name)
@@ -65,8 +66,8 @@ struct BoundProjection {
     {
         var (binder, hidden) = (outer, Set<String>())
         let unhidden = isReturn && !written.aggregates && !written.isDistinct ? written.subjectsReadByOrder : []
-        for (item, bound) in zip(written.items, items) where !item.passesOn {
-            if outer.names[CodeUnitKey(item.name)] != nil { hidden.insert(item.name) }
+        for (item, bound) in zip(written.items, items) where !bound.passesOn {
+            if outer.names[CodeUnitKey(item.name)] != nil, !item.passesOn { hidden.insert(item.name) }
             if !unhidden.contains(item.name) { binder.names[CodeUnitKey(item.name)] = bound.name }
         }
         for (item, bound) in zip(written.items.map(\.expression), items.map(\.expression)) {
@@ -91,6 +92,25 @@ extension Projection.Item {
 }
 
 extension Projection {
+    /// The same with items in place of `*`: the variables sorted by name, as in Neo4j, and then the written items.
+    /// It stays as it is where `*` stands for nothing.
+    func expandingStar(_ names: Binder.Names, without imports: Binder.Names, at offset: Int) -> Projection {
+        guard includesAll else { return self }
+        var variables = starColumns(names, without: imports)
+        for item in items { variables[CodeUnitKey(item.name)] = nil }
+        if variables.isEmpty, items.isEmpty { return self }
+        let sorted = variables.keys.map(\.text).sorted { $0.utf16.lexicographicallyPrecedes($1.utf16) }
+        let expanded = sorted.map { Item(expression: Expression(.variable($0), at: offset), name: $0, hasAlias: false) }
+        return Projection(
+            isDistinct: isDistinct, includesAll: false, items: expanded + items, order: order, skip: skip, limit: limit)
+    }
+
+    /// The variables that `*` stands for. A subquery does not return what it has imported, unless it has nothing else.
+    fileprivate func starColumns(_ names: Binder.Names, without imports: Binder.Names) -> Binder.Names {
+        let own = names.filter { imports[$0.key] == nil }
+        return (own.isEmpty && items.isEmpty ? names : own).filter { !$0.key.text.hasPrefix(ProcedureCall.hitPrefix) }
+    }
+
     fileprivate var aggregates: Bool { items.contains(where: \.expression.containsAggregate) }
 
     /// The variables of items such as `n {.name}` that ORDER BY reads as they were before. It reads the map only where it

@@ -1,7 +1,7 @@
 internal import Cypher
 internal import GraphModel
 
-/// Resolves the names in expressions, for one scope.
+/// Resolves the names in expressions and checks their types, for one scope.
 struct ExpressionBinder {
     let context: PlanContext
     var names: Binder.Names
@@ -38,13 +38,26 @@ struct ExpressionBinder {
         if let aggregatedNames, expression.isAggregate {
             return try ExpressionBinder(context: context, names: names.merging(aggregatedNames) { $1 }).bind(expression)
         }
-        guard let kind = try bind(declaring: expression.kind) else { return try expression.mappingOperands(bind) }
-        return Expression(kind, at: expression.offset)
+        let declaring = try bind(declaring: expression.kind).map { Expression($0, at: expression.offset) }
+        let bound = if let declaring { declaring } else { try expression.mappingOperands(bind) }
+        try TypeChecker(context).checkOperands(of: bound)
+        if bound.isSubject { context.needsLowering = true }
+        return bound
+    }
+
+    func bind(condition: Expression, _ rule: String = "WHERE takes a condition") throws(GraphError) -> Expression {
+        let bound = try bind(condition)
+        try TypeChecker(context).requireCondition(bound, rule)
+        return bound
     }
 
     /// A name that is not in scope stays. The planner reports it, with the remedy for that kind of pattern.
     func bind(_ part: PatternPart) throws(GraphError) -> PatternPart {
         var bound = try part.mapping(names: { names[CodeUnitKey($0)] ?? $0 }, bind)
+        for condition in bound.allConditions { try TypeChecker(context).requireCondition(condition) }
+        for relationship in part.allRelationships where relationship.typeExpression?.fitsNoSingleName == true {
+            context.notify(.unsatisfiableTypes, at: relationship.offset)
+        }
         // Patterns are compared by their texts, and equal texts may now mean different variables.
         bound.text = SymbolTable.numbered(part.text, part.offset)
         return bound
@@ -55,16 +68,22 @@ struct ExpressionBinder {
         var inner = self
         switch kind {
         case .listComprehension(let name, let list, let predicate, let result):
+            let list = try bind(list)
             return .listComprehension(
-                variable: inner.declare(name), list: try bind(list), predicate: try predicate.map(inner.bind),
+                variable: inner.declare(name, elementOf: list), list: list, predicate: try predicate.map(inner.bind),
                 result: try result.map(inner.bind))
         case .quantifier(let quantifier, let name, let list, let predicate):
+            let list = try bind(list)
             return .quantifier(
-                quantifier, variable: inner.declare(name), list: try bind(list), predicate: try inner.bind(predicate))
+                quantifier, variable: inner.declare(name, elementOf: list), list: list,
+                predicate: try inner.bind(predicate))
         case .reduce(let total, let initial, let name, let list, let result):
+            let initial = try bind(initial)
+            let list = try bind(list)
             return .reduce(
-                accumulator: inner.declare(total), initial: try bind(initial), variable: inner.declare(name),
-                list: try bind(list), result: try inner.bind(result))
+                accumulator: inner.declare(total, .any), initial: initial,
+                variable: inner.declare(name, elementOf: list),
+                list: list, result: try inner.bind(result))
         case .pattern(let part): return .pattern(try ExpressionBinder(context: context, names: names).bind(part))
         case .patternComprehension(let part, let predicate, let result):
             if let path = part.pathVariable { inner.names[CodeUnitKey(path)] = nil }
@@ -78,12 +97,26 @@ struct ExpressionBinder {
         }
     }
 
+    private mutating func declare(_ name: String, elementOf list: Expression) -> String {
+        declare(name, VariableTypes(values: context.inference.elementTypes(of: list)))
+    }
+
     /// The new variable hides one of the same name.
-    private mutating func declare(_ name: String) -> String {
-        let symbol = context.symbols.makeSymbol(for: name)
+    private mutating func declare(_ name: String, _ types: VariableTypes) -> String {
+        let symbol = context.symbols.makeSymbol(for: name, types)
         names[CodeUnitKey(name)] = symbol
         projected.removeAll { $0.written.variables.contains(name) }
         return symbol
+    }
+}
+
+extension PatternPart {
+    fileprivate var allRelationships: [PatternRelationship] {
+        relationships.flatMap { $0.repeated?.allRelationships ?? [$0] }
+    }
+
+    fileprivate var allConditions: [Expression] {
+        conditions + relationships.flatMap { $0.repeated?.allConditions ?? [] }
     }
 }
 

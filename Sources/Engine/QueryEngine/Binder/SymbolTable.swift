@@ -8,15 +8,40 @@ struct SymbolTable {
     var patternElements: Set<String> = []
     var propertyValues: Set<String> = []
 
+    private var types: [String: VariableTypes] = [:]
+    private var generatedCount = 0
+
     /// A noncharacter. It stands between a name and its number.
     private static let separator: Unicode.Scalar = "\u{FFFF}"
 
-    mutating func makeSymbol(for name: String) -> String {
-        var (symbol, number) = (name, names.count)
-        while !used.insert(symbol).inserted { (symbol, number) = (Self.numbered(name, number), number + 1) }
+    mutating func makeSymbol(for name: String, _ types: VariableTypes = .any) -> String {
+        var symbol = name
+        var number = names.count
+        while Self.isGenerated(symbol) || !used.insert(symbol).inserted {
+            symbol = Self.numbered(name, number)
+            number += 1
+        }
         if number > names.count { names[symbol] = name }
+        if types != .any { self.types[symbol] = types }
         return symbol
     }
+
+    /// What the binder knows of the values of a variable.
+    subscript(typesOf symbol: String) -> VariableTypes {
+        get { types[symbol] ?? .any }
+        set { types[symbol] = newValue }
+    }
+
+    /// A new symbol for a variable that the statement does not have. `*` leaves it out.
+    mutating func generateSymbol(_ purpose: String) -> String {
+        generatedCount += 1
+        return Self.generated(purpose, generatedCount)
+    }
+
+    /// Only generated symbols end with the separator.
+    static func generated(_ purpose: String, _ number: Int) -> String { "\(purpose)\(number)\(separator)" }
+
+    static func isGenerated(_ symbol: String) -> Bool { symbol.unicodeScalars.last == separator }
 
     /// The name in the statement.
     func name(of symbol: String) -> String { names[symbol] ?? symbol }

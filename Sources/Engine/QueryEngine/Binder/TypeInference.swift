@@ -1,16 +1,37 @@
 internal import Cypher
 internal import GraphModel
 
-// Finds the types that an expression can have before the query runs, and reports the errors that follow from them.
-extension ExpressionCompiler {
+/// What a statement tells of the values of a variable.
+struct VariableTypes: Equatable {
+    let kind: VariableType
+    let values: TypeSet
+
+    static let any = VariableTypes(.any)
+
+    /// For the variables of patterns.
+    init(_ kind: VariableType) {
+        self.kind = kind
+        values = TypeSet(kind)
+    }
+
+    init(values: TypeSet, kind: VariableType = .any) {
+        self.kind = kind
+        self.values = values
+    }
+}
+
+/// Finds the types that an expression can have before the query runs. It may name too many, never too few: `TypeChecker`
+/// refuses a statement when none of them fits.
+struct TypeInference {
+    let dialect: Dialect
+    let variable: (_ symbol: String) -> VariableTypes
+
     /// The types that the value can have, besides null.
     func types(of expression: Expression) -> TypeSet {
         switch expression.kind {
         case .literal(let value): return TypeSet(value)
         case .parameter, .property, .subscripted, .reduce: return .any
-        case .variable(let name):
-            if let local = locals.last(where: { codeUnitsEqual($0.name, name) }) { return local.types }
-            return scope.find(name)?.types ?? .any
+        case .variable(let symbol): return variable(symbol).values
         case .list, .slice, .listComprehension, .patternComprehension, .subquery(.collect, _): return .list
         case .map, .mapProjection: return .map
         case .not, .and, .or, .xor, .compare, .in, .stringMatch, .isNull, .hasLabels, .quantifier,
@@ -19,22 +40,27 @@ extension ExpressionCompiler {
         case .subquery(.count, _), .countAll: return .integer
         case .pattern(let part):
             if part.shortest == .one { return .path }
-            return part.shortest == .none && context.dialect == .cypher9 ? .boolean : [.list, .boolean]
+            return part.shortest == .none && dialect == .cypher9 ? .boolean : [.list, .boolean]
         case .negate(let operand): return types(of: operand)
         case .arithmetic(let operation, let left, let right): return arithmeticTypes(operation, left, right)
-        case .function(let name, _, _): return Function.find(name, context.dialect)?.result ?? .any
+        case .function(let name, _, _):
+            switch SharedOperand(expression) {
+            case .comparisonChain, .labelTest: return .boolean
+            case .extendedCase(_, let choice): return types(of: choice)
+            case nil: return Function.find(name, dialect)?.result ?? .any
+            }
         case .conditional(_, let branches, let otherwise):
             return branches.reduce(otherwise.map { types(of: $0) } ?? []) { $0.union(types(of: $1.result)) }
         }
     }
 
-    private func arithmeticTypes(
-        _ operation: Expression.Arithmetic, _ left: Expression, _ right: Expression
-    ) -> TypeSet {
-        let (a, b) = (types(of: left), types(of: right))
-        if TypeSet.number.isSuperset(of: a), TypeSet.number.isSuperset(of: b) {
+    private func arithmeticTypes(_ operation: Expression.Arithmetic, _ left: Expression, _ right: Expression) -> TypeSet
+    {
+        let a = types(of: left)
+        let b = types(of: right)
+        if TypeSet.number.isSuperset(of: a.union(b)) {
             if operation == .power { return .float }
-            return a.union(b).contains(.float) ? (a == .integer && b == .integer ? .integer : .number) : .integer
+            return a.union(b).contains(.float) ? .number : .integer
         }
         if operation == .add, a == .list || b == .list { return .list }
         if operation == .add, a == .string || b == .string { return [.string, .list] }
@@ -46,8 +72,7 @@ extension ExpressionCompiler {
         switch expression.kind {
         case .list(let elements):
             return elements.isEmpty ? .any : elements.reduce([]) { $0.union(types(of: $1)) }
-        case .variable(let name) where local(name) == nil && scope.find(name)?.type == .relationships:
-            return .relationship
+        case .variable(let symbol) where variable(symbol).kind == .relationships: return .relationship
         case .function("range", _, _): return .integer
         case .function("nodes", _, _): return .node
         case .function("relationships", _, _), .function("rels", _, _): return .relationship
@@ -58,53 +83,23 @@ extension ExpressionCompiler {
         }
     }
 
-    /// Throws for an expression that would be wrong with any graph.
-    func refuseWrongTypes(_ expression: Expression) throws(GraphError) {
-        switch expression.kind {
-        case .not(let a): try require(a, .boolean, "NOT takes a condition")
-        case .and(let a, let b), .or(let a, let b), .xor(let a, let b):
-            try require(a, .boolean, "AND, OR and XOR join conditions")
-            try require(b, .boolean, "AND, OR and XOR join conditions")
-        case .negate(let a): try require(a, [.integer, .float, .temporal], "- takes a number")
-        case .arithmetic(.add, let a, let b):
-            let (x, y) = (types(of: a), types(of: b))
-            let addable: TypeSet = [.integer, .float, .string, .list, .temporal, .bytes]
-            if x != .list && y != .list {
-                try require(a, addable, "+ takes numbers, strings, lists, dates and durations")
-                try require(b, addable, "+ takes numbers, strings, lists, dates and durations")
-            }
-        case .arithmetic(let operation, let a, let b):
-            let allowed: TypeSet = [.integer, .float, .temporal]
-            try require(a, allowed, "\(Calculating.symbol(operation)) takes numbers")
-            try require(b, allowed, "\(Calculating.symbol(operation)) takes numbers")
-        case .property(let entity, let key, _):
-            try require(
-                entity, [.node, .relationship, .map, .temporal, .point],
-                "only nodes, relationships and maps have a property like '\(key)'", code: .typeError)
-        case .hasLabels(let entity, _): try require(entity, [.node, .relationship], "only nodes have labels")
-        case .subscripted(let list, let index):
-            try require(
-                list, [.list, .map, .node, .relationship, .path], "[ ] reads from lists and maps", code: .typeError)
-            let kinds = types(of: list)
-            if kinds == .list { try require(index, .integer, "a list is read by whole numbers", code: .typeError) }
-            if kinds == .map { try require(index, .string, "a map is read by strings", code: .typeError) }
-        case .slice(let list, let from, let to):
-            try require(list, .list, "[..] reads from lists")
-            for bound in [from, to] { if let bound { try require(bound, .integer, "[..] takes whole numbers") } }
-        case .in(_, let list): try require(list, [.list], "IN needs a list on its right")
-        case .listComprehension(_, let list, _, _), .quantifier(_, _, let list, _), .reduce(_, _, _, let list, _):
-            try require(list, [.list, .path], "a list is expected after IN")
-        default: break
-        }
+    /// What is known of a variable that gets the value of an expression.
+    func variableTypes(of expression: Expression) -> VariableTypes {
+        if case .variable(let symbol) = expression.kind { return variable(symbol) }
+        return VariableTypes(values: types(of: expression))
     }
+}
 
-    func require(
-        _ expression: Expression, _ wanted: TypeSet, _ rule: String, code: ErrorCode = .syntaxError
-    ) throws(GraphError) {
-        let found = types(of: expression)
-        guard found.isDisjoint(with: wanted), !found.isEmpty else { return }
-        throw .syntax(
-            "Type mismatch: \(rule), and this is \(found.text)", at: expression.offset, in: context.source,
-            code: code)
+extension PlanContext {
+    /// By the declarations of the statement.
+    var inference: TypeInference { TypeInference(dialect: dialect) { self.symbols[typesOf: $0] } }
+}
+
+extension Planner {
+    /// By the variables in scope, which rules may have added to.
+    var inference: TypeInference {
+        TypeInference(dialect: context.dialect) { symbol in
+            self.scope.find(symbol).map { VariableTypes(values: $0.types, kind: $0.type) } ?? .any
+        }
     }
 }

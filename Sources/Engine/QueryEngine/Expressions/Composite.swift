@@ -119,7 +119,6 @@ extension ExpressionCompiler {
         else { return nil }
         let keys = entries.compactMap(\.key)
         guard Set(keys.map(CodeUnitKey.init)).count == keys.count else { return nil }
-        try refuseWrongTypes(expression)
         var parts: [Compiled] = []
         for entry in entries { parts.append(try compile(entry.value, asWhole: true)) }
         slots = parts.reduce(into: subject.map { [$0] } ?? []) { $0.formUnion($1.slots) }

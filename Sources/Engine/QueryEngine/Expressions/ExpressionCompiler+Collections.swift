@@ -6,9 +6,8 @@ extension ExpressionCompiler {
     mutating func listComprehension(
         _ variable: String, _ list: Expression, _ predicate: Expression?, _ result: Expression?
     ) throws(GraphError) -> Evaluator {
-        let kinds = elementTypes(of: list)
         let source = try evaluator(ofList: list)
-        _ = bind(variable, kinds)
+        _ = bind(variable)
         defer { unbind() }
         let test = try predicate.map { own throws(GraphError) in try loopCondition(own, over: list) }
         let map = try result.map { own throws(GraphError) in try loopValue(own, over: list) }
@@ -51,12 +50,10 @@ extension ExpressionCompiler {
         _ quantifier: Expression.Quantifier, _ variable: String, _ list: Expression, _ predicate: Expression
     ) throws(GraphError) -> Predicate {
         if let counted = counted(quantifier, variable, list, predicate) { return counted }
-        let kinds = elementTypes(of: list)
         let search = quantifier == .any || quantifier == .none ? try membership(variable, list, predicate) : nil
         let source = try evaluator(ofList: list)
-        _ = bind(variable, kinds)
+        _ = bind(variable)
         defer { unbind() }
-        try require(predicate, .boolean, "WHERE takes a condition")
         let test = try loopCondition(predicate, over: list)
         return { frame, row throws(GraphError) in
             guard let elements = try Self.elements(try source(frame, row)) else { return .unknown }
@@ -75,16 +72,15 @@ extension ExpressionCompiler {
         _ accumulator: String, _ initial: Expression, _ variable: String, _ list: Expression, _ result: Expression
     ) throws(GraphError) -> Evaluator {
         if let aggregate = result.first(where: \.isAggregate) { throw misplacedAggregate(aggregate) }
-        let kinds = elementTypes(of: list)
         let initial = try evaluator(initial)
         let source = try evaluator(ofList: list)
         let total = bind(accumulator)
-        let local = bind(variable, kinds)
+        let local = bind(variable)
         defer {
             unbind()
             unbind()
         }
-        if !codeUnitsEqual(accumulator, variable), let parts = try summands(of: result, addedTo: accumulator) {
+        if !codeUnitsEqual(accumulator, variable), let parts = summands(of: result, addedTo: accumulator) {
             let summands = try parts.map { own throws(GraphError) in try loopValue(own, over: list, boundCount: 2) }
             return { frame, row throws(GraphError) in
                 var sum = GrowingSum(try initial(frame, row))
@@ -160,6 +156,8 @@ extension ExpressionCompiler {
         }
         // nil stands for all properties.
         let entriesOf = parts
+        // An entry wins over `.*`, wherever it stands.
+        let namedKeys = parts.compactMap { $0?.key }
         return { frame, row throws(GraphError) in
             let value = try subjectValue(frame, row)
             if value.isNull { return .null }
@@ -168,7 +166,10 @@ extension ExpressionCompiler {
                 if let part {
                     Self.set(part.key, try part.evaluate(frame, row), in: &entries)
                 } else {
-                    for (key, property) in try frame.map(value) { Self.set(key, property, in: &entries) }
+                    for (key, property) in try frame.map(value)
+                    where !namedKeys.contains(where: { codeUnitsEqual($0, key) }) {
+                        Self.set(key, property, in: &entries)
+                    }
                 }
             }
             return try frame.map(of: entries)

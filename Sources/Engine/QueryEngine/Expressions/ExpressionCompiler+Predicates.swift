@@ -7,7 +7,6 @@ internal import Storage
 extension ExpressionCompiler {
     mutating func predicate(_ expression: Expression) throws(GraphError) -> Predicate {
         if substitution(expression) == nil {
-            try refuseWrongTypes(expression)
             switch expression.kind {
             case .not(let operand):
                 let operand = try predicate(operand)

@@ -26,7 +26,7 @@ extension ExpressionCompiler {
         for local in locals {
             let slot = context.slot(.value)
             places.append(.init(index: local.index, slot: slot))
-            inner.add(Variable(name: local.name, slot: slot, type: .any, types: local.types))
+            inner.add(Variable(name: local.name, slot: slot, type: .any))
         }
         return (inner, places)
     }

@@ -24,7 +24,7 @@ struct ExpressionCompiler {
     /// Within such an expression, the number of `locals` at its beginning. Its parts run again only within a loop of it.
     var constantLocalCount: Int?
     /// The variables that expressions around this one bind. The innermost one is last.
-    var locals: [(name: String, index: Int, types: TypeSet)] = []
+    var locals: [(name: String, index: Int)] = []
     /// The number of loops over a path's columns around the form that is being made.
     var loopDepth = 0
     /// Set for an expression of the shape ``Compiled/Shape/length(_:)``, which must read that slot.
@@ -87,7 +87,6 @@ struct ExpressionCompiler {
     /// Compiles the expression itself to be computed for each row. Call ``evaluator(_:)``.
     mutating func plainEvaluator(_ expression: Expression) throws(GraphError) -> Evaluator {
         if let slot = substitution(expression) { return read(slot) }
-        try refuseWrongTypes(expression)
         switch expression.kind {
         case .literal(let value): return { _, _ in value }
         case .parameter(let name):
@@ -156,9 +155,9 @@ struct ExpressionCompiler {
     func local(_ name: String) -> Int? { locals.last { codeUnitsEqual($0.name, name) }?.index }
 
     /// Declares a variable that an expression binds, until `unbind()`. Returns its place in the frame.
-    mutating func bind(_ name: String, _ types: TypeSet = .any) -> Int {
+    mutating func bind(_ name: String) -> Int {
         let index = context.local()
-        locals.append((name, index, types))
+        locals.append((name, index))
         return index
     }
 

@@ -49,10 +49,9 @@ struct GrowingSum {
 
 extension ExpressionCompiler {
     /// `a` and `b` of `total + a + b`; nil for other expressions, and when these read the total.
-    func summands(of result: Expression, addedTo total: String) throws(GraphError) -> [Expression]? {
+    func summands(of result: Expression, addedTo total: String) -> [Expression]? {
         var (first, others) = (result, [Expression]())
         while case .arithmetic(.add, let left, let right) = first.kind {
-            try refuseWrongTypes(first)
             (first, others) = (left, [right] + others)
         }
         guard case .variable(let name) = first.kind, codeUnitsEqual(name, total),

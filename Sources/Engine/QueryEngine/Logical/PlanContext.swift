@@ -23,6 +23,8 @@ final class PlanContext {
     /// Roughly the memory of the operators so far, with that of one idle execution.
     var planByteCount = 0
     var symbols = SymbolTable()
+    /// Whether the binder has met syntax that the planner does not know: see `Lowering/`.
+    var needsLowering = false
     /// For a call that lists no fields, by its offset, the symbols of those that it gives.
     var fieldSymbols: [Int: [String]] = [:]
     var references = References()

@@ -58,7 +58,8 @@ extension Planner {
                 throw fail("RETURN * needs at least one variable in scope", at: offset)
             }
             let replaced = Set(projection.items.map { CodeUnitKey(context.symbols.name(of: $0.name)) })
-            items = visible.filter { !context.symbols.name(of: $0.name).hasPrefix(ProcedureCall.hitPrefix) }.filter {
+            let named = visible.filter { !SymbolTable.isGenerated($0.name) }
+            items = named.filter { !context.symbols.name(of: $0.name).hasPrefix(ProcedureCall.hitPrefix) }.filter {
                 context.dialect == .cypher18 || !replaced.contains(CodeUnitKey(context.symbols.name(of: $0.name)))
             }.map {
                 Item(expression: Expression(.variable($0.name), at: offset), name: $0.name, offset: offset)
@@ -95,7 +96,7 @@ extension Planner {
             }
             variables.append(
                 Variable(
-                    name: item.name, slot: slot, type: .any, types: compiler().types(of: item.expression),
+                    name: item.name, slot: slot, type: .any, types: inference.types(of: item.expression),
                     entities: scope.entities(in: item.expression), parts: parts))
         }
         if !computed.isEmpty { steps.append(.project(computed)) }
@@ -126,8 +127,9 @@ extension Planner {
             variables.append(
                 Variable(name: item.name, slot: slot, type: type, entities: scope.entities(in: item.expression)))
         }
-        // In openCypher ORDER BY can only use aggregates that are in an item too.
-        for expression in items.map(\.expression) + (context.dialect == .cypher18 ? order : []) {
+        // In openCypher before version 25, ORDER BY can only use aggregates that are in an item too.
+        let sortsByAnyAggregate = context.dialect == .cypher18 || context.query.isCypher25
+        for expression in items.map(\.expression) + (sortsByAnyAggregate ? order : []) {
             try collectAggregates(expression, &aggregates, &substitutions)
         }
         steps.append(.aggregate(keys: keys, aggregates: aggregates))
@@ -237,6 +239,8 @@ extension Planner {
     private func refuseAggregatesInside(_ expression: Expression) throws(GraphError) {
         let inside: [Expression?]
         switch expression.kind {
+        // One that lowering has made is no loop of the statement.
+        case .listComprehension(let variable, _, _, _) where SymbolTable.isGenerated(variable): return
         case .listComprehension(_, _, let predicate, let result): inside = [predicate, result]
         case .quantifier(_, _, _, let predicate): inside = [predicate]
         case .reduce(_, _, _, _, let result): inside = [result]

@@ -52,25 +52,22 @@ final class Planner {
     var isRepeatable: Bool { context.randomCallCount == earlierRandomCallCount }
 
     static func plan(_ context: PlanContext) throws(GraphError) -> LogicalPlan {
-
+        context.notifyOfDirectives()
         let planner = Planner(context)
         planner.isOutermost = true
         switch context.query.statement {
         case .schema(let command):
             context.isWrite = true
             if let name = command.nameParameter { _ = context.references.parameter(name) }
-            planner.steps = [
-                .schema(
-                    command,
-                    options: try command.options.map { options throws(GraphError) in try planner.compile(options) })
-            ]
+            planner.steps = [.schema(command, options: try command.options.map(planner.compile(constant:)))]
         case .accounts(let command):
             context.isWrite = true
             var texts: [Compiled] = []
-            for text in command.texts { texts.append(try planner.compile(text)) }
+            for text in command.texts { texts.append(try planner.compile(constant: text)) }
             planner.steps = [.accounts(command.action, texts: texts)]
         case .query(let body):
-            try planner.plan(Binder.bind(body, context).body)
+            let bound = try Binder.bind(body, context).body
+            try planner.plan(context.needsLowering ? try ClauseLowering(context).lower(bound) : bound)
             planner.optimize(.statement)
         }
         let needed = Set(planner.columns.map(\.slot))
@@ -109,6 +106,12 @@ final class Planner {
     func compile(_ expression: Expression) throws(GraphError) -> Compiled {
         var compiler = compiler()
         return try compiler.compile(expression)
+    }
+
+    /// Compiles an expression of a command, which has no variables and no clauses.
+    private func compile(constant expression: Expression) throws(GraphError) -> Compiled {
+        let bound = try ExpressionBinder(context: context, names: [:]).bind(expression)
+        return try compile(try ExpressionLowering(context: context).lower(bound))
     }
 
     /// Declares a variable. Throws when the name is already in use.
@@ -316,7 +319,6 @@ final class Planner {
         for condition in condition.conjuncts {
             try refuseAggregates(in: condition)
             var compiler = compiler()
-            try compiler.require(condition, .boolean, "WHERE takes a condition")
             steps.append(.filter(try compiler.compilePredicate(condition), isLenient: false))
         }
     }
@@ -343,7 +345,7 @@ final class Planner {
             step = .unwind(compiled, slot)
         }
 
-        let types = compiler().elementTypes(of: list)
+        let types = inference.elementTypes(of: list)
         steps.append(step)
         guard !context.isWrite, let type = scope.entities(in: list), context.applies(.scalarReplacement) else {
             return scope.add(Variable(name: variable, slot: slot, type: .any, types: types))

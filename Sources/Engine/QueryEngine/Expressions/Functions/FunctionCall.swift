@@ -14,7 +14,7 @@ extension ExpressionCompiler {
             let test = try predicate(expression)
             return { frame, row throws(GraphError) in try test(frame, row).value }
         }
-        guard let function = Function.find(name, context.dialect) ?? context.options.extensions.functions[name] else {
+        guard let function = context.function(named: name) else {
             let advice =
                 context.options.extensions.allFunctions.map(\.name).nearest(to: name).map { "did you mean \($0)()?" }
                 ?? "SHOW FUNCTIONS lists them"
@@ -28,19 +28,6 @@ extension ExpressionCompiler {
             let (least, most) = (function.counts.lowerBound, function.counts.upperBound)
             let wanted = least == most ? "\(least)" : (most == .max ? "at least \(least)" : "\(least) to \(most)")
             throw wrongCount(function.name, wanted, arguments.count, expression.offset)
-        }
-        for (index, argument) in arguments.enumerated() {
-            let (found, wanted) = (types(of: argument), function.types(ofArgument: index))
-            guard found.isDisjoint(with: wanted), !found.isEmpty else { continue }
-            // As in Neo4j, an entity passes for a map until the function runs.
-            if wanted.contains(.map), !found.isDisjoint(with: [.node, .relationship]) { continue }
-            if case .variable(let variable) = argument.kind, let type = scope.find(variable)?.type, type != .any {
-                throw context.fail(
-                    "\(function.name)() cannot take `\(variable)`, which is \(type.text)", at: argument.offset)
-            }
-            throw context.fail(
-                "Type mismatch: \(function.name)() takes \(wanted.text), and this is \(found.text)",
-                at: argument.offset)
         }
         if let slot = context.loadedRow[name] { return read(slot) }
         if let count = evaluator(ofCount: expression) { return count }

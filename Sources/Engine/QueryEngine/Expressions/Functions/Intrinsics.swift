@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import MartletText
 internal import Storage
 
 extension Function {
@@ -19,6 +20,14 @@ extension Function {
                     } ?? .null
                 default: throw GraphError(.typeError, "only nodes have labels, not a value of type \(value.kindName)")
                 }
+            }),
+        Function(
+            Intrinsic.isNormalized.rawValue, .predicate, ["value": .any, "form": .string], .boolean, "",
+            .binary { value, name in
+                guard case .string(let text) = value, let form = Normalizer.Form(rawValue: Converting.text(name)) else {
+                    return .null
+                }
+                return .boolean(codeUnitsEqual(text.text, Normalizer.normalize(text.text, form)))
             }),
         Function(
             Intrinsic.mapEntry.rawValue, .list, ["key": .any, "value": .any], .map, "",

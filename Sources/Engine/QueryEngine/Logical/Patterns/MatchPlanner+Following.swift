@@ -116,7 +116,6 @@ extension MatchPlanner {
                 var scope = planner.scope
                 scope.add(Variable(name: each.variable, slot: slot, type: each.isNode ? .node : .relationship))
                 var compiler = ExpressionCompiler(planner.context, scope)
-                try compiler.require(each.predicate, .boolean, "WHERE takes a condition")
                 return try compiler.compilePredicate(each.predicate)
             }
             // What is wrong with the condition shows when it is compiled as it stands.

@@ -43,14 +43,14 @@ extension MatchPlanner {
             if let each = condition.expression.testOfEach(path: path?.name, relationships: edge.name),
                 each.predicate.variables.isDisjoint(with: own)
             {
-                let local = compiler.bind(each.variable, each.isNode ? .node : .relationship)
+                let local = compiler.bind(each.variable)
                 tests.elements.append(
                     .init(local: local, isNode: each.isNode, test: try compiler.compilePredicate(each.predicate)))
                 continue
             }
             // The condition reads the whole path by its names, which are bound to places in the frame.
-            let relationships = compiler.bind(edge.name, .list)
-            let whole = path.map { compiler.bind($0.name, .path) }
+            let relationships = compiler.bind(edge.name)
+            let whole = path.map { compiler.bind($0.name) }
             tests.whole.append(
                 .init(
                     path: whole, relationships: relationships, test: try compiler.compilePredicate(condition.expression)

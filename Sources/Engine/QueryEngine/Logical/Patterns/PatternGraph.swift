@@ -92,10 +92,7 @@ extension Planner {
             func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: parts[0].offset) }
             graph.conditions.append(make(.not(make(.isNull(make(.variable(vertex.name)))))))
         }
-        for condition in parts.flatMap(\.conditions) {
-            try refuseAggregates(in: condition)
-            try compiler().require(condition, .boolean, "WHERE takes a condition")
-        }
+        for condition in parts.flatMap(\.conditions) { try refuseAggregates(in: condition) }
         return graph
     }
 

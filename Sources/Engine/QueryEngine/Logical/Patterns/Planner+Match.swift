@@ -73,7 +73,6 @@ extension Planner {
         var conditions = graph.conditions
         for conjunct in conjuncts {
             try refuseAggregates(in: conjunct)
-            try compiler().require(conjunct, .boolean, "WHERE takes a condition")
             for part in simplified(conjunct, in: graph) { conditions += inferred(from: part, in: graph) + [part] }
         }
         var planner = MatchPlanner(self, graph, outer: outer, conditions)
