@@ -128,7 +128,7 @@ struct Cypher5Tests {
             ("RETURN vector.similarity.cosine([0], [1])", "ArgumentError"),
             ("RETURN vector.similarity.euclidean([1], [1, 2])", "ArgumentError"),
             ("LET a = count(*) RETURN a", "SyntaxError"),
-            ("RETURN 1 AS a NEXT RETURN count(*) AS c UNION RETURN 1 AS c", "SyntaxError"),
+            ("RETURN 1 AS a NEXT RETURN count(*) AS c UNION RETURN 1 AS d", "SyntaxError"),
             ("CREATE TEXT INDEX FOR (n:A) ON (n.a, n.b)", "SyntaxError"),
             ("CREATE CONSTRAINT FOR (n:A) REQUIRE n.a IS :: MAP", "SyntaxError"),
         ] as [(String, String)])

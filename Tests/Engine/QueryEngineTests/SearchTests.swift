@@ -69,7 +69,7 @@ import Testing
         ),
         ("MATCH (n:Doc) SEARCH n IN (VECTOR INDEX near FOR [1, 0] WHERE n.k > 1 LIMIT 2) RETURN n.k", "2; 3"),
         ("MATCH (n:Doc) SEARCH n IN (VECTOR INDEX near FOR [1, 0] LIMIT 2) WHERE n.k > 1 RETURN n.k", "2"),
-        ("MATCH (n:Old) SEARCH n IN (VECTOR INDEX near FOR [1, 0] LIMIT 1) SCORE AS s RETURN *", "0.5 | (3)"),
+        ("MATCH (n:Old) SEARCH n IN (VECTOR INDEX near FOR [1, 0] LIMIT 1) SCORE AS s RETURN *", "(3) | 0.5"),
         (
             "MATCH (u:User) MATCH (u)-[r]->(n) SEARCH n IN (VECTOR INDEX near FOR [1, 0] LIMIT 1) RETURN r.k, n.k",
             "7 | 3"

@@ -15,6 +15,9 @@ extension QueryGenerator {
                 clauses.append(with(isPlain: true))
                 clauses += reading(1)
             }
+        } else if !scope.isEmpty, chance(12) {
+            clauses.append(composition())
+            if chance(40) { clauses += reading(1) }
         }
         return clauses + [returning()]
     }
@@ -32,13 +35,14 @@ extension QueryGenerator {
     mutating func reading(_ count: Int) -> [String] {
         var clauses: [String] = []
         for index in 0..<count {
-            switch number(0...12) {
+            switch number(0...13) {
             case 0...1 where index > 0: clauses.append(optionalMatch())
             case 2: clauses.append(unwind())
             case 3...4 where index > 0: clauses.append(with(isPlain: false))
             case 5 where index > 0: clauses.append(subquery())
             case 6: clauses += chance(50) ? shortest() : collected()
             case 7: clauses.append(quantified())
+            case 13 where index > 0: clauses.append(shortClause())
             default: clauses.append(match())
             }
         }

@@ -15,6 +15,7 @@ extension QueryGenerator {
             { g in "abs(\(g.integer(depth - 1)))" }, { g in "sign(\(g.integer(depth - 1)))" },
             { g in "coalesce(\(g.integer(depth - 1)), \(g.integer(depth - 1)))" },
             { g in "CASE WHEN \(g.boolean(depth - 1)) THEN \(g.integer(depth - 1)) ELSE \(g.integer(depth - 1)) END" },
+            { g in g.sharedOperand(depth - 1) },
             { g in "CASE \(g.integer(depth - 1)) WHEN \(g.integer(0)) THEN \(g.integer(0)) END" },
             { g in "head(\(g.list(depth - 1)))" }, { g in "last(\(g.list(depth - 1)))" },
             { g in "\(g.listAtom())[\(g.integer(0))]" },

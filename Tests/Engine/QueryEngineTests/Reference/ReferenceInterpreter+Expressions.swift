@@ -6,6 +6,8 @@ struct Environment {
     var row: [String: Value]
     /// The rows of the group, where an aggregate may stand.
     var group: [[String: Value]]?
+    /// The operand of the nearest chain of comparisons, extended CASE or label test.
+    var subject = Value.null
 
     func with(_ name: String, _ value: Value) -> Environment {
         var inner = self
@@ -19,6 +21,8 @@ extension ReferenceInterpreter {
         func value(_ inner: Expression) throws -> Value { try evaluate(inner, environment) }
         func truth(_ flag: Bool?) -> Value { flag.map { .boolean($0) } ?? .null }
         if expression.isAggregate { return try aggregate(expression, environment) }
+        if expression.isSubject { return environment.subject }
+        if let shared = SharedOperand(expression) { return try evaluate(shared, environment) }
         switch expression.kind {
         case .literal(let literal): return literal
         case .parameter(let name):
@@ -96,6 +100,27 @@ extension ReferenceInterpreter {
         case .subquery(.count, let body): return .integer(Int64(try rows(of: body, environment).count))
         case .subquery(.collect, let body):
             return .list(try rows(of: body, environment).map { $0.first ?? .null })
+        }
+    }
+
+    private func evaluate(_ shared: SharedOperand, _ environment: Environment) throws -> Value {
+        var inner = environment
+        switch shared {
+        case .extendedCase(let subject, let body), .labelTest(let subject, let body):
+            inner.subject = try evaluate(subject, environment)
+            return try evaluate(body, inner)
+        case .comparisonChain(let first, let links):
+            var left = try evaluate(first, environment)
+            var truths: [Bool?] = []
+            for link in links where !truths.contains(false) {
+                guard case .compare(let comparison, _, let operand) = link.kind else {
+                    throw ReferenceFailure("a link")
+                }
+                let right = try evaluate(operand, environment)
+                truths.append(try compare(comparison, left, right))
+                left = right
+            }
+            return ReferenceValues.all(truths).map { .boolean($0) } ?? .null
         }
     }
 
@@ -317,7 +342,7 @@ extension ReferenceInterpreter {
         for item in items {
             switch item {
             case .property(let key): result[key] = try property(key, of: entity, .null)
-            case .allProperties: result.merge(try properties(of: entity)) { $1 }
+            case .allProperties: result.merge(try properties(of: entity)) { named, _ in named }
             case .entry(let key, let value): result[key] = try evaluate(value, environment)
             }
         }

@@ -87,9 +87,14 @@ final class ReferenceInterpreter {
     ///
     /// - Parameter keepsOuter: false where a WITH may drop the outer variables.
     func run(_ body: QueryBody, _ outer: Row, keepsOuter: Bool = true) throws -> Answer {
+        try run(body, table: [outer], imports: keepsOuter ? outer : [:])
+    }
+
+    /// Each branch gets all rows.
+    func run(_ body: QueryBody, table: [Row], imports: Row) throws -> Answer {
         var result = Answer()
         for (index, clauses) in body.branches.enumerated() {
-            let answer = try run(clauses, [outer], imports: keepsOuter ? outer : [:])
+            let answer = try run(clauses, table, imports: imports)
             if body.branches.count == 1 { return answer }
             if index == 0 { result.columns = answer.columns }
             let places = try result.columns.map { name in
@@ -116,19 +121,25 @@ final class ReferenceInterpreter {
         Self.cut(try run(body, environment.row))
     }
 
-    private func run(_ clauses: [Clause], _ start: [Row], imports: Row) throws -> Answer {
+    func run(_ clauses: [Clause], _ start: [Row], imports: Row) throws -> Answer {
+        if let next = clauses.firstIndex(where: \.isNext) {
+            return try run(clauses[..<next], next: clauses[(next + 1)...], start, imports: imports)
+        }
         var rows = start
         var index = 0
         while index < clauses.count {
             let clause = clauses[index]
             index += 1
             var filter: Expression?
-            if index < clauses.count, case .filter(let condition) = clauses[index].kind {
+            if index < clauses.count, clauses[index].isPlain, case .filter(let condition) = clauses[index].kind {
                 filter = condition
                 index += 1
             }
             if case .return(let projection) = clause.kind { return try finish(projection, rows) }
-            if case .with = clause.kind {
+            if let answer = try run(composed: clause, rows, imports: imports) { return answer }
+            if case .let = clause.form, case .with(let definitions) = clause.kind {
+                rows = try rows.map { try define(definitions, in: $0) }
+            } else if case .with = clause.kind {
                 rows = try keep(run(clause, nil, rows).map { imports.merging($0) { $1 } }, filter)
             } else {
                 rows = try run(clause, filter, rows)
