@@ -10,11 +10,14 @@ package enum CypherWriter {
     package enum Requirement { case unique, notNull, key, type(String) }
 
     package func name(_ name: String) -> String {
-        guard self == .apoc, let first = name.first, first.isLetter || first == "_",
-            name.allSatisfy({ $0.isLetter || $0.isNumber || $0 == "_" })
+        let scalars = name.unicodeScalars
+        guard self == .apoc, let first = scalars.first, Self.beginsName(first),
+            scalars.allSatisfy({ Self.beginsName($0) || ("0"..."9").contains($0) })
         else { return name.cypherName }
         return name
     }
+
+    private static func beginsName(_ scalar: Unicode.Scalar) -> Bool { scalar.properties.isIDStart || scalar == "_" }
 
     /// `CREATE CONSTRAINT`, or `CREATE INDEX` without a requirement.
     ///

@@ -57,10 +57,18 @@ package enum GraphMLWriter {
 
     private func element(_ name: String, _ attributes: Pairs, _ data: Pairs) -> String {
         let children = data.map { key, value in
-            "<data key=\"\(xmlEscaped(key))\">\(xmlEscaped(value, escapesQuotes: self == .blueprints))</data>"
+            "<data key=\"\(attribute(key))\">\(xmlEscaped(value, escapesQuotes: self == .blueprints))</data>"
         }
         return "<\(name)\(joined(attributes))>\(children.joined())</\(name)>\(newline)"
     }
 
-    private func joined(_ attributes: Pairs) -> String { attributes.map { " \($0)=\"\(xmlEscaped($1))\"" }.joined() }
+    private func joined(_ attributes: Pairs) -> String { attributes.map { " \($0)=\"\(attribute($1))\"" }.joined() }
+
+    /// Readers turn tabs and line ends in an attribute into spaces, unless they are written as references.
+    private func attribute(_ text: String) -> String {
+        xmlEscaped(text)
+            .replacingScalar("\t", with: "&#9;")
+            .replacingScalar("\n", with: "&#10;")
+            .replacingScalar("\r", with: "&#13;")
+    }
 }

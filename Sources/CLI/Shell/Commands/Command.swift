@@ -57,7 +57,7 @@ struct Words {
         var rest = text.parts(between: " ").filter { !$0.isEmpty }[...]
         while let word = rest.popFirst() {
             guard word.hasPrefix("-"), word.drop(while: { $0 == "-" }).first?.isLetter == true else {
-                if word.unquoted == word, word.first == "'" || word.first == "\"" {
+                if word.unquoted == word, word.unicodeScalars.first == "'" || word.unicodeScalars.first == "\"" {
                     throw ClientError("\(word) has no closing quote")
                 }
                 arguments.append(word.unquoted)

@@ -12,36 +12,43 @@ extension StringProtocol {
 extension String {
     /// Splits outside of quotes and brackets; there is at least one part. A quote within a word is an apostrophe.
     func parts(between separator: String) -> [String] {
-        var (parts, rest, depth) = ([""], self[...], 0)
-        var quote: Character?
-        while let character = rest.first {
-            if quote == nil, depth == 0, rest.hasPrefix(separator) {
+        var parts = [""]
+        var rest = unicodeScalars[...]
+        var depth = 0
+        var quote: Unicode.Scalar?
+        while let scalar = rest.first {
+            if quote == nil, depth == 0, rest.starts(with: separator.unicodeScalars) {
                 parts.append("")
-                rest = rest.dropFirst(separator.count)
+                rest = rest.dropFirst(separator.unicodeScalars.count)
                 continue
             }
-            switch character {
+            switch scalar {
             case quote: quote = nil
             case _ where quote != nil: break
-            case "'", "\"": if parts.last?.last?.isLetter != true { quote = character }
+            case "'", "\"": if parts.last?.last?.isLetter != true { quote = scalar }
             case "[", "{": depth += 1
             case "]", "}": depth = Swift.max(0, depth - 1)
             default: break
             }
-            let count = character == "\\" ? 2 : 1
-            parts[parts.count - 1] += rest.prefix(count)
+            let count = scalar == "\\" ? 2 : 1
+            parts[parts.count - 1].unicodeScalars += rest.prefix(count)
             rest = rest.dropFirst(count)
         }
         return parts
     }
 
-    private func within(_ open: Character, _ close: Character) -> String? {
-        count >= 2 && first == open && last == close ? String(dropFirst().dropLast()) : nil
+    private func within(_ open: Unicode.Scalar, _ close: Unicode.Scalar) -> String? {
+        let rest = unicodeScalars.dropFirst()
+        return unicodeScalars.first == open && rest.last == close ? String(scalars: rest.dropLast()) : nil
     }
 
     /// Without quotes around it. Within them a backslash protects only the quote, so regular expressions stay as they are.
     var unquoted: String {
-        within("\"", "\"")?.replacing("\\\"", with: "\"") ?? within("'", "'")?.replacing("\\'", with: "'") ?? self
+        for quote: Unicode.Scalar in ["\"", "'"] {
+            guard let content = within(quote, quote) else { continue }
+            return String(scalars: Array(content.unicodeScalars).replacing(["\\", quote], with: [quote]))
+        }
+        return self
     }
 
     /// The elements of `[a, b]`.

@@ -125,8 +125,10 @@ package enum LocalClusterRunner {
     }
 
     private static func shellQuoted(_ word: String) -> String {
-        let isPlain = word.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
-        return isPlain ? word : "'\(word.replacing("'", with: #"'\''"#))'"
+        let isPlain = word.unicodeScalars.allSatisfy {
+            $0.properties.isAlphabetic || "0123456789/._-".unicodeScalars.contains($0)
+        }
+        return isPlain ? word : "'\(word.replacingScalar("'", with: #"'\''"#))'"
     }
 
     private static func reasonWithoutProxy(_ cluster: LocalCluster) -> String {

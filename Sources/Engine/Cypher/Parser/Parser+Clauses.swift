@@ -313,7 +313,7 @@ extension Parser {
             throw fail("an expression in WITH needs a name: add AS name", at: start)
         }
         var name = text(from: start)
-        if dialect == .cypher18 { name.removeAll { $0 == "`" } }
+        if dialect == .cypher18 { name.unicodeScalars.removeAll { $0 == "`" } }
         return .init(expression: item, name: name, hasAlias: false)
     }
 

@@ -28,9 +28,9 @@ struct GraphMLLoader {
         /// A node's labels. The data that names them is no property.
         mutating func takeLabels() -> [String] {
             let attribute = attributes["labels"]
-            let data = take("labels") { $0 == attribute || attribute == nil && $0.hasPrefix(":") }
+            let data = take("labels") { $0 == attribute || attribute == nil && $0.unicodeScalars.first == ":" }
             var seen: Set<CodeUnitKey> = []
-            return (attribute ?? data ?? take("labelV") ?? "").split(separator: ":").map(String.init)
+            return (attribute ?? data ?? take("labelV") ?? "").parts(separatedBy: ":")
                 .filter { seen.insert(CodeUnitKey($0)).inserted }
         }
 

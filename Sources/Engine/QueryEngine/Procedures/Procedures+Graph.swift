@@ -1,3 +1,4 @@
+internal import Cypher
 internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
@@ -72,16 +73,21 @@ extension Procedure {
     }
 
     private static func nodeTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
-        var census: [[String]: PropertyCensus] = [:]
+        var census: [[TokenID]: PropertyCensus] = [:]
         try frame.forEachNode { id in
-            let labels = frame.transaction.labels(of: id).map { frame.transaction.name(.label, $0) }.sorted()
-            census[labels, default: PropertyCensus()].add(frame.transaction.properties(ofNode: id))
+            census[frame.transaction.labels(of: id).sorted(), default: PropertyCensus()]
+                .add(frame.transaction.properties(ofNode: id))
         }
-        return census.sorted { $0.key.joined(separator: ":") < $1.key.joined(separator: ":") }.flatMap {
-            labels, census in
-            census.rows(
-                frame, [.string(labels.map { ":`\($0)`" }.joined()), .list(labels.map { .string($0) })])
+        let named = census.map { tokens, census in
+            (
+                labels: tokens.map { frame.transaction.name(.label, $0) }.sorted { codeUnitOrder($0, $1) < 0 },
+                census: census
+            )
         }
+        return named.sorted { codeUnitOrder($0.labels.joined(separator: ":"), $1.labels.joined(separator: ":")) < 0 }
+            .flatMap { labels, census in
+                census.rows(frame, [.string(labels.map { ":" + $0.cypherName }.joined()), .strings(labels)])
+            }
     }
 
     private static func relationshipTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
@@ -90,7 +96,7 @@ extension Procedure {
             census[record.type, default: PropertyCensus()].add(frame.transaction.properties(ofRelationship: id))
         }
         return census.sorted { $0.key < $1.key }.flatMap { type, census in
-            census.rows(frame, [.string(":`\(frame.transaction.name(.relationshipType, type))`")])
+            census.rows(frame, [.string(":" + frame.transaction.name(.relationshipType, type).cypherName)])
         }
     }
 

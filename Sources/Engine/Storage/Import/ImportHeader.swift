@@ -69,11 +69,12 @@ package struct ImportColumn: Sendable {
     init(_ header: String, isQuoted: Bool = false, idsAreIntegers: Bool = false, path: String) throws(GraphError) {
         let (whole, options) = Self.cutOptions(header)
         let rest = isQuoted ? whole : whole.withoutBlanks
-        let colon = rest.lastIndex(of: ":")
-        var name = colon.map { String(rest[..<$0]) } ?? rest
+        let scalars = rest.unicodeScalars
+        let colon = scalars.lastIndex(of: ":")
+        var name = colon.map { String(scalars: scalars[..<$0]) } ?? rest
         if !isQuoted { name = name.withoutBlanks }
         self.name = name
-        var type = colon.map { String(rest[rest.index(after: $0)...]).withoutBlanks } ?? ""
+        var type = colon.map { String(scalars: scalars[$0...].dropFirst()).withoutBlanks } ?? ""
         var space = ""
         if let open = type.firstIndex(of: "("), type.hasSuffix(")") {
             space = String(type[type.index(after: open)...].dropLast())

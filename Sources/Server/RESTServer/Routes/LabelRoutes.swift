@@ -114,7 +114,7 @@ struct LabelRoutes: Sendable {
     private func degree(_ call: Call, _ transaction: Transaction) throws(GraphError) -> Answer {
         let id = try node(call, transaction)
         let direction = try RelationshipRoutes.direction(call.parameters[1])
-        let names = call.parameters.count > 2 ? call.parameters[2].split(separator: "&").map(String.init) : []
+        let names = call.parameters.count > 2 ? call.parameters[2].parts(separatedBy: "&") : []
         let types = names.compactMap { transaction.token(.relationshipType, $0) }
         // No types means all of them, so a filter of unknown types must not reach the store.
         let degree = names.isEmpty || !types.isEmpty ? transaction.degree(id, direction, types: types) : 0

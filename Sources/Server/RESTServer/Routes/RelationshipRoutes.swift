@@ -77,7 +77,7 @@ struct RelationshipRoutes: Sendable {
     private func list(_ call: Call, _ transaction: Transaction) throws(GraphError) -> Answer {
         let id = try call.nodeID()
         let direction = try Self.direction(call.parameters[1])
-        let typeNames = call.parameters.count > 2 ? call.parameters[2].split(separator: "&").map(String.init) : []
+        let typeNames = call.parameters.count > 2 ? call.parameters[2].parts(separatedBy: "&") : []
         try transaction.requireNode(id)
         let types = typeNames.compactMap { transaction.token(.relationshipType, $0) }
         var neighbours: ContiguousArray<UInt64> = []

@@ -84,7 +84,7 @@ struct SchemaRoutes: Sendable {
     private func rule(
         _ call: Call, _ transaction: Transaction, _ kind: SchemaRule.Kind, keys segment: Int
     ) throws(GraphError) -> SchemaRule {
-        let keys = call.parameters[segment].split(separator: ",").map(String.init)
+        let keys = call.parameters[segment].parts(separatedBy: ",")
         let rule = transaction.schemaRules.first { rule in
             rule.entity == .node && rule.variant == .plain && rule.kind == kind
                 && codeUnitsEqual(transaction.name(.label, rule.token), call.parameters[0])
