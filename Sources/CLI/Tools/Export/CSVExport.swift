@@ -12,7 +12,8 @@ struct CSVExport: ExportFormat {
     private var nodes: [[CodeUnitKey]: Int] = [:]
     private var relationships: [CodeUnitKey: Int] = [:]
     private var tables: [Table] = []
-    private var schema: [String] = []
+    /// The indexes and constraints so far.
+    private(set) var rules: [GraphLine.Rule] = []
 
     /// More sets of labels or types share a file.
     static let tableCountMaximum = 200
@@ -46,7 +47,7 @@ struct CSVExport: ExportFormat {
         tables.filter { $0.isNodes == isNodes }.map { "\($0.headerPath),\($0.file.path)" }
     }
 
-    mutating func take(_ rule: GraphLine.Rule) { schema.append(rule.statement + ";\n") }
+    mutating func take(_ rule: GraphLine.Rule) { rules.append(rule) }
 
     mutating func take(_ node: GraphLine.Node) throws(GraphError) {
         let labels = node.labels.map { CodeUnitKey($0) }
@@ -57,12 +58,10 @@ struct CSVExport: ExportFormat {
             place = try table(isNodes: true, node.labels)
             nodes[labels] = place
         }
-        if let label = node.labels.first(where: { $0.utf8.contains(UInt8(ascii: ";")) }) {
-            throw GraphError(
-                .argumentError,
-                "the label \"\(label)\" has a semicolon, which CSV files have between labels: export to another format")
-        }
-        try tables[place].add([node.id, node.labels.joined(separator: ";")], node.properties, "node \(node.id)")
+        let field =
+            tables[place].hasJSONLabels
+            ? "[\(node.labels.map(Table.json).joined(separator: ","))]" : node.labels.joined(separator: ";")
+        try tables[place].add([node.id, field], node.properties, "node \(node.id)")
     }
 
     mutating func take(_ relationship: GraphLine.Relationship) throws(GraphError) {
@@ -81,7 +80,11 @@ struct CSVExport: ExportFormat {
 
     private mutating func table(isNodes: Bool, _ names: [String]) throws(GraphError) -> Int {
         let count = tables.count { $0.isNodes == isNodes }
-        if count >= Self.tableCountMaximum, let last = tables.lastIndex(where: { $0.isNodes == isNodes }) {
+        // A plain field has semicolons between its labels.
+        let hasJSONLabels = isNodes && names.contains { $0.utf8.contains(UInt8(ascii: ";")) }
+        if count >= Self.tableCountMaximum,
+            let last = tables.lastIndex(where: { $0.isNodes == isNodes && $0.hasJSONLabels == hasJSONLabels })
+        {
             return last
         }
         var name = "\(isNodes ? "nodes" : "relationships")-\(count + 1)"
@@ -91,7 +94,8 @@ struct CSVExport: ExportFormat {
         if count + 1 < Self.tableCountMaximum && !readable.isEmpty {
             name += "-" + String(String.UnicodeScalarView(readable)).prefix(60)
         }
-        tables.append(try Table(directory + "/" + name, isNodes: isNodes, isPacked: isPacked))
+        tables.append(
+            try Table(directory + "/" + name, isNodes: isNodes, hasJSONLabels: hasJSONLabels, isPacked: isPacked))
         return tables.count - 1
     }
 
@@ -104,7 +108,8 @@ struct CSVExport: ExportFormat {
             paths += [table.headerPath, table.file.path]
             byteCount += table.file.byteCount
         }
-        if !schema.isEmpty {
+        if !rules.isEmpty {
+            let schema = rules.map { $0.statement + ";\n" }
             let path = directory + "/schema.cypher"
             try translatingErrors(of: POSIXFileSystem().replace(path, with: Array(schema.joined().utf8)))
             paths.append(path)
@@ -121,14 +126,16 @@ struct CSVExport: ExportFormat {
             let type: String
         }
         let isNodes: Bool
+        let hasJSONLabels: Bool
         let file: ExportFile
         let headerPath: String
         private var places: [Column: Int] = [:]
         private var columns: [Column] = []
         private var cells: [[UInt8]] = []
 
-        init(_ path: String, isNodes: Bool, isPacked: Bool) throws(GraphError) {
+        init(_ path: String, isNodes: Bool, hasJSONLabels: Bool, isPacked: Bool) throws(GraphError) {
             self.isNodes = isNodes
+            self.hasJSONLabels = hasJSONLabels
             headerPath = path + "-header.csv"
             file = try ExportFile(path + (isPacked ? ".csv.gz" : ".csv"), isPacked: isPacked)
         }
@@ -172,7 +179,8 @@ struct CSVExport: ExportFormat {
         }
 
         func finish() throws(GraphError) {
-            var header = isNodes ? [":ID", ":LABEL"] : [":START_ID", ":END_ID", ":TYPE"]
+            var header =
+                isNodes ? [":ID", hasJSONLabels ? ":LABEL[json]" : ":LABEL"] : [":START_ID", ":END_ID", ":TYPE"]
             header += columns.map { "\($0.name.text):\($0.type)" }
             let line = header.map(Self.quoted).joined(separator: [UInt8(ascii: ",")])
             try file.finish()
@@ -198,7 +206,7 @@ struct CSVExport: ExportFormat {
             }
         }
 
-        private static func json(_ text: String) -> String { String(decoding: UpsertClient.json(text), as: UTF8.self) }
+        static func json(_ text: String) -> String { String(decoding: UpsertClient.json(text), as: UTF8.self) }
 
         private static func text(_ value: Value) -> String {
             switch value {

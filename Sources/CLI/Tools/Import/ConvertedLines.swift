@@ -58,6 +58,9 @@ struct ConvertedLines {
         try ends.require()
     }
 
+    /// The indexes and constraints, which CSV files cannot hold.
+    var rules: [GraphLine.Rule] { export.rules }
+
     /// Names the files as sources.
     func add(to files: inout SourceFiles) throws(GraphError) {
         guard files.delimiter ?? "," == ",", files.arrayDelimiter == ";", files.quote == "\"" else {

@@ -43,15 +43,28 @@ package enum ImportTool {
         }
         let importOptions = try importerOptions(options)
         let badRows = try options.badRowsPath.map { path throws(GraphError) in try BadRowReport(path) }
-        let importer = BulkImporter(
-            into: options.directory, options: importOptions,
-            onProgress: { progress.update(stage: $0.stage, part: $0.part, rowCount: $0.rowCount) },
-            onBadRow: { row in
-                if let badRows { badRows.add(row) } else { progress.note("bad row: \(row)") }
-            })
+        func importGraph(into directory: String) throws(GraphError) -> BulkImporter.Statistics {
+            let importer = BulkImporter(
+                into: directory, options: importOptions,
+                onProgress: { progress.update(stage: $0.stage, part: $0.part, rowCount: $0.rowCount) },
+                onBadRow: { row in
+                    if let badRows { badRows.add(row) } else { progress.note("bad row: \(row)") }
+                })
+            return try importer.run(nodes: nodes, relationships: relationships)
+        }
         let statistics: BulkImporter.Statistics
+        var schema: [String] = []
         do throws(GraphError) {
-            statistics = try importer.run(nodes: nodes, relationships: relationships)
+            if let rules = converted?.rules, !rules.isEmpty {
+                statistics = try StagingDirectory.build(options.directory) { work throws(GraphError) in
+                    let statistics = try importGraph(into: work + "/store")
+                    progress.update(stage: "indexes and constraints", part: 0, rowCount: nil)
+                    schema = try ImportedSchema.add(rules, to: work + "/store")
+                    return statistics
+                }
+            } else {
+                statistics = try importGraph(into: options.directory)
+            }
         } catch {
             progress.finish()
             // The first failure is the one to tell.
@@ -60,7 +73,7 @@ package enum ImportTool {
         }
         progress.finish()
         let failure = badRows?.close()
-        print(options.asJSON ? json(statistics) : text(statistics))
+        print(options.asJSON ? json(statistics, schema) : text(statistics, schema))
         if let failure { throw GraphError(failure) }
     }
 
@@ -167,9 +180,11 @@ package enum ImportTool {
         ]
     }
 
-    private static func text(_ statistics: BulkImporter.Statistics) -> String {
+    /// - Parameter schema: the names of the indexes and constraints.
+    private static func text(_ statistics: BulkImporter.Statistics, _ schema: [String]) -> String {
         func size(_ byteCount: UInt64) -> String { "\(ProgressDisplay.grouped(Int(clamping: byteCount))) bytes" }
         var lines = countLines(statistics)
+        if !schema.isEmpty { lines.append("schema          \(schema.joined(separator: ", "))") }
         lines += [
             "bad rows        \(ProgressDisplay.grouped(statistics.badRowCount))",
             "store size      \(size(statistics.storeByteCount))",
@@ -214,7 +229,7 @@ package enum ImportTool {
         counts("types", statistics.types.map { ($0.name, $0.relationshipCount) })
     }
 
-    private static func json(_ statistics: BulkImporter.Statistics) -> String {
+    private static func json(_ statistics: BulkImporter.Statistics, _ schema: [String]) -> String {
         var json = JSONWriter(.manual)
         json.beginObject()
         writeCounts(statistics, into: &json)
@@ -225,6 +240,7 @@ package enum ImportTool {
         ] {
             json.field(key, count)
         }
+        if !schema.isEmpty { json.field("schema", schema) }
         json.field("notes", notes(statistics))
         json.field("seconds", statistics.seconds)
         json.field("rows_per_second", statistics.rowsPerSecond.rounded())

@@ -117,6 +117,15 @@ extension BulkImporter {
             var labels = roles.fileLabels
             for column in roles.labels {
                 let field = batch.field(row, column, bytes)
+                if group.columns[column].isJSON {
+                    do throws(BadField) {
+                        for name in try ImportColumn.labels(inJSON: field.name) {
+                            let label = token(.label, name)
+                            if !labels.contains(label) { labels.append(label) }
+                        }
+                    } catch { return error.text }
+                    continue
+                }
                 for part in field.name.split(separator: options.arraySeparator) {
                     guard var name = String(validating: part, as: UTF8.self) else {
                         return "a label is not valid UTF-8"

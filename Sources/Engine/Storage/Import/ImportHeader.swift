@@ -5,7 +5,7 @@ internal import GraphModel
 ///
 /// - Without a type the column holds strings.
 /// - `type[]` is an array with separators between its elements. `type[json]` is an array written as JSON, so its
-///   elements may contain any character.
+///   elements may contain any character. `:LABEL[json]` is the same for labels.
 /// - Options may follow the type: `{timezone: …}` for times without an offset, `{crs: …}` for points that name no
 ///   coordinate system, `{id-type: long}` and `{label: …}` for ids. Other options are ignored, with a note.
 /// - A column with neither name nor type is left out.

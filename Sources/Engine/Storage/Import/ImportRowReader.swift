@@ -131,6 +131,8 @@ package final class ImportRowReader {
             let field = batch.field(row, index, bytes)
             switch column.role {
             case .ignore: values.append(nil)
+            case .label where column.isJSON:
+                values.append(.list(try ImportColumn.labels(inJSON: field.name).map { .string($0) }))
             case .label:
                 var labels: [Value] = []
                 for part in field.name.split(separator: arraySeparator) {
