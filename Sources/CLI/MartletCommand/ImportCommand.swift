@@ -146,6 +146,13 @@ struct ImportCommand: AsyncParsableCommand {
     )
     var badTolerance: Int?
 
+    @Option(
+        name: .customLong("skip-duplicate-nodes"), defaultAsFlag: true,
+        help: ArgumentHelp(
+            "As for neo4j-admin. A node with a repeated id is always skipped, and reported as a bad row.",
+            valueName: "true"))
+    var skipsDuplicateNodes: Bool?
+
     @OptionGroup(title: "From Neo4j")
     var neo4j: Neo4jOptions
 
@@ -155,6 +162,10 @@ struct ImportCommand: AsyncParsableCommand {
     func validate() throws {
         if let badTolerance, badTolerance < 0 {
             throw ValidationError("--bad-tolerance \(badTolerance): expected 0 or more")
+        }
+        if skipsDuplicateNodes == false {
+            throw ValidationError(
+                "--skip-duplicate-nodes=false: to end at the first repeated id, use --bad-tolerance 0")
         }
         if let skippedRows, !(0...1_000_000).contains(skippedRows) {
             throw ValidationError("--skip-rows \(skippedRows): expected 0 to 1000000")

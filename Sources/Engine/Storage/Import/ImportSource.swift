@@ -28,6 +28,7 @@ struct ImportSource {
         [0x28, 0xB5, 0x2F, 0xFD]: "compressed with zstd: decompress it, or use gzip",
         [0xFD, 0x37, 0x7A, 0x58]: "compressed with xz: decompress it, or use gzip",
         [0x42, 0x5A, 0x68, 0x39]: "compressed with bzip2: decompress it, or use gzip",
+        Array("PAR1".utf8): "a Parquet file: convert it to CSV",
         [0x37, 0x7A, 0xBC, 0xAF]: "a 7z archive: unpack it",
     ]
 
