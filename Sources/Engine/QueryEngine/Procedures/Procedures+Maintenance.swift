@@ -5,7 +5,8 @@ internal import Storage
 // Neo4j's procedures for names, statistics and upgrades. Scripts call them, although most have nothing to do here.
 extension Procedure {
     static let maintenanceProcedures: [Procedure] = [
-        creatingName("Label"), creatingName("Property"), creatingName("RelationshipType"),
+        creatingName("Label", .label), creatingName("Property", .propertyKey),
+        creatingName("RelationshipType", .relationshipType),
         Procedure(
             "db.clearQueryCaches", gives: ["value": .string], mode: .dbms, needs: .operate,
             "Drops the cached plans of this member."
@@ -44,12 +45,12 @@ extension Procedure {
         ) { _, _ in [[.string("CURRENT"), .string("Nothing to do.")]] },
     ]
 
-    private static func creatingName(_ kind: String) -> Procedure {
+    private static func creatingName(_ word: String, _ kind: TokenKind) -> Procedure {
         Procedure(
-            "db.create\(kind)", [.string("new\(kind)")], gives: [:], mode: .write,
-            "Only checks the name: it is stored with the first entity that has it."
-        ) { _, arguments throws(GraphError) in
-            if try arguments.string(0).isEmpty { throw arguments.invalid("a name cannot be empty") }
+            "db.create\(word)", [.string("new\(word)")], gives: [:], mode: .write,
+            "Stores a name, so that users who may not introduce names can use it."
+        ) { frame, arguments throws(GraphError) in
+            try frame.transaction.declareName(kind, arguments.string(0))
             return []
         }
     }

@@ -22,6 +22,9 @@ struct CommandReplay {
                 }
             do throws(GraphError) { try replay(renumbered) } catch { return false }
         }
+        for declared in writes.declaredNames {
+            do throws(GraphError) { try new.declareName(declared.kind, declared.name) } catch { return false }
+        }
         if let own = new.writes.map({ $0.createdNodesEnd + $0.createdRelationshipsEnd }), own > 0 {
             new.writes?.idEpoch = writes.idEpoch
             new.writes?.hasIDs = true

@@ -12,6 +12,13 @@ extension Transaction {
         return stored
     }
 
+    /// Stores a label, type or property key that no entity has yet. Nothing happens when the store knows it.
+    package func declareName(_ kind: TokenKind, _ name: String) throws(GraphError) {
+        try requireWritable()
+        guard try number(kind, name) & Command.provisionalBit != 0 else { return }
+        writes?.declaredNames.append(WriteSet.NewName(kind: kind, name: name))
+    }
+
     /// The number of a label, type or key. A name that is new to the store gets a provisional number. Throws when the
     /// name is empty.
     func number(_ kind: TokenKind, _ name: String) throws(GraphError) -> TokenID {

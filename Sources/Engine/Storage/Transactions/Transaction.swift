@@ -120,7 +120,7 @@ public final class Transaction {
     /// Throws `.corrupt` when a reader has found damage in the store's files. Reading itself does not throw, but
     /// returns too little then. So call this before you hand results on.
     public func requireIntact() throws(GraphError) { try base.damage.requireNone() }
-    public var hasWrites: Bool { changeCount > 0 }
+    public var hasWrites: Bool { changeCount > 0 || !isReadOnly && writes?.declaredNames.isEmpty == false }
     /// The number of its changes so far. While that stays the same, every read gives the same answer.
     package var changeCount: Int { isReadOnly ? 0 : writes?.commands.count ?? 0 }
 

@@ -44,6 +44,8 @@ struct Writes {
     /// The rough size of the commands, in bytes.
     var byteCount = 0
     var newNames: [WriteSet.NewName] = []
+    /// Those of the new names that are committed even if no command uses them.
+    var declaredNames: [WriteSet.NewName] = []
     /// The provisional numbers of new names, by kind and UTF-8 bytes of the name.
     var newNumbers: [[[UInt8]: TokenID]] = [[:], [:], [:]]
     private var lately = RecentNames()
