@@ -73,6 +73,9 @@ public final class PreparedQuery: Sendable {
     /// Whether it commits parts of its work itself. It then runs in a read transaction, and not in one that is open.
     public var commitsParts: Bool { plan.commitsParts && !isExplain }
 
+    /// Whether it cannot do without such commits. The batches of a procedure may also be part of an open transaction.
+    package var needsCommits: Bool { plan.needsCommits }
+
     /// Whether the query only looks up given values in an index, and has never found many entities.
     public var isPointRead: Bool { plan.isPointRead && !hasFoundMany.load(ordering: .relaxed) }
 

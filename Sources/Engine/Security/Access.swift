@@ -34,6 +34,12 @@ package struct Access: Sendable, Equatable {
             user: account.name)
     }
 
+    /// What the same user may do now, for work that commits more than once. A store without accounts has no say.
+    package func renewed(from accounts: Accounts) -> Access {
+        guard case .user = standing, !accounts.isEmpty else { return self }
+        return (accounts[user].map(Access.init(of:)) ?? .nobody).omitting(omitted)
+    }
+
     /// The same without one of the checks, for tests.
     package func omitting(_ check: AccessCheck?) -> Access {
         var access = self

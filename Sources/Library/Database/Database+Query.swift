@@ -224,6 +224,7 @@ extension Database {
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)
             try consumer.begin(columns: query.columns, in: transaction)
+            let firstChange = transaction.changeCount
             let statistics: QueryStatistics
             do throws(GraphError) {
                 statistics = try query.run(
@@ -237,6 +238,10 @@ extension Database {
             if query.changesGraph, !transaction.isReadOnly {
                 try access.requireNames(of: transaction)
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
+            }
+            if !query.changesAdministration, !SchemaChangeList(of: transaction, since: firstChange).descriptions.isEmpty
+            {
+                transaction.hasHiddenSchemaChanges = true
             }
             if !transaction.isReadOnly { transaction.author = control.origin }
             try consumer.end(statistics, in: transaction)
@@ -252,6 +257,18 @@ extension Database {
         // What failed for a moment runs again.
         guard query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false) else { return }
         options.noteStatement?(query.changesAdministration ? query.text : "a statement", control.origin, error)
+    }
+
+    /// What tells the audit log, once the outcome of the commit is known, of the changes of the schema that no
+    /// statement's text has shown; nil when there are none.
+    func auditOfHiddenChanges(in transaction: Transaction) -> (@Sendable (GraphError?) -> Void)? {
+        guard transaction.hasHiddenSchemaChanges, let note = options.noteStatement else { return nil }
+        let descriptions = SchemaChangeList(of: transaction).descriptions
+        let origin = transaction.author as? QueryOrigin
+        return { error in
+            guard error == nil || error?.code == .outcomeUnknown else { return }
+            for description in descriptions { note(description, origin, error) }
+        }
     }
 }
 

@@ -38,6 +38,8 @@ public final class Database: Sendable {
         /// Told of each statement that changes users or the schema, when it has run, and of each that its sender may not
         /// run. Texts hold no passwords.
         package var noteStatement: (@Sendable (_ text: String, QueryOrigin?, GraphError?) -> Void)?
+        /// Whether `apoc.periodic.*` commits its batches even within the explicit transaction of a client.
+        package var commitsBatchesSeparately = false
         /// The directory below which LOAD CSV reads files; nil lets it read none.
         public var importDirectory: String?
         /// Fetches an HTTP address for LOAD CSV, and blocks meanwhile; nil lets it fetch none.

@@ -209,6 +209,9 @@ final class Frame {
         for index in rememberedValues.indices { rememberedValues[index] = nil }
     }
 
+    /// Whether parts of the query are committed in transactions of their own.
+    var commitsParts: Bool { commits != nil }
+
     /// What commits parts of the query. Throws `.transactionStartFailed` in an open transaction.
     func requireCommits() throws(GraphError) -> any PartialCommits {
         guard let commits else { throw .needsImplicitTransaction }

@@ -49,7 +49,7 @@ private final class CallOperator: BatchingOperator {
 
     /// Later calls and clauses see the batches that the procedure has committed.
     private func readingCommitted<Result>(_ body: () throws(GraphError) -> Result) throws(GraphError) -> Result {
-        guard plan.procedure.commitsBatches, frame.transaction.isReadOnly else { return try body() }
+        guard plan.procedure.commitsBatches, frame.commitsParts else { return try body() }
         let around = frame.exchange(try frame.requireCommits().beginRead())
         defer { frame.exchange(around).close() }
         return try body()

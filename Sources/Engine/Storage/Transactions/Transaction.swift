@@ -51,6 +51,10 @@ public final class Transaction {
     package var usedPrivilege = Privilege.anybody
     /// The client, for captured changes.
     package var author: (any TransactionAuthor)?
+    /// Whether a statement has changed the schema in it although its text does not say so, as procedures can.
+    package var hasHiddenSchemaChanges = false
+    /// The last batch that a procedure has committed beside it. The client's bookmark must include that.
+    package var lastSeparateCommit: TransactionID?
     /// When it began, since 1970; 0 unless its changes are captured.
     private var startMilliseconds: Int64 = 0
     /// What exists only in results.
@@ -109,6 +113,8 @@ public final class Transaction {
             writing: state, of: old.store, reserve: old.reserve, locks: old.locks, options: old.options,
             reads: old.reads)
         (usedPrivilege, author, virtual) = (old.usedPrivilege, old.author, old.virtual)
+        hasHiddenSchemaChanges = old.hasHiddenSchemaChanges
+        lastSeparateCommit = old.lastSeparateCommit
         if old.startMilliseconds != 0 { startMilliseconds = old.startMilliseconds }
     }
 

@@ -96,9 +96,11 @@ extension Database {
             }
             transactionID = try outcome.get()
         } catch {
+            ready.audit?(error)
             ready.events?.ended(error)
             throw error
         }
+        ready.audit?(nil)
         session.release()
         writingTransactions.commit(session)
         if let refusal = refusalToAcknowledge(transactionID) { throw refusal }

@@ -138,8 +138,11 @@ extension Database {
                         // Those who wait need not wait for the task to get its turn.
                         session.release()
                         writingTransactions.commit(session)
+                        ready.audit?(nil)
                         done(.done(value, transactionID, ready.events))
-                    case .failure(let error): done(.lost(error, ready.events))
+                    case .failure(let error):
+                        ready.audit?(error)
+                        done(.lost(error, ready.events))
                     }
                 })
         } catch {
@@ -197,6 +200,8 @@ struct BegunWrite<R: Sendable>: Sendable {
 struct ReadyTransaction {
     let writeSet: [UInt8]
     let events: PendingEvents?
+    /// Gets the error of the commit, or nil when it has succeeded.
+    let audit: (@Sendable (GraphError?) -> Void)?
 }
 
 /// Why a try of a transaction came to nothing.
@@ -322,9 +327,10 @@ extension Database {
         try requireNotReadOnly()
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {
+            let audit = auditOfHiddenChanges(in: transaction)
             let writeSet = try lockForCommit(transaction, hasLocks: hasLocks).finish()
             if let error = transaction.locks?.cancellation?.cancellationError { throw error }
-            return ReadyTransaction(writeSet: writeSet, events: pending)
+            return ReadyTransaction(writeSet: writeSet, events: pending, audit: audit)
         } catch {
             pending?.ended(error)
             throw error

@@ -112,7 +112,8 @@ public final class DetachedTransaction: Sendable {
                 return value
             }
         }
-        return try await database.outcome(of: attempt)
+        let (value, transactionID) = try await database.outcome(of: attempt)
+        return (value, transactionID ?? state.withLock { $0.runner?.transaction.lastSeparateCommit })
     }
 
     /// Whether the commit waits for nothing, and takes less time than a change of thread.

@@ -8,12 +8,15 @@ package import Storage
 final class StatementParts: PartialCommits {
     private let database: Database
     private let control: ExecutionControl
+    /// What the client needs for the statement.
+    private let privilege: Privilege
     private let isolation: IsolationLevel?
     private var reading: Transaction?
     /// The last commit; nil when nothing was written.
     private(set) var lastTransactionID: TransactionID?
 
-    init(_ database: Database, _ control: ExecutionControl, _ isolation: IsolationLevel?) {
+    init(_ database: Database, _ query: PreparedQuery, _ control: ExecutionControl, _ isolation: IsolationLevel?) {
+        privilege = query.privilege
         self.isolation = isolation
         self.database = database
         self.control = control
@@ -28,7 +31,11 @@ final class StatementParts: PartialCommits {
             transaction throws(GraphError) in
             transaction.locks?.cancellation = control
             try body(transaction)
-            try control.access.requireNames(of: transaction, at: .namesOfPart)
+            // The user may have lost a role, or been suspended, since the statement began.
+            let access = control.access.renewed(from: try database.pipeline.readableStore().accounts)
+            try access.require(max(privilege, transaction.usedPrivilege), at: .commit)
+            try access.requireNames(of: transaction, at: .namesOfPart)
+            transaction.hasHiddenSchemaChanges = !SchemaChangeList(of: transaction).descriptions.isEmpty
             transaction.author = control.origin
         }
         guard let transactionID = committed.transactionID else { return }
@@ -67,8 +74,23 @@ extension Database {
                 "a statement that commits in parts cannot have a request id (\(requestID)): it is more than one transaction"
             )
         }
-        let parts = StatementParts(self, control, statement.request.isolation)
+        let parts = StatementParts(self, query, control, statement.request.isolation)
         let consumer = try run(query, statement, control, consumer, in: transaction, parts)
         return (consumer, parts.lastTransactionID)
+    }
+
+    /// Runs a statement of an open transaction. With ``Options/commitsBatchesSeparately``, a procedure commits its
+    /// batches beside a client's explicit transaction, unless that has changes: the batches would not see them, and
+    /// would wait for their locks.
+    func runWithin<Consumer: ResultConsumer>(
+        _ query: PreparedQuery, _ statement: Statement, _ control: ExecutionControl, _ consumer: Consumer,
+        in transaction: Transaction
+    ) throws(GraphError) -> Consumer {
+        guard query.commitsParts, !query.needsCommits, options.commitsBatchesSeparately, transaction.defersLocks,
+            !transaction.hasWrites
+        else { return try run(query, statement, control, consumer, in: transaction) }
+        let parts = StatementParts(self, query, control, transaction.locks?.isolation)
+        defer { transaction.lastSeparateCommit = parts.lastTransactionID ?? transaction.lastSeparateCommit }
+        return try run(query, statement, control, consumer, in: transaction, parts)
     }
 }

@@ -17,6 +17,7 @@ extension Database.Options {
         lockTimeout = configuration.value(Settings.lockTimeout)
         transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
+        commitsBatchesSeparately = configuration.value(Settings.separateBatches)
         importDirectory = configuration.path(Settings.importDirectory)
         download = CSVDownloads(allowed: configuration.value(Settings.csvSources) ?? []).open
         settings = configuration.descriptions

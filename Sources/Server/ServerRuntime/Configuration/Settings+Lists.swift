@@ -23,7 +23,7 @@ extension Settings {
         memoryBudget.key, queryMemory.key, spillDirectory.key, spillLimit.key,
         dialect.key, importDirectory.key, csvSources.key, documentSources.key, nodeAutoIndexing.key, nodeKeys.key,
         relationshipAutoIndexing.key,
-        relationshipKeys.key, readOnly.key, referenceNode.key, lockTimeout.key, isolation.key,
+        relationshipKeys.key, readOnly.key, referenceNode.key, lockTimeout.key, isolation.key, separateBatches.key,
         transactionLimit.key, checkpointThreshold.key, checkpointInterval.key, scrubInterval.key,
         transactionLogDirectory.key, logRotation.key,
         logRetention.key, changeAge.key, changeSize.key,

@@ -223,6 +223,10 @@ public enum Settings {
     public static let isolation = Setting<IsolationLevel>(
         "martlet.transaction.isolation", default: "snapshot", allowed: "read_committed, snapshot or serializable",
         "Isolation level of transactions that ask for none", parse: { IsolationLevel(rawValue: $0.lowercased()) })
+    static let separateBatches = Setting<Bool>(
+        "martlet.apoc.separate_batches", default: "false", allowed: "true or false",
+        "Whether apoc.periodic.iterate and commit commit their batches even within an explicit transaction, as in Neo4j",
+        parse: Parse.boolean)
     public static let transactionLimit = Setting<UInt64>(
         "martlet.transaction.limit", default: "512M", allowed: "bytes, or with k, M, G",
         "Longest write set of one transaction; its memory is a small multiple of that", parse: Parse.byteCount)
