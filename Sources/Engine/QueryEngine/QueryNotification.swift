@@ -8,6 +8,8 @@ package struct QueryNotification: Sendable {
         case unknownLabel(String), unknownType(String), unknownProperty(String)
         /// A part of a pattern is connected with no other, and is scanned for each row.
         case cartesianProduct
+        /// What a procedure or function has said while it ran.
+        case procedureWarning(String)
 
         /// Whether it holds for this state of the graph.
         package func holds(in transaction: Transaction) -> Bool {
@@ -16,6 +18,7 @@ package struct QueryNotification: Sendable {
             case .unknownType(let name): transaction.token(.relationshipType, name) == nil
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .cartesianProduct: true
+            case .procedureWarning: true
             }
         }
     }
@@ -61,6 +64,11 @@ extension QueryNotification {
                 (code, status, unknown) = ("UnknownRelationshipTypeWarning", "01N51", ("relationship type", name))
             case .unknownProperty(let name):
                 (code, status, unknown) = ("UnknownPropertyKeyWarning", "01N52", ("property key", name))
+            case .procedureWarning(let text):
+                (code, status, severity, category) = ("ProcedureWarning", "01N62", "WARNING", "GENERIC")
+                title = "A procedure or function did not do all that it was asked."
+                description = text
+                return
             case .cartesianProduct:
                 (code, status, severity, category) = ("CartesianProduct", "03N90", "INFORMATION", "PERFORMANCE")
                 title = "The query builds a cartesian product."

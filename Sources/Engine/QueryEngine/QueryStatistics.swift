@@ -16,7 +16,15 @@ public struct QueryStatistics: Sendable, Equatable {
     /// The plan, for EXPLAIN and PROFILE. After PROFILE it has the figures of each operator.
     public var plan: PlanDescription?
 
+    /// What procedures and functions have told the client while they ran, each text once.
+    package private(set) var warnings: [String] = []
+    private static let warningCountMaximum = 16
+
     public init() {}
+
+    mutating func warn(_ description: String) {
+        if warnings.count < Self.warningCountMaximum, !warnings.contains(description) { warnings.append(description) }
+    }
 
     /// Adds the changes of another part of the same query.
     mutating func add(_ other: QueryStatistics) {
@@ -27,6 +35,7 @@ public struct QueryStatistics: Sendable, Equatable {
         ] {
             self[keyPath: count] += other[keyPath: count]
         }
+        for warning in other.warnings { warn(warning) }
     }
 
     /// By Neo4j's names.
@@ -43,6 +52,7 @@ public struct QueryStatistics: Sendable, Equatable {
     public var containsUpdates: Bool {
         var changes = self
         changes.plan = nil
+        changes.warnings = []
         return changes != QueryStatistics()
     }
 }

@@ -93,6 +93,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
 
     package mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {
         summary.statistics = statistics
+        summary.notifications += statistics.notifications
         summary.hasSystemUpdates = changesAccounts && transaction.changeCount > firstChange
         // Drivers and mappers expect the statement to fail, not the COMMIT of an explicit transaction.
         if !keepsWritten { try transaction.checkUniqueness(since: firstChange) }

@@ -54,7 +54,7 @@ struct QueryResult: EncodedResult {
             json.field("systemUpdates", query?.changesAccounts == true ? 1 : 0)
             json.endObject()
         }
-        json.notifications(of: query, in: transaction)
+        json.notifications(of: query, statistics, in: transaction)
         if let plan = statistics.plan {
             json.key(query?.isExplain == true ? "queryPlan" : "profiledQueryPlan")
             json.plainValue(plan.value)

@@ -25,8 +25,10 @@ extension EncodedResult {
 
 extension JSONWriter {
     /// Writes the field `notifications`, if the query has any.
-    mutating func notifications(of query: PreparedQuery?, in transaction: Transaction) {
-        guard let all = query?.notifications.filter({ $0.subject.holds(in: transaction) }), !all.isEmpty else { return }
+    mutating func notifications(of query: PreparedQuery?, _ statistics: QueryStatistics, in transaction: Transaction) {
+        guard let query else { return }
+        let all = query.notifications.filter { $0.subject.holds(in: transaction) } + statistics.notifications
+        if all.isEmpty { return }
         key("notifications")
         beginList()
         for notification in all {

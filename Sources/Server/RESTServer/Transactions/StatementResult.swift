@@ -61,7 +61,7 @@ struct StatementResult: EncodedResult {
             Self.statistics(statistics, &json)
         }
         if rowCount > input.rowCountMaximum { json.field("omittedRows", rowCount - input.rowCountMaximum) }
-        json.notifications(of: query, in: transaction)
+        json.notifications(of: query, statistics, in: transaction)
         statistics.writePlan(to: &json, layout, base, transaction)
         json.endObject()
     }
