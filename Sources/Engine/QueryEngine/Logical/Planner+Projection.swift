@@ -215,7 +215,7 @@ extension Planner {
                 throw compiler().wrongCount(name, "\(count)", arguments.count, expression.offset)
             }
             if count == 2 { parameter = try compile(arguments[1]) }
-            if let random = arguments[0].first(where: \.isRandom) {
+            if let random = arguments[0].first(where: \.isBuiltInRandom) {
                 throw fail("what is aggregated cannot be random: pass it through WITH", at: random.offset)
             }
             function = known

@@ -1,5 +1,6 @@
 internal import ProcedureAPI
 internal import APOC
+internal import Cypher
 internal import GraphModel
 
 // Functions from outside of the engine, in the form of its own.
@@ -25,6 +26,14 @@ extension Function {
                 if values.first?.isNull ?? false, !user.traits.contains(.takesNull) { return .null }
                 return try frame.limited(user.body(frame, Arguments(user.name, user.parameters, values)))
             })
+    }
+}
+
+extension Expression {
+    /// Whether it calls `rand()` or `randomUUID()`, which an aggregate must not take. Other volatile functions it may.
+    var isBuiltInRandom: Bool {
+        guard case .function(let name, _, _) = kind else { return false }
+        return isRandom && !Function.traits(of: name).contains(.volatile)
     }
 }
 
