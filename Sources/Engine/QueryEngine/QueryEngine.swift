@@ -50,10 +50,11 @@ public final class QueryEngine: Sendable {
     /// as equal.
     private struct Key: Hashable {
         let text: String
-        let dialect: Dialect
+        /// nil for the key of a composed statement, which no text of a client must find.
+        let dialect: Dialect?
         private let textHash: UInt64
 
-        init(_ text: String, _ dialect: Dialect) {
+        init(_ text: String, _ dialect: Dialect?) {
             self.text = text
             self.dialect = dialect
             var text = text
@@ -136,7 +137,19 @@ public final class QueryEngine: Sendable {
         guard text.utf8.count <= options.cachedTextByteCountMaximum else { return try plan(text, dialect, transaction) }
         let key = Key(text, dialect)
         if let known = known(key, transaction) { return known }
-        let prepared = try plan(text, dialect, transaction)
+        return keep(try plan(text, dialect, transaction), as: key)
+    }
+
+    /// The same for a statement that the server has put together.
+    package func prepare(_ statement: ComposedStatement, over transaction: Transaction) throws(GraphError)
+        -> PreparedQuery
+    {
+        let key = Key(statement.key, nil)
+        if let known = known(key, transaction) { return known }
+        return keep(try PreparedQuery(statement.makeQuery(), over: transaction, options, running, allowance), as: key)
+    }
+
+    private func keep(_ prepared: PreparedQuery, as key: Key) -> PreparedQuery {
         if !prepared.isCacheable || prepared.byteCount > options.planCacheByteCountMaximum / 2 { return prepared }
         let crowded = cache.withLock { cache -> Cache? in
             insert(prepared, key, into: &cache)

@@ -175,7 +175,16 @@ extension Database {
         let query = try engine.prepare(
             statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
         if query.changesGraph { try statement.requireMayWrite() }
-        return try run(query, statement, control, consumer, in: transaction)
+        return try runWithin(query, statement, control, consumer, in: transaction)
+    }
+
+    /// The same for a statement that the server has put together.
+    package func run<Consumer: ResultConsumer>(
+        _ composed: ComposedStatement, _ parameters: [String: Value], _ control: ExecutionControl, _ consumer: Consumer,
+        in transaction: Transaction
+    ) throws(GraphError) -> Consumer {
+        let query = try engine.prepare(composed, over: transaction)
+        return try run(query, Statement(query.text, parameters: parameters), control, consumer, in: transaction)
     }
 
     /// The plan of a query as it would run now, see ``PlanDescription/text``. Plans again, on the caller's thread.

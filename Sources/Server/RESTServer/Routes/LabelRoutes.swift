@@ -88,7 +88,6 @@ struct LabelRoutes: Sendable {
 
     /// With `?key=value`, the value in JSON: those with that property. An index is used where there is one.
     private func nodes(_ call: Call, _ transaction: Transaction) throws(GraphError) -> Answer {
-        var text = "MATCH (n:\(call.parameters[0].cypherName))"
         var parameters: [String: Value] = [:]
         let pairs = try call.target.parameters()
         guard pairs.count <= 1 else {
@@ -100,14 +99,12 @@ struct LabelRoutes: Sendable {
                     error.code,
                     "the value of \"\(key)\" must be JSON, a string within quotation marks: \(error.message)")
             }
-            text += " WHERE n.\(key.cypherName) = $value"
         }
-        var statement = Statement(text + " RETURN n", parameters: parameters)
+        let statement = ComposedStatement.findNodes(label: call.parameters[0], key: pairs.first?.0)
         let control = call.control ?? database.makeControl(call.options)
-        statement.control = control
         return try database.attending(control) { () throws(GraphError) in
             let list = NodeList(call, byteCountMaximum: database.options.queryByteCountMaximum)
-            return call.json(.ok, try database.run(statement, list, in: transaction).bytes)
+            return call.json(.ok, try database.run(statement, parameters, control, list, in: transaction).bytes)
         }
     }
 
