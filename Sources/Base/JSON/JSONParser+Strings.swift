@@ -41,7 +41,7 @@ extension JSONParser {
         throw JSONError("the string that begins here has no end", at: start, in: bytes)
     }
 
-    private mutating func escape(into decoded: inout [UInt8]) throws(JSONError) {
+    mutating func escape(into decoded: inout [UInt8]) throws(JSONError) {
         let start = position
         position += 1
         guard position < bytes.count else { throw error("the text ends within an escape") }
@@ -86,7 +86,7 @@ extension JSONParser {
     }
 
     /// Text that must be UTF-8.
-    private func text(_ slice: ArraySlice<UInt8>, at offset: Int) throws(JSONError) -> String {
+    func text(_ slice: ArraySlice<UInt8>, at offset: Int) throws(JSONError) -> String {
         guard let text = String(validating: slice, as: UTF8.self) else {
             throw JSONError("the string is not valid UTF-8", at: offset, in: bytes)
         }

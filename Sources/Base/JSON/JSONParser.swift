@@ -12,13 +12,15 @@ package struct JSONParser {
         package var depth = 200
         /// Whether an integer beyond 64 bits is an error: as a double it loses digits.
         package var refusesLongIntegers = false
+        /// Whether it also reads what scripts often write in place of JSON: see `JSONParser+Lenient.swift`.
+        package var isLenient = false
         package init() {}
     }
 
     let bytes: [UInt8]
     var position = 0
     private var depth = 0
-    private let limits: Limits
+    let limits: Limits
 
     private init(_ bytes: [UInt8], _ limits: Limits) {
         self.bytes = bytes
@@ -42,6 +44,7 @@ package struct JSONParser {
 
     private mutating func value() throws(JSONError) -> Value {
         guard position < bytes.count else { throw error("a value is missing: the text ends here") }
+        if limits.isLenient, let value = try lenientScalar() { return value }
         switch bytes[position] {
         case UInt8(ascii: "{"): return try object()
         case UInt8(ascii: "["): return try list()
@@ -64,10 +67,7 @@ package struct JSONParser {
             return .map(MapValue([]))
         }
         while true {
-            guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
-                throw error("a key in quotes is expected, not \(found)")
-            }
-            let key = try string()
+            let key = limits.isLenient ? try lenientKey() : try quotedKey()
             skipSpace()
             guard take(UInt8(ascii: ":")) else { throw error("a colon is expected after the key, not \(found)") }
             skipSpace()
@@ -86,6 +86,13 @@ package struct JSONParser {
             depth -= 1
             return .map(MapValue(entries))
         }
+    }
+
+    private mutating func quotedKey() throws(JSONError) -> String {
+        guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
+            throw error("a key in quotes is expected, not \(found)")
+        }
+        return try string()
     }
 
     private mutating func list() throws(JSONError) -> Value {
@@ -138,7 +145,7 @@ package struct JSONParser {
             position += 1
         }
         guard position > digitStart else { throw error("a digit is expected, not \(found)") }
-        if position - digitStart > 1 && bytes[digitStart] == UInt8(ascii: "0") {
+        if position - digitStart > 1 && bytes[digitStart] == UInt8(ascii: "0") && !limits.isLenient {
             throw JSONError("a number cannot begin with 0 and another digit", at: start, in: bytes)
         }
         if take(UInt8(ascii: ".")) {
@@ -189,6 +196,7 @@ package struct JSONParser {
         while position < bytes.count {
             switch bytes[position] {
             case 0x20, 0x09, 0x0A, 0x0D: position += 1
+            case UInt8(ascii: "/") where limits.isLenient: if !skipComment() { return }
             default: return
             }
         }

@@ -68,6 +68,8 @@ package final class RegularExpression {
 
     private let pattern: String
     private let program: Program
+    /// The numbers of the groups that have names, from 1.
+    package let groupNumbers: [String: Int]
     private lazy var automaton = ASCIIAutomaton(program.instructions)
     /// The UTF-8 bytes with which each match begins, and others that it contains behind these. Either may be empty.
     package private(set) lazy var requiredTexts: (prefix: [UInt8], inner: [UInt8]) = Self.requiredTexts(
@@ -78,6 +80,7 @@ package final class RegularExpression {
         self.pattern = pattern
         var parser = RegularExpressionParser(pattern)
         program = try parser.program(capturesAll: capturesAll)
+        groupNumbers = parser.groupNames
     }
 
     /// The first and the longest other series of characters that no branch leads around.

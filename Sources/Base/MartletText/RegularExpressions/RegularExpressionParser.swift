@@ -25,7 +25,7 @@ struct RegularExpressionParser {
     var flags = Flags()
     /// The number of groups that have begun. Their numbers begin at 1.
     private(set) var groupCount = 0
-    private var groupNames: [String: Int] = [:]
+    private(set) var groupNames: [String: Int] = [:]
     private var references: Set<Int> = []
     private var lookCount = 0
     static let depthMaximum = 100

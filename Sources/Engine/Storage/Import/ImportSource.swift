@@ -1,5 +1,5 @@
 package import FileSystem
-internal import GraphModel
+package import GraphModel
 internal import Gzip
 
 /// The bytes of an input file, in order. If the file is compressed with gzip, they are decompressed; its first two
@@ -134,4 +134,12 @@ package let standardInputPath = "-"
 /// Whether a path leads to standard input or to a pipe, which can be read only once.
 package func isReadOnce(_ path: String, _ fileSystem: any FileSystem = POSIXFileSystem()) -> Bool {
     path == standardInputPath || fileSystem is POSIXFileSystem && StreamedFile.isAt(path)
+}
+
+/// The content of a document, decompressed if it is compressed with gzip.
+///
+/// - Throws: `.externalResource` for archives and other files that are no text.
+package func unpacked(_ bytes: @escaping DocumentBytes, name: String) throws(GraphError) -> DocumentBytes {
+    var source = try ImportSource(bytes, name: name, blockByteCount: 256 << 10)
+    return { buffer throws(GraphError) in try source.read(into: buffer) }
 }
