@@ -11,6 +11,8 @@ package final class TimeZoneRules: Sendable {
     private let transitions: [Int64]
     private let offsets: [Int32]
     private let firstOffset: Int32
+    /// For each transition the abbreviation that holds from then on, such as `CEST`.
+    private let abbreviations: [String]
     /// The rule that holds after the last transition.
     private let recurring: RecurringTimeZoneRule?
 
@@ -67,6 +69,7 @@ package final class TimeZoneRules: Sendable {
     private init?(builtIn name: String) {
         guard let hours = Self.builtIn[name] else { return nil }
         (self.name, transitions, offsets, firstOffset) = (name, [], [], -3600 * hours)
+        abbreviations = []
         let rule = name.trimmingPrefix("SystemV/") + ",M4.5.0,M10.5.0"
         recurring = name.hasSuffix("DT") ? RecurringTimeZoneRule(ArraySlice(rule.utf8)) : nil
     }
@@ -83,18 +86,26 @@ package final class TimeZoneRules: Sendable {
             bytes[position..<position + count].reduce(0) { $0 << 8 | UInt64($1) }
         }
         func offset(_ type: Int) -> Int32 { Int32(truncatingIfNeeded: number(types + type * 6, 4)) }
+        let names = bytes[(types + second.typeCount * 6)..<second.end(8)]
+        func abbreviation(_ type: Int) -> String {
+            let start = Int(bytes[types + type * 6 + 5])
+            return String(decoding: names.dropFirst(start).prefix { $0 != 0 }, as: UTF8.self)
+        }
         var transitions: [Int64] = []
         var offsets: [Int32] = []
+        var abbreviations: [String] = []
         for index in 0..<second.transitionCount {
             let type = Int(bytes[indexes + index])
             let time = Int64(bitPattern: number(times + index * 8, 8))
             guard type < second.typeCount, transitions.last.map({ $0 < time }) ?? true else { return nil }
             transitions.append(time)
             offsets.append(offset(type))
+            abbreviations.append(abbreviation(type))
         }
         self.name = name
         self.transitions = transitions
         self.offsets = offsets
+        self.abbreviations = abbreviations
         firstOffset = offset(0)
         guard offsets.allSatisfy({ $0.magnitude <= 86400 }), firstOffset.magnitude <= 86400 else { return nil }
         let footer = bytes[second.end(8)...].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -130,6 +141,15 @@ package final class TimeZoneRules: Sendable {
             start + transitionCount * (timeByteCount + 1) + typeCount * 6 + nameByteCount
                 + leapCount * (timeByteCount + 4) + standardCount + utcCount
         }
+    }
+
+    /// What clocks at an instant are called, such as `CEST`; nil where the database has only a number for that.
+    func abbreviation(at seconds: Int64) -> String? {
+        let current = offset(at: seconds)
+        if transitions.isEmpty { return current == 0 ? (name.hasSuffix("GMT") ? "GMT" : "UTC") : nil }
+        // After the last transition the recurring rule alternates between offsets that the zone has had before.
+        let index = transitions.indices.last { transitions[$0] <= seconds && offsets[$0] == current }
+        return index.map { abbreviations[$0] }.flatMap { $0.first?.isLetter == true ? $0 : nil }
     }
 
     /// The offset from UTC at an instant, in seconds.
