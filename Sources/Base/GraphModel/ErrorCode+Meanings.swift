@@ -33,7 +33,10 @@ extension ErrorCode {
         (.executionLimit, "The query ran longer than its limit"),
         (.clientExecutionLimit, "The transaction ran longer than the timeout that its driver has set"),
         (.readOnly, "A write at a server with `read_only=true`"),
-        (.accessMode, "A statement writes in a session or transaction that its client opened for reading"),
+        (
+            .accessMode,
+            "A statement writes in a session or transaction for reading, or within a procedure that only reads"
+        ),
         (.databaseNotFound, "There is no database of this name"),
         (.unauthorized, "Log in first; or the name or the password is wrong, or the user is suspended"),
         (.authorizationExpired, "The user or the password has changed since the connection logged in. Log in again"),

@@ -4,13 +4,13 @@ package import ProcedureAPI
 package enum APOCLibrary {
     package static let procedures: [UserProcedure] = [
         CollectionFunctions.procedures, CreateProcedures.all, CypherProcedures.all, ExportProcedures.all,
-        JSONFunctions.procedures, MergeProcedures.all, MetaProcedures.all, PathProcedures.all,
+        JSONFunctions.procedures, MergeProcedures.all, MetaProcedures.all, PathProcedures.all, TreeProcedures.all,
         PeriodicProcedures.all, RefactorProcedures.all, SchemaProcedures.all, StatisticsProcedures.all,
         UtilityFunctions.procedures,
     ].flatMap(\.self)
 
     package static let functions: [UserFunction] = [
         CollectionFunctions.all, CypherProcedures.functions, DateFunctions.all, EntityFunctions.all, JSONFunctions.all,
-        MapFunctions.all, RegexFunctions.all, TextFunctions.all, UtilityFunctions.all,
+        MapFunctions.all, NumberFunctions.all, RegexFunctions.all, TextFunctions.all, UtilityFunctions.all,
     ].flatMap(\.self)
 }

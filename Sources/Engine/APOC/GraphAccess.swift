@@ -1,3 +1,4 @@
+internal import Cypher
 internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
@@ -79,13 +80,13 @@ extension ProcedureContext {
         throws(GraphError) -> Value
     {
         try values(
-            of: "WITH $a AS a, $b AS b CREATE (a)-[r:$($type) $properties]->(b) RETURN r",
+            of: .written("WITH $a AS a, $b AS b CREATE (a)-[r:$($type) $properties]->(b) RETURN r"),
             ["a": .node(start), "b": .node(end), "type": .string(type), "properties": .map(MapValue(properties))]
         ).first ?? .null
     }
 
     func delete(_ entity: Value) throws(GraphError) {
-        try values(of: "WITH $entity AS entity DETACH DELETE entity", ["entity": entity])
+        try values(of: .written("WITH $entity AS entity DETACH DELETE entity"), ["entity": entity])
     }
 }
 
@@ -109,6 +110,15 @@ extension Value {
 
 extension MapValue {
     var parameters: [String: Value] { Dictionary(entries.map { ($0.key, $0.value) }) { $1 } }
+
+    var keys: [String] { entries.map(\.key) }
+
+    /// Its entries as parameters, and as the values of the variables that a composed statement declares.
+    var parametersAndVariables: [String: Value] {
+        var all = parameters
+        all[ComposedStatement.variablesParameter] = .map(self)
+        return all
+    }
 }
 
 extension Sequence where Element: Hashable {

@@ -92,20 +92,6 @@ package struct Arguments {
     }
 }
 
-extension MapValue {
-    /// The strings of a list below a key; nil when the key is missing or holds something else.
-    package func strings(_ key: String) -> [String]? {
-        guard case .list(let list)? = self[key] else { return nil }
-        return list.elements.compactMap { if case .string(let text) = $0 { text.text } else { nil } }
-    }
-
-    package func string(_ key: String) -> String? { if case .string(let text)? = self[key] { text.text } else { nil } }
-
-    package func integer(_ key: String) -> Int64? { if case .integer(let number)? = self[key] { number } else { nil } }
-
-    package func boolean(_ key: String) -> Bool? { if case .boolean(let flag)? = self[key] { flag } else { nil } }
-}
-
 extension Value {
     /// The order of ORDER BY.
     package static func ascending(_ a: Value, _ b: Value) -> Bool { a.order(b, by: .codePoint) < 0 }

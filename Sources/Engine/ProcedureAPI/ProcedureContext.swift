@@ -1,3 +1,4 @@
+package import Cypher
 package import Security
 package import GraphModel
 package import Storage
@@ -16,6 +17,9 @@ package protocol ProcedureContext: Interruptible {
     /// Throws `.forbidden` unless the client has the privilege.
     func require(_ privilege: Privilege) throws(GraphError)
 
+    /// Sends the client a notification with the statement's result. The same text is sent once.
+    func warn(_ description: String)
+
     /// Charges memory to the statement, until it is released or the statement ends.
     func hold(_ byteCount: Int) throws(GraphError)
     func release(_ byteCount: Int)
@@ -29,7 +33,8 @@ package protocol ProcedureContext: Interruptible {
 
     /// Runs a statement in ``transaction``, and hands over each row.
     func run(
-        _ statement: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void)
+        _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
+        take: (MapValue) throws(GraphError) -> Void)
         throws(GraphError)
     /// Runs `body` in a transaction of its own; after a conflict it runs again. Where the statement has a write transaction,
     /// `body` runs in that one, and its error is thrown because its changes cannot be undone alone.
@@ -44,12 +49,36 @@ package protocol ProcedureContext: Interruptible {
 package typealias MapEntry = (key: String, value: Value)
 
 extension ProcedureContext {
+    /// Runs a statement that a user has written, or a constant one.
+    package func run(
+        _ text: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void
+    ) throws(GraphError) {
+        try run(.written(text), parameters, mayWrite: mayWrite, take: take)
+    }
+
+    /// Runs a statement that only reads, until `take` returns false.
+    package func read(
+        _ statement: ComposedStatement, _ parameters: [String: Value], take: (MapValue) throws(GraphError) -> Bool
+    ) throws(GraphError) {
+        var wantsMore = true
+        do throws(GraphError) {
+            try run(statement, parameters, mayWrite: false) { row throws(GraphError) in
+                wantsMore = try take(row)
+                // Only an error ends a statement from outside.
+                guard wantsMore else { throw GraphError(.executionLimit, "no more rows are wanted") }
+            }
+        } catch {
+            if wantsMore { throw error }
+        }
+    }
+
     /// The first column of a statement.
     @discardableResult
-    package func values(of statement: String, _ parameters: [String: Value] = [:], mayWrite: Bool = true)
+    package func values(of statement: ComposedStatement, _ parameters: [String: Value] = [:], mayWrite: Bool = true)
         throws(GraphError) -> [Value]
     {
-        var (values, byteCount) = ([Value](), 0)
+        var values: [Value] = []
+        var byteCount = 0
         defer { release(byteCount) }
         try run(statement, parameters, mayWrite: mayWrite) { row throws(GraphError) in
             byteCount += row.byteCount

@@ -183,9 +183,6 @@ public final class PreparedQuery: Sendable {
         if let other = substitute(in: frame.transaction, parameters) {
             return try other.run(within: frame, parameters, onBatch: onBatch)
         }
-        if isWrite && frame.transaction.isReadOnly {
-            throw GraphError(.readOnly, "a statement that writes cannot run within one that only reads")
-        }
         let execution = plan.isReusable ? idle.take() ?? Execution(plan, running) : Execution(plan, running)
         let statistics = try execution.run(
             in: frame.transaction, parameters: parameters, control: frame.control,

@@ -33,6 +33,6 @@ public struct CallContext {
             let result = try body(self)
             if mayWrite || transaction.changeCount == changeCount { return result }
         } catch { throw error as? GraphError ?? GraphError(.procedureCallFailed, "\(name) failed: \(error)") }
-        throw GraphError(.readOnly, "\(name) changed the graph: only a procedure with `writes: true` may")
+        throw GraphError(.accessMode, "\(name) changed the graph: only a procedure with `writes: true` may")
     }
 }

@@ -127,7 +127,7 @@ struct APOCTests {
             ),
             (
                 "MATCH (a:U {id: 1})-->(f), (b:U {id: 2}) CREATE (b)-[:R {w: 2}]->(f) WITH * CALL apoc.refactor.mergeNodes([a, b], {mergeRels: true}) YIELD node MATCH (node)-[r]->() RETURN node.id, r.w",
-                "[1, 2] | [1, 2]"
+                "2 | [1, 2]"
             ),
             (
                 "MATCH ()-[r:R]->() CALL apoc.refactor.invert(r) YIELD output RETURN startNode(output).id, output.w, COUNT { ()-[:R]->() }",
@@ -166,6 +166,6 @@ struct APOCTests {
     @Test func aReadingProcedureCannotWriteInAWriteTransaction() {
         #expect(
             graph.error("CREATE (n) WITH n CALL apoc.cypher.run('CREATE ()', {}) YIELD value RETURN value")?.code
-                == .readOnly)
+                == .accessMode)
     }
 }

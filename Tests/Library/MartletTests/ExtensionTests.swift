@@ -34,7 +34,7 @@ import Testing
         #expect(
             try db.query("SHOW PROCEDURES YIELD name, mode WHERE name = 'app.make' RETURN mode").single() == "WRITE")
         #expect(code { try db.query("RETURN app.repeat('a', 'b')") } == .typeError)
-        #expect(code { try db.query("CREATE (a) WITH a CALL app.sneak() YIELD node RETURN node") } == .readOnly)
+        #expect(code { try db.query("CREATE (a) WITH a CALL app.sneak() YIELD node RETURN node") } == .accessMode)
         #expect(code { try db.query("CALL app.short()") } == .procedureCallFailed)
         #expect(code { try other.query("CALL app.make()") } == .procedureNotFound)
     }

@@ -20,37 +20,34 @@ struct CypherExport {
     let batchSize: Int
     private let unwindBatchSize: Int
     /// The properties by which nodes of a label are found.
-    private var identities: [String: [String]] = [:]
+    private var identities: [CodeUnitKey: [String]] = [:]
+
+    private enum Form: String, CaseIterable { case create, updateAll }
+    private enum Shell: String, CaseIterable { case cypherShell = "cypher-shell", neo4jShell = "neo4j-shell", plain }
+    private enum Optimization: String, CaseIterable { case unwindBatch = "UNWIND_BATCH" }
 
     /// Throws `.argumentError` for options that mean another form of the statements.
-    init(_ graph: ExportedGraph, _ config: MapValue) throws(GraphError) {
+    init(_ graph: ExportedGraph, _ options: inout ProcedureOptions) throws(GraphError) {
         self.graph = graph
-        switch config.string("cypherFormat")?.lowercased() {
-        case nil, "create": verb = "CREATE"
-        case "updateall": verb = "MERGE"
-        case let other?: throw Self.unknown("cypherFormat", other, "create and updateAll")
+        verb = try options.choice("cypherFormat") == Form.updateAll ? "MERGE" : "CREATE"
+        switch try options.choice("format") ?? Shell.cypherShell {
+        case .cypherShell: (begin, commit) = (":begin\n", ":commit\n")
+        case .neo4jShell: (begin, commit) = ("BEGIN\n", "COMMIT\n")
+        case .plain: (begin, commit) = ("", "")
         }
-        switch config.string("format")?.lowercased() {
-        case nil, "cypher-shell": (begin, commit) = (":begin\n", ":commit\n")
-        case "neo4j-shell": (begin, commit) = ("BEGIN\n", "COMMIT\n")
-        case "plain": (begin, commit) = ("", "")
-        case let other?: throw Self.unknown("format", other, "cypher-shell, neo4j-shell and plain")
+        batchSize = try options.exportBatchSize()
+        unwindBatchSize = try options.inner("useOptimizations") { inner throws(GraphError) in
+            let _: Optimization? = try inner.choice("type")
+            return max(1, try inner.integer("unwindBatchSize") ?? 20)
         }
-        let optimizations = if case .map(let map)? = config["useOptimizations"] { map } else { MapValue([]) }
-        if let type = optimizations.string("type"), type.uppercased() != "UNWIND_BATCH" {
-            throw Self.unknown("useOptimizations.type", type, "UNWIND_BATCH")
-        }
-        batchSize = max(1, Int(clamping: config.integer("batchSize") ?? 20_000))
-        unwindBatchSize = max(1, Int(clamping: optimizations.integer("unwindBatchSize") ?? 20))
         for constraint in constraints where constraint.rule.kind != .existence && constraint.rule.entity == .node {
             let text = RuleText(constraint.rule, graph.transaction)
+            // A row has the other properties under this key.
+            if text.keys.contains("properties") { continue }
             // The constraint with the fewest properties.
-            if identities[text.token].map({ $0.count > text.keys.count }) ?? true { identities[text.token] = text.keys }
+            let label = CodeUnitKey(text.token)
+            if identities[label].map({ $0.count > text.keys.count }) ?? true { identities[label] = text.keys }
         }
-    }
-
-    private static func unknown(_ option: String, _ value: String, _ known: String) -> GraphError {
-        GraphError(.argumentError, "apoc.export.cypher.query knows no \(option) '\(value)', only \(known)")
     }
 
     private var constraints: [Constraint] {
@@ -71,7 +68,7 @@ struct CypherExport {
         try writeBatches(grouped(graph.nodes) { nodeGroup($0) }, to: &progress, flush) { node, progress in
             let (label, properties) = identity(of: node)
             let all = graph.properties(of: node)
-            let others = all.filter { property in !properties.contains { $0.key == property.key } }
+            let others = all.filter { property in !properties.contains { codeUnitsEqual($0.key, property.key) } }
             progress.nodeCount += 1
             progress.propertyCount += Int64(all.count)
             return "{\(keys(properties, node, isStranger: label == nil)), properties:\(writer.map(others))}"
@@ -161,7 +158,7 @@ struct CypherExport {
         var count = 0
         for group in groups {
             for start in stride(from: 0, to: group.elements.count, by: unwindBatchSize) where progress.isWanted {
-                let elements = group.elements[start..<min(start + unwindBatchSize, group.elements.count)]
+                let elements = group.elements[start...].prefix(unwindBatchSize)
                 if count == 0 { progress.write(begin) }
                 let rows = elements.map { row($0, &progress) }.joined(separator: ", ")
                 progress.write("UNWIND [\(rows)] AS row\n\(group.ending)\n")
@@ -180,7 +177,7 @@ struct CypherExport {
     private func identity(of node: NodeID) -> (label: String?, properties: [(key: String, value: Value)]) {
         let properties = graph.properties(of: node)
         for label in graph.labels(of: node) {
-            guard let keys = identities[label] else { continue }
+            guard let keys = identities[CodeUnitKey(label)] else { continue }
             let found = keys.compactMap { key in properties.first { codeUnitsEqual($0.key, key) } }
             if found.count == keys.count { return (label, found) }
         }
@@ -206,7 +203,7 @@ struct CypherExport {
 
     private func nodeGroup(_ node: NodeID) -> String {
         let known = identity(of: node).label
-        let others = graph.labels(of: node).filter { $0 != known }.map(writer.name)
+        let others = graph.labels(of: node).filter { !codeUnitsEqual($0, known ?? "") }.map(writer.name)
         let labels = others.isEmpty ? "" : " SET n:\(others.joined(separator: ":"))"
         return "\(verb) (n:\(search(node, row: "row"))) SET n += row.properties\(labels);"
     }

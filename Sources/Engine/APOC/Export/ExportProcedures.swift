@@ -14,14 +14,16 @@ enum ExportProcedures {
                 "batches": .integer, "done": .boolean, "data": .any,
             ]), .read, "The nodes and relationships that a statement gives, as GraphML.",
             .stream { context, arguments, emit throws(GraphError) in
-                let config = try arguments.map(2)
-                try config.requireStream(arguments[1], "apoc.export.graphml.query")
+                try arguments.requireNoFile()
                 let graph = try ExportedGraph(try arguments.string(0), context)
+                let (export, batchSize) = try arguments.options(2, context) { options throws(GraphError) in
+                    try (GraphMLExport(graph, &options), options.exportBatchSize())
+                }
                 try withoutActuallyEscaping(emit) { emit throws(GraphError) in
                     var progress = ExportProgress(
-                        "graphml", graph, batchSize: config.integer("batchSize") ?? 20_000,
+                        "graphml", graph, batchSize: Int64(batchSize),
                         start: monotonicNanoseconds(), emit: emit)
-                    try GraphMLExport(graph, config).write(to: &progress) {
+                    try export.write(to: &progress) {
                         progress, isLast throws(GraphError) in
                         try progress.flush(isLast: isLast) { progress, source, text in
                             figures(progress, source) + [.boolean(isLast), text]
@@ -42,10 +44,11 @@ enum ExportProcedures {
                 "relationshipStatements": .any, "schemaStatements": .any, "cleanupStatements": .any,
             ]), .read, "The nodes and relationships that a statement gives, as statements that make them.",
             .stream { context, arguments, emit throws(GraphError) in
-                let config = try arguments.map(2)
-                try config.requireStream(arguments[1], "apoc.export.cypher.query")
+                try arguments.requireNoFile()
                 let graph = try ExportedGraph(try arguments.string(0), context)
-                let export = try CypherExport(graph, config)
+                let export = try arguments.options(2, context) { options throws(GraphError) in
+                    try CypherExport(graph, &options)
+                }
                 try withoutActuallyEscaping(emit) { emit throws(GraphError) in
                     var progress = ExportProgress(
                         "cypher", graph, batchSize: Int64(export.batchSize), start: monotonicNanoseconds(), emit: emit)

@@ -101,14 +101,21 @@ struct ExportProgress {
     var rows: Value { .integer(nodeCount + relationshipCount) }
 }
 
-extension MapValue {
-    /// Throws for a file: exports only give their text as rows.
-    func requireStream(_ file: Value, _ procedure: String) throws(GraphError) {
-        if case .string(let name) = file, !name.text.isEmpty {
+extension ProcedureOptions {
+    /// Reads the options that all exports have, and returns the number of entities in a transaction.
+    mutating func exportBatchSize() throws(GraphError) -> Int {
+        for key in ["stream", "streamStatements", "writeNodeProperties"] { accept(key, ifEqualTo: .boolean(true)) }
+        return max(1, try integer("batchSize") ?? 20_000)
+    }
+}
+
+extension Arguments {
+    /// Throws for a file in the second argument: exports only give their text as rows.
+    func requireNoFile() throws(GraphError) {
+        if case .string(let file) = self[1], !file.text.isEmpty {
             throw GraphError(
                 .argumentError,
-                "\(procedure) writes no files: pass null for the file, and {stream: true}, and take the text from the rows"
-            )
+                "\(name) writes no files: pass null for the file, and {stream: true}, and take the text from the rows")
         }
     }
 }

@@ -5,7 +5,7 @@ internal import Storage
 
 /// Writes a graph as GraphML, as APOC does: clients compare the text.
 struct GraphMLExport {
-    private enum Format: String { case plain = "", gephi, tinkerpop }
+    private enum Format: String { case plain, gephi, tinkerpop }
 
     private let graph: ExportedGraph
     private let xml = GraphMLWriter.apoc
@@ -14,11 +14,14 @@ struct GraphMLExport {
     /// The properties by which Gephi names a node.
     private let captions: [String]
 
-    init(_ graph: ExportedGraph, _ config: MapValue) {
+    init(_ graph: ExportedGraph, _ options: inout ProcedureOptions) throws(GraphError) {
         self.graph = graph
-        format = config.string("format").flatMap { Format(rawValue: $0.lowercased()) } ?? .plain
-        usesTypes = config.boolean("useTypes") ?? false
-        captions = config.strings("caption") ?? ["name", "title", "label", "id"]
+        let name = try options.string("format") ?? Format.plain.rawValue
+        let known = Format(rawValue: name.lowercased())
+        if known == nil { options.warn("format", "is ignored: GraphML has the formats gephi and tinkerpop") }
+        format = known ?? .plain
+        usesTypes = try options.boolean("useTypes") ?? false
+        captions = try options.strings("caption") ?? ["name", "title", "label", "id"]
     }
 
     func write(

@@ -12,14 +12,14 @@ enum CollectionFunctions {
 
     private static let sets: [UserFunction] = [
         toSet, toSet.named("apoc.convert.toSet"),
-        combining("union", "The distinct elements of two lists.") { ($0 + $1).distinct },
-        combining("unionAll", "Two lists, one after the other.", +),
+        joining("union", "The distinct elements of two lists.") { ($0 + $1).distinct },
+        joining("unionAll", "Two lists, one after the other.", +),
         combining("intersection", "The distinct elements that both lists have.") {
             $0.distinct.filter(Set($1).contains)
         },
         combining("subtract", "The distinct elements that only the first list has.") { $0.distinct.without($1) },
         combining("removeAll", "The elements that only the first list has.") { $0.without($1) },
-        combining("disjunction", "The distinct elements that only one list has.") {
+        joining("disjunction", "The distinct elements that only one list has.") {
             ($0.without($1) + $1.without($0)).distinct
         },
         UserFunction(
@@ -71,7 +71,7 @@ enum CollectionFunctions {
     ]
 
     private static let shapes: [UserFunction] = [
-        UserFunction("apoc.coll.sort", [.list("coll")], .list, "A list in ascending order.") {
+        UserFunction("apoc.coll.sort", [.list("coll")], .list, traits: .takesNull, "A list in ascending order.") {
             _, arguments throws(GraphError) in .list(try arguments.list(0).sorted(by: Value.ascending))
         },
         sorting("sortMaps"), sorting("sortNodes"),
@@ -112,7 +112,17 @@ enum CollectionFunctions {
         UserFunction(
             "apoc.coll.remove", [.list("coll"), .integer("index"), .integer("length", 1)], .list,
             "A list without the elements from an index."
-        ) { _, arguments throws(GraphError) in try splice(arguments, removing: arguments.count(2), []) },
+        ) { _, arguments throws(GraphError) in try splice(arguments, removing: max(0, Int(arguments.integer(2))), []) },
+        UserFunction(
+            "apoc.coll.combinations", [.list("coll"), .integer("minSelect"), .integer("maxSelect", -1)], .list,
+            traits: .takesNull, "All ways to choose from `minSelect` to `maxSelect` elements."
+        ) { context, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            let least = Int(try arguments.integer(1))
+            let most = try arguments.integer(2) == -1 ? least : Int(arguments.integer(2))
+            guard least >= 1, least <= most, most <= list.count else { return .list([]) }
+            return .list(try combinations(of: list, sizes: least...most, context))
+        },
     ]
 
     private static let numbers: [UserFunction] = [
@@ -143,6 +153,19 @@ enum CollectionFunctions {
         ) { _, arguments throws(GraphError) in .list(try body(arguments.list(0), arguments.list(1))) }
     }
 
+    /// Where one list is null, the result is the other argument as it is.
+    private static func joining(
+        _ name: String, _ summary: String, _ body: @escaping @Sendable ([Value], [Value]) -> [Value]
+    ) -> UserFunction {
+        UserFunction("apoc.coll.\(name)", [.list("list1"), .list("list2")], .list, traits: .takesNull, summary) {
+            _, arguments throws(GraphError) in
+            let first = try arguments.list(0)
+            let second = try arguments.list(1)
+            if arguments[0].isNull { return arguments[1] }
+            return arguments[1].isNull ? arguments[0] : .list(body(first, second))
+        }
+    }
+
     private static func summing(
         _ name: String, _ summary: String, _ body: @escaping @Sendable (Double, Double) -> Double
     ) -> UserFunction {
@@ -158,12 +181,38 @@ enum CollectionFunctions {
             "A list in descending order of a key; ascending with `^` before it."
         ) { context, arguments throws(GraphError) in
             let written = try arguments.string(1)
-            let (key, sign) = written.hasPrefix("^") ? (String(written.dropFirst()), 1) : (written, -1)
+            let isAscending = written.unicodeScalars.first == "^"
+            let key = String(scalars: written.unicodeScalars.dropFirst(isAscending ? 1 : 0))
             let keyed = try arguments.list(0).map { element throws(GraphError) in
                 (key: MapValue(try context.properties(of: element))[key] ?? .null, element: element)
             }
-            return .list(keyed.sorted { $0.key.order($1.key) * sign < 0 }.map(\.element))
+            // Unlike in ORDER BY, null is the least value.
+            func isLess(_ a: Value, _ b: Value) -> Bool { !b.isNull && (a.isNull || a.order(b) < 0) }
+            return .list(keyed.sorted { isAscending ? isLess($0.key, $1.key) : isLess($1.key, $0.key) }.map(\.element))
         }
+    }
+
+    /// For each size in colexicographic order, as in APOC: all without the last element come before those with it.
+    private static func combinations(of list: [Value], sizes: ClosedRange<Int>, _ context: any ProcedureContext)
+        throws(GraphError) -> [Value]
+    {
+        var found: [Value] = []
+        var byteCount = 0
+        for size in sizes {
+            var indexes = Array(0..<size)
+            while indexes[size - 1] < list.count {
+                let combination = Value.list(indexes.map { list[$0] })
+                byteCount = addSaturating(byteCount, combination.byteCount)
+                try context.step(size)
+                try context.requireRoom(forValueOf: byteCount)
+                found.append(combination)
+                // Advances the first index that has room, and resets those before it.
+                let moved = indexes.indices.dropLast().first { indexes[$0] + 1 < indexes[$0 + 1] } ?? size - 1
+                indexes[moved] += 1
+                for position in 0..<moved { indexes[position] = position }
+            }
+        }
+        return found
     }
 
     private static func partition(_ arguments: Arguments) throws(GraphError) -> [Value] {
@@ -192,6 +241,7 @@ extension [Value] {
     }
 
     fileprivate func paired(with others: ArraySlice<Value>) -> [Value] {
-        enumerated().map { .list([$1, others.dropFirst($0).first ?? .null]) }
+        if others.isEmpty { return [] }
+        return enumerated().map { .list([$1, others.dropFirst($0).first ?? .null]) }
     }
 }

@@ -26,12 +26,16 @@ enum EntityFunctions {
                     }))
         },
         UserFunction(
-            "apoc.label.exists", [.node("node"), .string("label")], .boolean, traits: .readsEntities,
-            "Whether a node has a label."
+            "apoc.label.exists", [.any("node"), .string("label")], .boolean, traits: [.readsEntities, .takesNull],
+            "Whether a node has a label, or a relationship has a type."
         ) { context, arguments throws(GraphError) in
-            .boolean(
-                try context.labels(of: arguments.node(0)).map(CodeUnitKey.init).contains(
-                    CodeUnitKey(arguments.string(1))))
+            let names: [String] =
+                switch arguments[0] {
+                case .node(let id): context.labels(of: id)
+                case .relationship(let id): [context.type(of: try context.record(id))]
+                default: []
+                }
+            return .boolean(names.contains { .string($0) == arguments[1] })
         },
         degree("", .both), degree(".in", .incoming), degree(".out", .outgoing),
         UserFunction(
@@ -103,13 +107,14 @@ enum EntityFunctions {
             [.string(entity == .node ? "labelName" : "type"), .strings("propertyName")], .boolean,
             traits: .searchesGraph, "Whether any \(kind) is on these properties."
         ) { context, arguments throws(GraphError) in
-            .boolean(
+            try context.require(.read)
+            return .boolean(
                 context.transaction.schemaRules.contains { rule in
                     guard rule.entity == entity, rule.kind != (kind == "index" ? .existence : .index) else {
                         return false
                     }
                     let text = RuleText(rule, context.transaction)
-                    return arguments[0] == .string(text.token) && arguments[1] == .strings(text.keys)
+                    return text.tokens.contains { .string($0) == arguments[0] } && arguments[1] == .strings(text.keys)
                 })
         }
     }

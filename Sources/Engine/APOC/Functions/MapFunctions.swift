@@ -36,25 +36,28 @@ enum MapFunctions {
             .merged(try context.properties(of: arguments[0]) + context.properties(of: arguments[1]))
         },
         setKey, setKey.named("apoc.map.setEntry"),
-        ofMap("setPairs", [.list("pairs")], "A map with further entries.") { map, arguments throws(GraphError) in
+        ofMap("setPairs", [.list("pairs")], takesNull: true, "A map with further entries.") {
+            map, arguments throws(GraphError) in
             .merged(try map.entries + pairs(arguments.list(1)))
         },
-        ofMap("removeKey", [.string("key"), .config], "A map without a key; `recursive` includes inner maps.") {
-            map, arguments throws(GraphError) in try removing([arguments[1]], from: .map(map), arguments.map(2))
-        },
-        ofMap("removeKeys", [.strings("keys"), .config], "A map without some keys; `recursive` includes inner maps.") {
-            map, arguments throws(GraphError) in try removing(Set(arguments.list(1)), from: .map(map), arguments.map(2))
-        },
+        removing("removeKey", .string("key"), "A map without a key; `recursive` includes inner maps."),
+        removing("removeKeys", .strings("keys"), "A map without some keys; `recursive` includes inner maps."),
         ofMap(
             "clean", [.strings("keys"), .list("values")],
             "A map without nulls, without these keys and without these values."
         ) { map, arguments throws(GraphError) in
-            let (keys, values) = (Set(try arguments.list(1)), Set(try arguments.list(2)))
-            return .map(
-                MapValue(map.entries.filter { !$1.isNull && !keys.contains(.string($0)) && !values.contains($1) }))
+            let keys = Set(try arguments.list(1))
+            let values = Set(try arguments.list(2))
+            // A value also goes when its text is listed, such as '0' or '[]'.
+            let kept = map.entries.filter { key, value in
+                !value.isNull && !keys.contains(.string(key))
+                    && values.isDisjoint(with: [value, .string(value.javaText)])
+            }
+            return .map(MapValue(kept))
         },
         ofMap("flatten", [.string("delimiter", ".")], "A map with the entries of inner maps under joined keys.") {
-            map, arguments throws(GraphError) in .merged(flattened(map, try arguments.string(1)))
+            map, arguments throws(GraphError) in
+            .merged(flattened(map, arguments[1].isNull ? "." : try arguments.string(1)))
         },
     ]
 
@@ -89,15 +92,19 @@ enum MapFunctions {
         },
     ]
 
-    private static let setKey = ofMap("setKey", [.string("key"), .any("value")], "A map with another entry.") {
+    private static let setKey = ofMap(
+        "setKey", [.string("key"), .any("value")], takesNull: true, "A map with another entry."
+    ) {
         map, arguments throws(GraphError) in .merged(map.entries + [(try arguments.string(1), arguments[2])])
     }
 
+    /// - Parameter takesNull: whether null stands for an empty map.
     private static func ofMap(
-        _ name: String, _ others: [Parameter], result: SignatureType = .map, _ summary: String,
+        _ name: String, _ others: [Parameter], result: SignatureType = .map, takesNull: Bool = false, _ summary: String,
         _ body: @escaping @Sendable (MapValue, Arguments) throws(GraphError) -> Value
     ) -> UserFunction {
-        UserFunction("apoc.map.\(name)", [.map("map")] + others, result, traits: .readsEntities, summary) {
+        let traits: UserFunction.Traits = takesNull ? [.readsEntities, .takesNull] : .readsEntities
+        return UserFunction("apoc.map.\(name)", [.map("map")] + others, result, traits: traits, summary) {
             context, arguments throws(GraphError) in try body(MapValue(context.properties(of: arguments[0])), arguments)
         }
     }
@@ -131,17 +138,31 @@ enum MapFunctions {
         return map[key] ?? other
     }
 
-    private static func removing(_ keys: Set<Value>, from value: Value, _ config: MapValue) -> Value {
-        let isRecursive = config.boolean("recursive") ?? false
-        switch value {
-        case .list(let list): return .list(list.elements.map { removing(keys, from: $0, config) })
-        case .map(let map):
+    private static func removing(_ name: String, _ keys: Parameter, _ summary: String) -> UserFunction {
+        UserFunction("apoc.map.\(name)", [.map("map"), keys, .config], .map, traits: .readsEntities, summary) {
+            context, arguments throws(GraphError) in
+            let isRecursive = try arguments.options(2, context) { options throws(GraphError) in
+                try options.boolean("recursive") ?? false
+            }
+            let removed = Set(keys.type == .string ? [arguments[1]] : try arguments.list(1))
+            let entries = try context.properties(of: arguments[0])
             return .map(
                 MapValue(
-                    map.entries.filter { !keys.contains(.string($0.key)) }.map {
-                        ($0, isRecursive ? removing(keys, from: $1, config) : $1)
-                    }))
-        default: return value
+                    isRecursive ? pruned(entries, of: removed) : entries.filter { !removed.contains(.string($0.key)) }))
+        }
+    }
+
+    /// Without the keys at any depth. Inner maps and lists that are empty then go too.
+    private static func pruned(_ entries: [MapEntry], of keys: Set<Value>) -> [MapEntry] {
+        func prunedMap(_ value: Value) -> Value? {
+            guard case .map(let map) = value else { return value }
+            let rest = pruned(map.entries, of: keys)
+            return rest.isEmpty ? nil : .map(MapValue(rest))
+        }
+        return entries.filter { !keys.contains(.string($0.key)) }.compactMap { key, value in
+            guard case .list(let list) = value else { return prunedMap(value).map { (key, $0) } }
+            let rest = list.elements.compactMap(prunedMap)
+            return rest.isEmpty ? nil : (key, .list(rest))
         }
     }
 

@@ -10,7 +10,7 @@ enum RegexFunctions {
             "apoc.text.split", [.string("text"), .string("regex"), .integer("limit", 0)], .strings,
             "The parts of a string between the matches of a regular expression."
         ) { context, arguments throws(GraphError) in
-            if arguments[1].isNull { return .null }
+            if arguments[1].isNull || arguments[2].isNull { return .null }
             let (text, limit) = (Array(try arguments.string(0).unicodeScalars), try arguments.integer(2))
             var (parts, end) = ([String](), 0)
             try expression(arguments).forEachMatch(in: arguments.string(0), context) { match, _ in
@@ -46,7 +46,8 @@ enum RegexFunctions {
                 Array(try arguments.string(0).unicodeScalars), try arguments.string(2).unicodeScalars
             )
             var (result, end) = ([Unicode.Scalar](), 0)
-            try expression(arguments).forEachMatch(in: arguments.string(0), context) {
+            let expression = try expression(arguments)
+            try expression.forEachMatch(in: arguments.string(0), context) {
                 match, groups throws(GraphError) in
                 result += text[end..<match.lowerBound]
                 end = match.upperBound
@@ -57,14 +58,30 @@ enum RegexFunctions {
                         result.append(scalar == "\\" ? rest.popFirst() ?? scalar : scalar)
                         continue
                     }
-                    guard let number = rest.popFirst().flatMap({ Int(String($0)) }), number <= groups.count else {
-                        throw arguments.invalid("$ needs the number of a group; write \\$ for the sign")
+                    guard let number = groupNumber(&rest, of: expression, groupCount: groups.count) else {
+                        throw arguments.invalid("$ needs the number or {name} of a group; write \\$ for the sign")
                     }
                     if let range = number == 0 ? match : groups[number - 1] { result += text[range] }
                 }
             }
             return .string(string(result + text[end...]))
         }
+
+    /// Reads what follows a `$`: a name in braces, or as many digits as still give the number of a group.
+    private static func groupNumber(
+        _ rest: inout Substring.UnicodeScalarView, of expression: RegularExpression, groupCount: Int
+    ) -> Int? {
+        if rest.first == "{", let end = rest.firstIndex(of: "}") {
+            defer { rest = rest[end...].dropFirst() }
+            return expression.groupNumbers[String(rest[..<end].dropFirst())]
+        }
+        var number: Int?
+        while let digit = rest.first.flatMap({ Int(String($0)) }), (number ?? 0) * 10 + digit <= groupCount {
+            number = (number ?? 0) * 10 + digit
+            rest.removeFirst()
+        }
+        return number
+    }
 
     private static func expression(_ arguments: Arguments) throws(GraphError) -> RegularExpression {
         try RegularExpression(arguments.string(1), capturesAll: true)

@@ -18,8 +18,11 @@ enum TextFunctions {
         },
         UserFunction(
             "apoc.text.format", [.string("text"), .list("params"), .string("language", "en")], .string,
-            "A string with values in the place of %s, %d and %f."
-        ) { _, arguments throws(GraphError) in arguments[1].isNull ? arguments[0] : .string(try arguments.formatted(0))
+            "A string with values in the place of %s, %d, %f and the like, as Java formats them."
+        ) { context, arguments throws(GraphError) in
+            if arguments[1].isNull { return arguments[0] }
+            let formatter = JavaFormatter(arguments, context, symbols: try .of(arguments, 2, context))
+            return .string(try formatter.format(arguments.string(0), arguments.list(1)))
         },
         UserFunction("apoc.text.repeat", [.string("item"), .integer("count")], .string, "A string several times.") {
             context, arguments throws(GraphError) in
@@ -35,36 +38,37 @@ enum TextFunctions {
             let (text, part, end) = (
                 Array(try arguments.string(0).utf16), Array(try arguments.string(1).utf16), try arguments.integer(3)
             )
-            let searched = text.prefix(end < 0 ? .max : Int(end)).dropFirst(try arguments.count(2))
+            let start = try arguments.integer(2)
+            if end != -1, end <= max(0, start) { return .integer(-1) }
+            let searched = text.prefix(end == -1 ? .max : Int(end)).dropFirst(max(0, Int(start)))
             return .count(part.isEmpty ? searched.startIndex : searched.firstRange(of: part)?.lowerBound ?? -1)
         },
         UserFunction(
             "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string,
-            "The words of a string with a delimiter between them."
+            "A string with a delimiter in the place of each run of other characters than letters, digits and `_`."
         ) { context, arguments throws(GraphError) in
-            let (words, delimiter) = (
-                try arguments.string(0).split { !$0.isLetter && !$0.isNumber && $0 != "_" }, try arguments.string(1)
-            )
+            if arguments[1].isNull { return .null }
+            let words = WordCase.slugWords(try arguments.string(0))
+            let delimiter = try arguments.string(1)
             try context.requireRoom(forValueOf: words.count * delimiter.utf8.count)
             return .string(words.joined(separator: delimiter))
         },
     ]
 
     private static let cases: [UserFunction] = [
-        mapping("capitalize", "A string with a capital first letter.") { capitalized($0[...]) },
+        mapping("capitalize", "A string with a capital first letter.", WordCase.capitalized),
         mapping("capitalizeAll", "A string with a capital first letter in each word.") {
-            $0.split(separator: " ", omittingEmptySubsequences: false).map(capitalized).joined(separator: " ")
+            $0.parts(separatedBy: " ", omittingEmpty: false).map(WordCase.capitalized).joined(separator: " ")
+                .javaTrimmed
         },
-        mapping("decapitalize", "A string with a small first letter.", decapitalized),
+        mapping("decapitalize", "A string with a small first letter.", WordCase.decapitalized),
         mapping("swapCase", "A string with small and capital letters exchanged.") {
             $0.map { $0.isUppercase ? $0.lowercased() : $0.uppercased() }.joined()
         },
-        mapping("camelCase", "A string in camelCase.") { decapitalized(upperCamelCase($0)) },
-        mapping("upperCamelCase", "A string in UpperCamelCase.", upperCamelCase),
-        mapping("snakeCase", "The words of a string in lower case, with hyphens between them.") {
-            words($0).joined(separator: "-").lowercased()
-        },
-        mapping("toUpperCase", "A string in UPPER_CASE.") { words($0).joined(separator: "_").uppercased() },
+        mapping("camelCase", "A string in camelCase.") { WordCase.decapitalized(WordCase.upperCamel($0)) },
+        mapping("upperCamelCase", "A string in UpperCamelCase.", WordCase.upperCamel),
+        mapping("snakeCase", "The words of a string in lower case, with hyphens between them.", WordCase.snake),
+        mapping("toUpperCase", "A string in UPPER_CASE.", WordCase.constant),
         mapping("clean", "The letters and digits of a string, in lower case and without accents.", clean),
     ]
 
@@ -72,7 +76,9 @@ enum TextFunctions {
         mapping("base64Encode", "A string in Base64.") { Base64.encode(Array($0.utf8)) },
         UserFunction("apoc.text.base64Decode", [.string("text")], .string, "The string that Base64 encodes.") {
             _, arguments throws(GraphError) in
-            guard let bytes = Base64.decode(try arguments.string(0)) else {
+            let text = try arguments.string(0)
+            let padding = text.utf8.last == UInt8(ascii: "=") ? "" : String(repeating: "=", count: -text.utf8.count & 3)
+            guard let bytes = Base64.decode(text + padding) else {
                 throw arguments.invalid("the text is not Base64")
             }
             return .string(String(decoding: bytes, as: UTF8.self))
@@ -82,7 +88,7 @@ enum TextFunctions {
         },
         UserFunction("apoc.text.urldecode", [.string("text")], .string, "The string that an HTML form encodes.") {
             _, arguments throws(GraphError) in
-            let encoded = try arguments.string(0).replacing("+", with: " ")
+            let encoded = try arguments.string(0).replacingScalar("+", with: " ")
             guard let text = try? percentDecoded(encoded[...]) else {
                 throw arguments.invalid("the text is not percent-encoded UTF-8")
             }
@@ -119,18 +125,18 @@ enum TextFunctions {
             "apoc.text.\(name)", [.string("text"), .integer("count"), .string("delimiter", " ")], .string,
             "A string filled up to a width at its \(atEnd ? "end" : "start")."
         ) { context, arguments throws(GraphError) in
-            let filler = try arguments.string(2).first ?? " "
+            let filler = try arguments.string(2).unicodeScalars.first ?? " "
             return .string(
                 try arguments.string(0).padded(
                     to: repetitions(of: String(filler), context, arguments), with: filler, atEnd: atEnd))
         }
     }
 
-    /// The second argument, if there is room for so many copies.
+    /// The second argument, if there is room for so many copies; 0 for a negative number.
     private static func repetitions(of text: String, _ context: any ProcedureContext, _ arguments: Arguments)
         throws(GraphError) -> Int
     {
-        let count = try arguments.count(1)
+        let count = max(0, Int(try arguments.integer(1)))
         guard count <= (1 << 28) / max(1, text.utf8.count) else {
             throw arguments.invalid("a `count` of \(count) makes more than 256 MiB")
         }
@@ -158,21 +164,6 @@ enum TextFunctions {
                 }
             }
             return body(row[b.count], (a.count, b.count))
-        }
-    }
-
-    private static func capitalized(_ text: Substring) -> String { text.prefix(1).uppercased() + text.dropFirst() }
-
-    private static func decapitalized(_ text: String) -> String { text.prefix(1).lowercased() + text.dropFirst() }
-
-    private static func upperCamelCase(_ text: String) -> String {
-        text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(capitalized).joined()
-    }
-
-    /// A capital behind a small letter begins a word too.
-    private static func words(_ text: String) -> [Substring] {
-        text.reduce(into: "") { $0 += $1.isUppercase && $0.last?.isLowercase == true ? " \($1)" : "\($1)" }.split {
-            !$0.isLetter && !$0.isNumber
         }
     }
 

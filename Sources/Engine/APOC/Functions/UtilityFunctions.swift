@@ -16,16 +16,16 @@ enum UtilityFunctions {
             UserFunction(
                 "apoc.util.validatePredicate", condition, .boolean, traits: .takesNull,
                 "Fails with a message if a condition holds; else true."
-            ) { _, arguments throws(GraphError) in
-                try validate(arguments, "function")
+            ) { context, arguments throws(GraphError) in
+                try validate(arguments, "function", context)
                 return .boolean(true)
             },
         ]
 
     static let procedures = [
         UserProcedure("apoc.util.validate", condition, gives: [:], "Fails with a message if a condition holds.") {
-            _, arguments throws(GraphError) in
-            try validate(arguments, "procedure")
+            context, arguments throws(GraphError) in
+            try validate(arguments, "procedure", context)
             return []
         },
         UserProcedure("apoc.util.sleep", [.integer("duration")], gives: [:], "Waits for some milliseconds.") {
@@ -36,9 +36,13 @@ enum UtilityFunctions {
     ]
 
     /// Programs check authorization with it, so a null is an error too. They cut the message out of Neo4j's text.
-    private static func validate(_ arguments: Arguments, _ kind: String) throws(GraphError) {
+    private static func validate(_ arguments: Arguments, _ kind: String, _ context: any ProcedureContext)
+        throws(GraphError)
+    {
         guard try arguments.boolean(0) else { return }
-        let message = try arguments.list(2).isEmpty ? arguments.string(1) : arguments.formatted(1)
+        let template = try arguments.string(1)
+        let values = try arguments.list(2)
+        let message = values.isEmpty ? template : try JavaFormatter(arguments, context).format(template, values)
         throw GraphError(
             .procedureCallFailed,
             "Failed to invoke \(kind) `\(arguments.name)`: Caused by: java.lang.RuntimeException: \(message)")

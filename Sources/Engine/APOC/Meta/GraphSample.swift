@@ -56,18 +56,18 @@ struct GraphSample {
 
     /// Relationships of a node whose other ends and properties are looked at.
     private static let relationshipCountMaximum = 1000
-    static let nodeCount: Int64 = 1000
+    private static let defaultNodeCount = 1000
 
-    /// - Parameter sample: nodes of each label to look at, roughly; all for a negative number.
-    init(_ context: any ProcedureContext, sample: Int64?) throws(GraphError) {
+    /// The option `sample` says how many nodes of each label to look at, roughly; all for a negative number.
+    init(_ context: any ProcedureContext, _ options: inout ProcedureOptions) throws(GraphError) {
+        let wanted = try options.integer("sample") ?? Self.defaultNodeCount
         types = context.counts(.relationshipType).map(\.name).map { ($0, Items()) }
         let places = Dictionary(types.enumerated().map { (CodeUnitKey($1.name), $0) }) { a, _ in a }
         let rules = SampledRules(context.transaction)
         for label in context.counts(.label).map(\.name) {
             guard let token = context.transaction.token(.label, label) else { continue }
             var items = Items()
-            let wanted = sample ?? Self.nodeCount
-            let step = wanted > 0 ? max(1, context.transaction.nodeCount(label: token) / Int(clamping: wanted)) : 1
+            let step = wanted > 0 ? max(1, context.transaction.nodeCount(label: token) / wanted) : 1
             var number = 0
             try context.forEachNode(label: token) { node in
                 defer { number += 1 }
@@ -106,7 +106,9 @@ struct GraphSample {
                     item.incomingCount += incoming
                     if outgoing > 1 { item.isList = true }
                 }
-                for other in others where !item.others.contains(other) { item.others.append(other) }
+                for other in others where !item.others.contains(where: { codeUnitsEqual($0, other) }) {
+                    item.others.append(other)
+                }
             }
             items.update(name, { Item(owner: label, name: name, isOfNode: true) }, connect)
             types[place].items.update(label, { Item(owner: name, name: label, isOfNode: false) }, connect)
@@ -128,7 +130,7 @@ struct GraphSample {
                 var item = Item(owner: owner, name: name, isOfNode: isOfNode, type: typeName(value))
                 item.isList = if case .list = value { true } else { false }
                 rules.describe(&item, key)
-                if item.isUnique { item.otherLabels = labels().filter { $0 != owner } }
+                if item.isUnique { item.otherLabels = labels().filter { !codeUnitsEqual($0, owner) } }
                 return item
             }
         }

@@ -13,25 +13,29 @@ enum MetaProcedures {
                 "right": .integer, "other": .strings, "otherLabels": .strings, "elementType": .string,
             ], "The properties and connections of labels and types, from a sample of the nodes."
         ) { context, arguments throws(GraphError) in
-            let sample = try GraphSample(context, sample: try arguments.map(0).integer("sample"))
+            let sample = try arguments.options(0, context) { options throws(GraphError) in
+                try GraphSample(context, &options)
+            }
             return (sample.types + sample.labels).flatMap { $0.items.all.map(row) }
         },
         UserProcedure(
             "apoc.meta.schema", [Parameter("config", .map, byDefault: .noOptions)], gives: ["value": .map],
             "The same as a map with an entry for each label and type."
         ) { context, arguments throws(GraphError) in
-            let sample = try GraphSample(context, sample: try arguments.map(0).integer("sample"))
+            let sample = try arguments.options(0, context) { options throws(GraphError) in
+                try GraphSample(context, &options)
+            }
             return [[.map(MapValue(SchemaMap(sample, context).entries))]]
         },
         UserProcedure(
             "apoc.meta.subGraph", [Parameter("config", .map)],
             gives: ["nodes": .nodes, "relationships": .relationships],
             "A node for each label, and a relationship for each type that leads from one label to another."
-        ) { context, arguments throws(GraphError) in try subGraph(context, try arguments.map(0)) },
+        ) { context, arguments throws(GraphError) in try subGraph(context, arguments) },
         UserProcedure(
             "apoc.meta.graph", [.config], gives: ["nodes": .nodes, "relationships": .relationships],
             "The same as apoc.meta.subGraph."
-        ) { context, arguments throws(GraphError) in try subGraph(context, arguments.map(0)) },
+        ) { context, arguments throws(GraphError) in try subGraph(context, arguments) },
     ]
 
     private static func row(_ item: GraphSample.Item) -> [Value] {
@@ -44,30 +48,29 @@ enum MetaProcedures {
         ]
     }
 
-    private static func subGraph(_ context: any ProcedureContext, _ config: MapValue) throws(GraphError) -> [[Value]] {
-        func names(_ keys: String...) -> Set<String>? {
-            keys.lazy.compactMap { config.strings($0) }.first { !$0.isEmpty }.map { Set($0) }
+    private static func subGraph(_ context: any ProcedureContext, _ arguments: Arguments) throws(GraphError)
+        -> [[Value]]
+    {
+        let (labels, types, sample) = try arguments.options(0, context) { options throws(GraphError) in
+            try (NameFilter.labels(&options), NameFilter.types(&options), GraphSample(context, &options))
         }
-        let (labels, types) = (names("includeLabels", "labels"), names("includeRels", "rels"))
-        let excluded = names("excludeLabels", "excludes") ?? []
         let transaction = context.transaction
-        let sample = try GraphSample(context, sample: config.integer("sample"))
-        var nodes: [String: NodeID] = [:]
+        var nodes: [CodeUnitKey: NodeID] = [:]
         var shown: [Value] = []
-        for (label, _) in sample.labels where !excluded.contains(label) && labels?.contains(label) ?? true {
+        for (label, _) in sample.labels where labels.admits([label]) {
             let count = transaction.token(.label, label).map { transaction.nodeCount(label: $0) } ?? 0
             let node = transaction.addVirtualNode(
                 labels: [label], properties: [("name", .string(label)), ("count", .integer(Int64(count)))])
-            nodes[label] = node
+            nodes[CodeUnitKey(label)] = node
             shown.append(.node(node))
         }
         var relationships: [Value] = []
         for (label, items) in sample.labels {
-            for item in items.all where item.isConnection && types?.contains(item.name) ?? true {
+            for item in items.all where item.isConnection && types.admits([item.name]) {
                 let type = transaction.token(.relationshipType, item.name)
                 let count = type.map { transaction.relationshipCount(type: $0) } ?? 0
                 for other in item.others {
-                    guard let from = nodes[label], let to = nodes[other] else { continue }
+                    guard let from = nodes[CodeUnitKey(label)], let to = nodes[CodeUnitKey(other)] else { continue }
                     let properties: [(key: String, value: Value)] = [
                         ("type", .string(item.name)), ("count", .integer(Int64(count))),
                         ("out", .integer(Int64(item.outgoingCount))), ("in", .integer(Int64(item.incomingCount))),
@@ -94,7 +97,7 @@ private struct SchemaMap {
 
     init(_ sample: GraphSample, _ context: any ProcedureContext) {
         let transaction = context.transaction
-        var typeProperties: [String: Value] = [:]
+        var typeProperties: [CodeUnitKey: Value] = [:]
         var types: [(key: String, value: Value)] = []
         for (type, items) in sample.types {
             let properties = items.all.filter { !$0.isConnection }.map { item in
@@ -106,10 +109,10 @@ private struct SchemaMap {
                     ])
                 )
             }
-            typeProperties[type] = .map(MapValue(properties))
+            typeProperties[CodeUnitKey(type)] = .map(MapValue(properties))
             let count = transaction.token(.relationshipType, type).map { transaction.relationshipCount(type: $0) } ?? 0
             // A label may have the same name.
-            let name = sample.labels.contains { $0.name == type } ? "\(type) (RELATIONSHIP)" : type
+            let name = sample.labels.contains { codeUnitsEqual($0.name, type) } ? "\(type) (RELATIONSHIP)" : type
             types.append(
                 (
                     name,
@@ -131,12 +134,13 @@ private struct SchemaMap {
                     ])
                 )
             }
-            let related = (connections[label] ?? []).map { type, connection in
+            let related = (connections[CodeUnitKey(label)] ?? []).map { type, connection in
                 (
                     type,
                     Value.map([
                         "direction": .string(connection.direction), "count": .integer(Int64(connection.count)),
-                        "labels": .strings(connection.labels), "properties": typeProperties[type] ?? .noOptions,
+                        "labels": .strings(connection.labels),
+                        "properties": typeProperties[CodeUnitKey(type)] ?? .noOptions,
                     ])
                 )
             }
@@ -155,18 +159,18 @@ private struct SchemaMap {
     }
 
     /// By label, in order: what leaves its nodes, and what only arrives there.
-    private static func connections(_ sample: GraphSample) -> [String: [(type: String, connection: Connection)]] {
-        var result: [String: [(type: String, connection: Connection)]] = [:]
+    private static func connections(_ sample: GraphSample) -> [CodeUnitKey: [(type: String, connection: Connection)]] {
+        var result: [CodeUnitKey: [(type: String, connection: Connection)]] = [:]
         for (label, items) in sample.labels {
             for item in items.all where item.isConnection {
-                result[label, default: []].append(
+                result[CodeUnitKey(label), default: []].append(
                     (item.name, Connection(direction: "out", count: item.incomingCount, labels: item.others)))
             }
         }
         for (label, items) in sample.labels {
             for item in items.all where item.isConnection {
-                for other in item.others {
-                    if let place = result[other]?.firstIndex(where: { $0.type == item.name }) {
+                for other in item.others.map(CodeUnitKey.init) {
+                    if let place = result[other]?.firstIndex(where: { codeUnitsEqual($0.type, item.name) }) {
                         result[other]?[place].connection.labels.append(label)
                     } else {
                         result[other, default: []].append(

@@ -14,12 +14,10 @@ enum SchemaProcedures {
                 "userDescription": .string,
             ], "The constraints and indexes of nodes."
         ) { context, arguments throws(GraphError) in
-            let config = try arguments.map(0)
-            let labels = config.strings("labels") ?? []
-            let excluded = config.strings("excludeLabels") ?? []
-            return nodeRules(context).filter { label, _ in
-                (labels.isEmpty || labels.contains(label)) && !excluded.contains(label)
-            }.map(\.row)
+            let labels = try arguments.options(0, context) { options throws(GraphError) in
+                try NameFilter(&options, including: ["labels"], excluding: ["excludeLabels"])
+            }
+            return nodeRules(context).filter { labels.admits([$0.label]) }.map(\.row)
         },
         UserProcedure(
             "apoc.schema.assert",
@@ -74,18 +72,14 @@ private struct SchemaWish {
         let keys: [String]
         /// Whether the keys came as a list: a constraint over them is a key then.
         let isList: Bool
-
-        func keyList(_ prefix: String) -> String { keys.map { prefix + $0.cypherName }.joined(separator: ", ") }
     }
 
     private let context: any ProcedureContext
-
     private let dropsOthers: Bool
     private(set) var rows: [[Value]] = []
 
     init(_ context: any ProcedureContext, dropsOthers: Bool) {
         self.context = context
-
         self.dropsOthers = dropsOthers
     }
 
@@ -99,7 +93,7 @@ private struct SchemaWish {
                 case .string(let key): rules.append(Rule(label: label, keys: [key.text], isList: false))
                 case .list(let keys):
                     let names = keys.elements.compactMap { if case .string(let key) = $0 { key.text } else { nil } }
-                    guard names.count == keys.elements.count else { throw wrong(element) }
+                    guard names.count == keys.elements.count, !names.isEmpty else { throw wrong(element) }
                     rules.append(Rule(label: label, keys: names, isList: true))
                 default: throw wrong(element)
                 }
@@ -122,9 +116,18 @@ private struct SchemaWish {
         ])
     }
 
+    /// As in APOC, vector indexes and those over several labels or types are left alone.
+    private var managedIndexes: [SchemaRule] {
+        let all = context.transaction.schemaRules.filter { rule in
+            rule.kind == .index && rule.variant.indexType != "VECTOR" && rule.tokens.count == 1
+        }
+        // Of several indexes over the wanted properties the first one stays.
+        return all.filter { $0.variant == .plain } + all.filter { $0.variant != .plain }
+    }
+
     mutating func assert(indexes: MapValue) throws(GraphError) {
         var missing = try rules(indexes)
-        for rule in context.transaction.schemaRules where rule.kind == .index && rule.variant == .plain {
+        for rule in managedIndexes {
             let text = RuleText(rule, context.transaction)
             let place = missing.firstIndex {
                 codeUnitsEqual($0.label, text.token) && $0.keys.elementsEqual(text.keys, by: codeUnitsEqual)
@@ -132,12 +135,12 @@ private struct SchemaWish {
             if let place {
                 missing.remove(at: place)
             } else if dropsOthers {
-                try context.values(of: "DROP INDEX \(rule.name.cypherName)")
+                try context.values(of: .drop(rule.name, isConstraint: false))
             }
             record(text.token, text.keys, isUnique: false, place == nil && dropsOthers ? "DROPPED" : "KEPT")
         }
         for rule in missing {
-            try context.values(of: "CREATE INDEX ON :\(rule.label.cypherName)(\(rule.keyList("")))")
+            try context.values(of: .create(.index, name: nil, label: rule.label, keys: rule.keys))
             record(rule.label, rule.keys, isUnique: false, "CREATED")
         }
     }
@@ -153,17 +156,14 @@ private struct SchemaWish {
             if let place {
                 missing.remove(at: place)
             } else if dropsOthers {
-                try context.values(of: "DROP CONSTRAINT \(constraint.rule.name.cypherName)")
+                try context.values(of: .drop(constraint.rule.name, isConstraint: true))
             }
             record(
                 text.token, text.keys, isUnique: constraint.rule.kind != .existence,
                 place == nil && dropsOthers ? "DROPPED" : "KEPT")
         }
         for rule in missing {
-            try context.values(
-                of:
-                    "CREATE CONSTRAINT ON (n:\(rule.label.cypherName)) ASSERT (\(rule.keyList("n."))) IS \(rule.isList ? "NODE KEY" : "UNIQUE")"
-            )
+            try context.values(of: .create(rule.isList ? .key : .unique, name: nil, label: rule.label, keys: rule.keys))
             record(rule.label, rule.keys, isUnique: true, "CREATED")
         }
     }

@@ -5,6 +5,9 @@ internal import Storage
 
 /// Counts of entities and of their properties.
 enum StatisticsProcedures {
+    /// The value of the option `sample` that asks for every entity.
+    private static let wholeGraph = Value.integer(-1)
+
     static let all = [
         UserProcedure(
             "apoc.meta.stats",
@@ -22,11 +25,15 @@ enum StatisticsProcedures {
             Field.list(["nodeType": .string, "nodeLabels": .strings]) + PropertyCensus.fields, .read,
             "The properties of nodes by their labels. Reads every node.",
             .rows { context, arguments throws(GraphError) in
+                let labels = try arguments.options(0, context) { options throws(GraphError) in
+                    options.accept("sample", ifEqualTo: wholeGraph)
+                    return try NameFilter.labels(&options)
+                }
                 var census = PropertyCensus(context: context)
                 try context.forEachNode {
                     census.add(context.transaction.properties(ofNode: $0), to: [context.transaction.labels(of: $0)])
                 }
-                return census.rows(.node, try arguments.map(0), "Labels")
+                return census.rows(.node, named: labels)
             }),
         UserProcedure(
             "apoc.meta.relTypeProperties", [.config],
@@ -34,24 +41,27 @@ enum StatisticsProcedures {
                 + PropertyCensus.fields, .read,
             "The properties of relationships by their type and ends. Reads every relationship.",
             .rows { context, arguments throws(GraphError) in
+                let (types, startLabels) = try arguments.options(0, context) { options throws(GraphError) in
+                    options.accept("sample", ifEqualTo: wholeGraph)
+                    return try (NameFilter.types(&options), NameFilter.labels(&options))
+                }
                 var census = PropertyCensus(context: context)
                 try context.forEachRelationship {
                     census.add(
                         context.transaction.properties(ofRelationship: $0),
                         to: [[$1.type]] + [$1.start, $1.end].map(context.transaction.labels))
                 }
-                return census.rows(.relationship, try arguments.map(0), "Rels")
+                return census.rows(.relationship, named: types, startingAt: startLabels)
             }),
         UserProcedure(
             "apoc.schema.properties.distinct", [.string("label"), .string("key")], gives: ["value": .list],
             "The distinct values of a property."
         ) { context, arguments throws(GraphError) in
-            [
-                try context.values(
-                    of:
-                        "MATCH (n:\(arguments.string(0).cypherName)) RETURN collect(DISTINCT n.\(arguments.string(1).cypherName))"
-                )
+            let statement = "MATCH (n:$($label)) RETURN collect(DISTINCT n[$key])"
+            let names: [String: Value] = [
+                "label": .string(try arguments.string(0)), "key": .string(try arguments.string(1)),
             ]
+            return [try context.values(of: .written(statement), names)]
         },
     ]
 
@@ -123,20 +133,18 @@ private struct PropertyCensus {
         }
     }
 
-    /// - Parameter option: what follows `include` and `exclude` in the keys of `config`.
-    func rows(_ entity: SchemaRule.EntityKind, _ config: MapValue, _ option: String) -> [[Value]] {
-        let (transaction, included, excluded) = (
-            context.transaction, config.strings("include" + option) ?? [], config.strings("exclude" + option) ?? []
-        )
+    func rows(_ entity: SchemaRule.EntityKind, named filter: NameFilter, startingAt startFilter: NameFilter? = nil)
+        -> [[Value]]
+    {
+        let transaction = context.transaction
         let rules = transaction.schemaRules.filter {
             $0.entity == entity && $0.kind == .existence && $0.variant == .plain
         }
         return groups.sorted { $0.key.joined().lexicographicallyPrecedes($1.key.joined()) }.flatMap {
             tokens, group -> [[Value]] in
             let names = tokens[0].map { transaction.name(entity == .node ? .label : .relationshipType, $0) }.sorted()
-            guard included.isEmpty || names.contains(where: included.contains),
-                !names.contains(where: excluded.contains)
-            else { return [] }
+            guard filter.admits(names) else { return [] }
+            if let startFilter, !startFilter.admits(tokens[1].map { transaction.name(.label, $0) }) { return [] }
             let head =
                 [Value.string(names.map { ":" + $0.cypherName }.joined())]
                 + tokens.suffix(2).map { .strings($0.map { transaction.name(.label, $0) }.sorted()) }

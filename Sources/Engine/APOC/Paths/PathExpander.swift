@@ -4,7 +4,7 @@ internal import Storage
 
 /// One breadth-first or depth-first traversal. Its paths form a tree, in which each branch refers to its parent.
 final class PathExpander {
-    private enum Uniqueness: String {
+    private enum Uniqueness: String, CaseIterable {
         case nodeGlobal = "NODE_GLOBAL", nodePath = "NODE_PATH", relationshipGlobal = "RELATIONSHIP_GLOBAL",
             relationshipPath = "RELATIONSHIP_PATH", unrestricted = "NONE"
     }
@@ -17,9 +17,12 @@ final class PathExpander {
     }
 
     private let context: any ProcedureContext
-    private let config: MapValue
     private let uniqueness: Uniqueness
-    private let depths: (least: Double, most: Double)
+    private let depthMinimum: Int
+    private let depthMaximum: Int
+    private let pathCountMaximum: Int
+    private let isBreadthFirst: Bool
+    private let filtersStartNode: Bool
     /// Both sequences repeat along a path.
     private let relationshipFilters: [RelationshipFilter]
     private let labelFilters: [NodeFilter]
@@ -31,34 +34,48 @@ final class PathExpander {
 
     private static let branchByteCount = 2 * MemoryLayout<Branch>.stride
 
-    init(_ config: MapValue, _ context: any ProcedureContext, visitsNodesOnce: Bool) throws(GraphError) {
-        func steps(_ key: String) -> [Substring] {
-            (config.string(key) ?? "").split(separator: ",", omittingEmptySubsequences: false)
+    init(_ options: inout ProcedureOptions, _ context: any ProcedureContext, visitsNodesOnce: Bool) throws(GraphError) {
+        self.context = context
+        if visitsNodesOnce {
+            options.accept("uniqueness", ifEqualTo: .string(Uniqueness.nodeGlobal.rawValue))
+            uniqueness = .nodeGlobal
+        } else {
+            uniqueness = try options.choice("uniqueness") ?? .relationshipPath
         }
-        let name = config.string("uniqueness") ?? Uniqueness.relationshipPath.rawValue
-        guard let uniqueness = visitsNodesOnce ? .nodeGlobal : Uniqueness(rawValue: name.uppercased()) else {
-            throw GraphError(
-                .argumentError,
-                "uniqueness is NODE_GLOBAL, NODE_PATH, RELATIONSHIP_GLOBAL, RELATIONSHIP_PATH or NONE, not \(name)")
+        depthMinimum = try options.integer("minLevel") ?? 0
+        depthMaximum = Self.limit(try options.integer("maxLevel"))
+        pathCountMaximum = Self.limit(try options.integer("limit"))
+        isBreadthFirst = try options.boolean("bfs") ?? true
+        filtersStartNode = try options.boolean("filterStartNode") ?? false
+        sequenceStart = try options.boolean("beginSequenceAtStart") == false ? 1 : 0
+
+        // A sequence has filters of labels and of relationships in turn, and replaces the two single options.
+        let sequence = Self.steps(try options.string("sequence"))
+        func steps(_ key: String, inSequenceFrom first: Int) throws(GraphError) -> [String] {
+            if sequence.count < 2 { return Self.steps(try options.string(key)) }
+            return stride(from: first, to: sequence.count, by: 2).map { sequence[$0] }
         }
-        let (start, both) = (config.boolean("beginSequenceAtStart") == false ? 1 : 0, steps("sequence"))
-        func part(_ key: String, _ first: Int) -> [Substring] {
-            both.count < 2 ? steps(key) : stride(from: first, to: both.count, by: 2).map { both[$0] }
+        relationshipFilters = try steps("relationshipFilter", inSequenceFrom: 1 - sequenceStart).map {
+            RelationshipFilter($0, context)
         }
-        (self.context, self.config, self.uniqueness, sequenceStart) = (context, config, uniqueness, start)
-        depths = (config["minLevel"]?.asDouble ?? 0, Self.limit(config["maxLevel"]))
-        relationshipFilters = part("relationshipFilter", 1 - start).map { RelationshipFilter(String($0), context) }
-        labelFilters = part("labelFilter", start).map { NodeFilter(labels: $0, context.transaction) }
-        nodeFilter = try NodeFilter(nodes: config, context)
+        labelFilters = try steps("labelFilter", inSequenceFrom: sequenceStart).map {
+            NodeFilter(labels: $0, context.transaction)
+        }
+        nodeFilter = try NodeFilter(nodes: &options, context)
     }
 
-    /// -1 means none.
-    private static func limit(_ value: Value?) -> Double { value?.asDouble.flatMap { $0 < 0 ? nil : $0 } ?? .infinity }
+    /// There is at least one.
+    private static func steps(_ text: String?) -> [String] {
+        (text ?? "").parts(separatedBy: ",", omittingEmpty: false)
+    }
+
+    /// A negative number means none.
+    private static func limit(_ number: Int?) -> Int { number.flatMap { $0 < 0 ? nil : $0 } ?? .max }
 
     /// - Parameter emit: gets the end of each path and a function that makes the path. Returns whether it wants more.
     func run(from starts: Value, _ emit: (NodeID, () -> Value) throws(GraphError) -> Bool) throws(GraphError) {
-        let isBreadthFirst = config.boolean("bfs") ?? true
-        var (pending, wanted) = (ArraySlice<Int>(), Self.limit(config["limit"]))
+        var pending = ArraySlice<Int>()
+        var wanted = pathCountMaximum
         defer { context.release(branches.count * Self.branchByteCount) }
         func add(_ new: [Branch]) throws(GraphError) {
             pending += branches.count..<branches.count + new.count
@@ -80,14 +97,14 @@ final class PathExpander {
     }
 
     private func evaluate(_ branch: Branch) -> (isIncluded: Bool, continues: Bool) {
-        let isFiltered = branch.depth > 0 || sequenceStart == 0 && config.boolean("filterStartNode") == true
+        let isFiltered = branch.depth > 0 || sequenceStart == 0 && filtersStartNode
         let byLabel =
             isFiltered
             ? labelFilters[(branch.depth - sequenceStart) % labelFilters.count].role(of: branch.node) : .allowed
         let byNode = isFiltered ? nodeFilter.role(of: branch.node) : .allowed
         if byLabel == .denied || byNode == .denied { return (false, false) }
-        let mayGrow = Double(branch.depth) < depths.most
-        if Double(branch.depth) < depths.least { return (false, mayGrow) }
+        let mayGrow = branch.depth < depthMaximum
+        if branch.depth < depthMinimum { return (false, mayGrow) }
         let isEnd =
             (byLabel != .allowed || !labelFilters.contains(where: \.hasEnds))
             && (byNode != .allowed || !nodeFilter.hasEnds)

@@ -9,9 +9,10 @@ struct RelationshipFilter {
 
     init(_ text: String, _ context: any ProcedureContext, _ direction: Direction = .both) {
         self.context = context
-        choices = (text.isEmpty ? [""] : text.split(separator: "|")).compactMap { choice in
-            let direction = choice.contains("<") ? .incoming : choice.contains(">") ? .outgoing : direction
-            let name = choice.filter { !"<>".contains($0) }[...].bareName
+        choices = (text.isEmpty ? [""] : text.parts(separatedBy: "|")).compactMap { choice in
+            let scalars = choice.unicodeScalars
+            let direction = scalars.contains("<") ? .incoming : scalars.contains(">") ? .outgoing : direction
+            let name = String(scalars.filter { $0 != "<" && $0 != ">" }).bareName
             return name.isEmpty
                 ? (direction, []) : context.transaction.token(.relationshipType, name).map { (direction, [$0]) }
         }
@@ -30,32 +31,31 @@ struct RelationshipFilter {
 
 /// What a path does at a node: labels such as `+Person|-Bot|/Stop|>End`, or lists of nodes.
 struct NodeFilter {
-    enum Role: Character { case allowed = "+", denied = "-", terminator = "/", end = ">" }
+    enum Role: Unicode.Scalar { case allowed = "+", denied = "-", terminator = "/", end = ">" }
 
     private var tests: [Role: [(NodeID) -> Bool]] = [:]
 
     /// Whether only paths to certain nodes are wanted.
     var hasEnds: Bool { tests[.end] != nil || tests[.terminator] != nil }
 
-    init(labels text: Substring, _ transaction: Transaction) {
-        for choice in text.split(separator: "|").map(\.bareName) where !choice.isEmpty {
-            let role = choice.first.flatMap(Role.init)
-            let labels = choice.dropFirst(role == nil ? 0 : 1).split(separator: ":").filter { $0 != "*" }.map {
-                transaction.token(.label, $0.bareName)
-            }
+    init(labels text: String, _ transaction: Transaction) {
+        for choice in text.parts(separatedBy: "|").map(\.bareName) where !choice.isEmpty {
+            let role = choice.unicodeScalars.first.flatMap(Role.init)
+            let names = String(scalars: choice.unicodeScalars.dropFirst(role == nil ? 0 : 1)).parts(separatedBy: ":")
+            let labels = names.filter { $0 != "*" }.map { transaction.token(.label, $0.bareName) }
             tests[role ?? .allowed, default: []].append { node in
                 labels.allSatisfy { $0.map { transaction.hasLabel($0, node) } ?? false }
             }
         }
     }
 
-    init(nodes config: MapValue, _ context: any ProcedureContext) throws(GraphError) {
-        let roles: [String: Role] = [
+    init(nodes options: inout ProcedureOptions, _ context: any ProcedureContext) throws(GraphError) {
+        let roles: KeyValuePairs<String, Role> = [
             "allowlist": .allowed, "whitelist": .allowed, "denylist": .denied, "blacklist": .denied,
             "terminator": .terminator, "end": .end,
         ]
         for (name, role) in roles {
-            let nodes = Set(try context.nodes(config[name + "Nodes"] ?? .null))
+            let nodes = Set(try context.nodes(options.value(name + "Nodes") ?? .null))
             if !nodes.isEmpty { tests[role, default: []].append(nodes.contains) }
         }
     }
@@ -66,9 +66,11 @@ struct NodeFilter {
     }
 }
 
-extension Substring {
+extension String {
     /// Without spaces, colons and backticks at its ends.
     fileprivate var bareName: String {
-        String(drop(while: " :`".contains).reversed().drop(while: " `".contains).reversed())
+        var rest = unicodeScalars.drop { $0 == " " || $0 == ":" || $0 == "`" }
+        while rest.last == " " || rest.last == "`" { rest.removeLast() }
+        return String(rest)
     }
 }

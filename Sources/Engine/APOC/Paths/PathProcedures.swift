@@ -17,9 +17,10 @@ enum PathProcedures {
                 let config = MapValue(
                     zip(["relationshipFilter", "labelFilter", "minLevel", "maxLevel"], 1...).map { ($0, arguments[$1]) }
                 )
-                try PathExpander(config, context, visitsNodesOnce: false).run(from: arguments[0]) {
-                    _, path throws(GraphError) in try emit([path()])
+                let expander = try ProcedureOptions.read(config, of: arguments.name, context) {
+                    options throws(GraphError) in try PathExpander(&options, context, visitsNodesOnce: false)
                 }
+                try expander.run(from: arguments[0]) { _, path throws(GraphError) in try emit([path()]) }
             }),
         expanding(
             "expandConfig", .path, visitsNodesOnce: false, "The paths from some nodes that a configuration describes."),
@@ -30,7 +31,10 @@ enum PathProcedures {
             "The nodes that can be reached, and all relationships between them."
         ) { context, arguments throws(GraphError) in
             var (nodes, relationships) = ([NodeID](), [Value]())
-            try PathExpander(arguments.map(1), context, visitsNodesOnce: true).run(from: arguments[0]) { node, _ in
+            let expander = try arguments.options(1, context) { options throws(GraphError) in
+                try PathExpander(&options, context, visitsNodesOnce: true)
+            }
+            try expander.run(from: arguments[0]) { node, _ in
                 nodes.append(node)
                 return true
             }
@@ -50,13 +54,17 @@ enum PathProcedures {
         UserProcedure(
             "apoc.path.\(name)", start, Field.list([result.rawValue.lowercased(): result]), .read, summary,
             .stream { context, arguments, emit throws(GraphError) in
+                var isOptional = false
+                let expander = try arguments.options(1, context) { options throws(GraphError) in
+                    isOptional = try options.boolean("optional") ?? false
+                    return try PathExpander(&options, context, visitsNodesOnce: visitsNodesOnce)
+                }
                 var isEmpty = true
-                try PathExpander(arguments.map(1), context, visitsNodesOnce: visitsNodesOnce).run(from: arguments[0]) {
-                    node, path throws(GraphError) in
+                try expander.run(from: arguments[0]) { node, path throws(GraphError) in
                     isEmpty = false
                     return try emit([result == .node ? .node(node) : path()])
                 }
-                if isEmpty, try arguments.map(1).boolean("optional") == true { _ = try emit([.null]) }
+                if isEmpty, isOptional { _ = try emit([.null]) }
             })
     }
 }

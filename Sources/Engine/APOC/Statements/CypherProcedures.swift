@@ -15,34 +15,60 @@ enum CypherProcedures {
         UserFunction(
             "apoc.cypher.runFirstColumnSingle", statement, .any, traits: [.searchesGraph, .volatile],
             "The first value that a statement returns."
-        ) { context, arguments throws(GraphError) in try firstColumn(context, arguments).first ?? .null },
+        ) { context, arguments throws(GraphError) in
+            let call = try Call(arguments.string(0), arguments.map(1))
+            var first = Value.null
+            try context.read(call.statement, call.parameters) { row in
+                first = row.entries.first?.value ?? .null
+                return false
+            }
+            return first
+        },
         UserFunction(
             "apoc.cypher.runFirstColumnMany", statement, .list, traits: [.searchesGraph, .volatile],
             "The first column that a statement returns."
-        ) { context, arguments throws(GraphError) in .list(try firstColumn(context, arguments)) },
+        ) { context, arguments throws(GraphError) in
+            let call = try Call(arguments.string(0), arguments.map(1))
+            return .list(try context.values(of: call.statement, call.parameters, mayWrite: false))
+        },
     ]
 
+    /// A statement, and a map whose entries are both its parameters and its first variables.
+    private struct Call {
+        let text: String
+        let values: MapValue
+        let variables: [String]
+
+        init(_ text: String, _ values: MapValue, declaresVariables: Bool = true) {
+            self.text = text
+            self.values = values
+            variables = declaresVariables ? values.keys : []
+        }
+
+        var statement: ComposedStatement { .written(text, declaring: variables) }
+        var parameters: [String: Value] { values.parametersAndVariables }
+    }
+
     private static func running(_ name: String, _ mode: ProcedureMode) -> UserProcedure {
-        UserProcedure(
-            "apoc.cypher.\(name)", statement, gives: ["value": .map], mode: mode,
-            "Runs a statement, and gives a map for each of its rows."
-        ) { context, arguments throws(GraphError) in try rows(arguments.string(0), arguments.map(1), mode, context) }
+        procedure("apoc.cypher.\(name)", statement, mode, "Runs a statement, and gives a map for each of its rows.") {
+            arguments throws(GraphError) in
+            try Call(arguments.string(0), arguments.map(1), declaresVariables: mode != .schema)
+        }
     }
 
     private static func conditional(_ prefix: String, _ mode: ProcedureMode) -> [UserProcedure] {
         [
-            UserProcedure(
-                "apoc.\(prefix)when", [.boolean("condition"), .string("ifQuery")] + otherwise, gives: ["value": .map],
-                mode: mode, "Runs one of two statements, and gives a map for each of its rows."
-            ) { context, arguments throws(GraphError) in
-                try rows(
-                    arguments.string(arguments[0].isNull ? 2 : arguments.boolean(0) ? 1 : 2), arguments.map(3), mode,
-                    context)
+            procedure(
+                "apoc.\(prefix)when", [.boolean("condition"), .string("ifQuery")] + otherwise, mode,
+                "Runs one of two statements, and gives a map for each of its rows."
+            ) { arguments throws(GraphError) in
+                let holds = arguments[0].isNull ? false : try arguments.boolean(0)
+                return try Call(arguments.string(holds ? 1 : 2), arguments.map(3))
             },
-            UserProcedure(
-                "apoc.\(prefix)case", [.list("conditionals")] + otherwise, gives: ["value": .map], mode: mode,
+            procedure(
+                "apoc.\(prefix)case", [.list("conditionals")] + otherwise, mode,
                 "Runs the first of several statements whose condition is true, and gives a map for each of its rows."
-            ) { context, arguments throws(GraphError) in
+            ) { arguments throws(GraphError) in
                 let cases = try arguments.list(0)
                 guard cases.count.isMultiple(of: 2) else {
                     throw GraphError(.argumentError, "\(arguments.name) takes conditions and statements in turn")
@@ -54,44 +80,45 @@ enum CypherProcedures {
                     throw GraphError(
                         .typeError, "\(arguments.name) takes a statement as a string, not \(chosen.kindName)")
                 }
-                return try rows(text.text, arguments.map(2), mode, context)
+                return Call(text.text, try arguments.map(2))
             },
         ]
     }
 
-    private static func rows(
-        _ text: String, _ parameters: MapValue, _ mode: ProcedureMode, _ context: any ProcedureContext
-    ) throws(GraphError) -> [[Value]] {
-        if text.isEmpty { return [[.noOptions]] }
-        var (rows, byteCount) = ([[Value]](), 0)
+    /// A statement that reads streams its rows. One that writes runs to its end before later clauses get them.
+    private static func procedure(
+        _ name: String, _ parameters: [Parameter], _ mode: ProcedureMode, _ summary: String,
+        choose: @escaping @Sendable (Arguments) throws(GraphError) -> Call
+    ) -> UserProcedure {
+        let body: UserProcedure.Body =
+            if mode == .read {
+                .stream { context, arguments, emit throws(GraphError) in try stream(choose(arguments), context, emit) }
+            } else {
+                .rows { context, arguments throws(GraphError) in try rows(choose(arguments), context) }
+            }
+        return UserProcedure(name, parameters, Field.list(["value": .map]), mode, summary, body)
+    }
+
+    private static func stream(
+        _ call: Call, _ context: any ProcedureContext, _ emit: ([Value]) throws(GraphError) -> Bool
+    ) throws(GraphError) {
+        if call.text.isEmpty {
+            _ = try emit([.noOptions])
+            return
+        }
+        try context.read(call.statement, call.parameters) { row throws(GraphError) in try emit([.map(row)]) }
+    }
+
+    private static func rows(_ call: Call, _ context: any ProcedureContext) throws(GraphError) -> [[Value]] {
+        if call.text.isEmpty { return [[.noOptions]] }
+        var rows: [[Value]] = []
+        var byteCount = 0
         defer { context.release(byteCount) }
-        try context.run(
-            mode == .schema ? text : parameters.declaration(from: "$") + text, parameters.parameters,
-            mayWrite: mode != .read
-        ) { row throws(GraphError) in
+        try context.run(call.statement, call.parameters, mayWrite: true) { row throws(GraphError) in
             byteCount += row.byteCount
             try context.hold(row.byteCount)
             rows.append([.map(row)])
         }
         return rows
-    }
-
-    private static func firstColumn(_ context: any ProcedureContext, _ arguments: Arguments) throws(GraphError)
-        -> [Value]
-    {
-        try context.values(
-            of: arguments.map(1).declaration(from: "$") + arguments.string(0), arguments.map(1).parameters,
-            mayWrite: false)
-    }
-}
-
-extension MapValue {
-    /// A WITH that makes a variable of each key.
-    ///
-    /// - Parameter source: what stands before a key to read its value.
-    func declaration(from source: String) -> String {
-        entries.isEmpty
-            ? ""
-            : "WITH \(entries.map { "\(source)\($0.key.cypherName) AS \($0.key.cypherName)" }.joined(separator: ", ")) "
     }
 }

@@ -1,4 +1,3 @@
-internal import Cypher
 internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
@@ -44,11 +43,18 @@ enum CreateProcedures {
             "apoc.nodes.link", [Parameter("nodes", .nodes), .string("type"), .config], gives: [:], mode: .write,
             "Joins each node to the next one."
         ) { context, arguments throws(GraphError) in
-            let verb = try arguments.map(2).boolean("avoidDuplicates") == true ? "MERGE" : "CREATE"
-            try context.values(
-                of:
-                    "UNWIND range(1, size($nodes) - 1) AS i WITH $nodes[i - 1] AS a, $nodes[i] AS b \(verb) (a)-[:\(arguments.string(1).cypherName)]->(b)",
-                ["nodes": arguments[0]])
+            let avoidsDuplicates = try arguments.options(2, context) { options throws(GraphError) in
+                try options.boolean("avoidDuplicates") ?? false
+            }
+            let type = try arguments.string(1)
+            let nodes = try context.nodes(arguments[0])
+            for (start, end) in zip(nodes, nodes.dropFirst()) {
+                if avoidsDuplicates {
+                    try context.mergeRelationship(type, from: start, to: end)
+                } else {
+                    try context.createRelationship(type, from: start, to: end, [])
+                }
+            }
             return []
         },
         UserProcedure(

@@ -18,10 +18,9 @@ enum MergeProcedures {
             guard !identity.entries.isEmpty else {
                 throw GraphError(.argumentError, "apoc.merge.node needs a property that identifies the node")
             }
-            let labels = try arguments.strings(0).map { ":\($0.cypherName)" }.joined()
-            return try merge(identity, ["created": arguments[2], "matched": arguments[3]], context) {
-                "MERGE (x\(labels) \($0))"
-            }
+            let statement = ComposedStatement.mergeNode(labels: try arguments.strings(0), keys: identity.keys)
+            let parameters = mergeParameters(identity, onCreate: arguments[2], onMatch: arguments[3])
+            return try context.values(of: statement, parameters).map { [$0] }
         }
     }
 
@@ -33,29 +32,31 @@ enum MergeProcedures {
                 .map("onMatchProps", .noOptions),
             ], gives: ["rel": .relationship], mode: .write, "MERGE of a relationship with a type that is computed."
         ) { context, arguments throws(GraphError) in
-            let parameters: [String: Value] = [
-                "start": .node(try arguments.node(0)), "end": .node(try arguments.node(4)), "created": arguments[3],
-                "matched": arguments[5],
-            ]
-            let type = try arguments.string(1).cypherName
-            return try merge(arguments.map(2), parameters, context) {
-                "WITH $start AS a, $end AS b MERGE (a)-[x:\(type) \($0)]->(b)"
-            }
+            try context.mergeRelationship(
+                arguments.string(1), from: arguments.node(0), to: arguments.node(4), identity: arguments.map(2),
+                onCreate: arguments[3], onMatch: arguments[5]
+            ).map { [$0] }
         }
     }
+}
 
-    /// - Parameter clause: merges `x` with a map of properties.
-    private static func merge(
-        _ identity: MapValue, _ given: [String: Value], _ context: any ProcedureContext, clause: (String) -> String
-    ) throws(GraphError) -> [[Value]] {
-        var parameters = given.mapValues { $0.isNull ? .noOptions : $0 }
-        let entries = identity.entries.enumerated().map { index, entry in
-            parameters["p\(index)"] = entry.value
-            return "\(entry.key.cypherName): $p\(index)"
-        }
-        return try context.values(
-            of: clause("{\(entries.joined(separator: ", "))}")
-                + " ON CREATE SET x += $created ON MATCH SET x += $matched RETURN x", parameters
-        ).map { [$0] }
+extension ProcedureContext {
+    /// Returns the relationships that were found, or the one that was created.
+    @discardableResult
+    func mergeRelationship(
+        _ type: String, from start: NodeID, to end: NodeID, identity: MapValue = MapValue([]), onCreate: Value = .null,
+        onMatch: Value = .null
+    ) throws(GraphError) -> [Value] {
+        var parameters = mergeParameters(identity, onCreate: onCreate, onMatch: onMatch)
+        parameters["start"] = .node(start)
+        parameters["end"] = .node(end)
+        return try values(of: .mergeRelationship(type: type, keys: identity.keys), parameters)
     }
+}
+
+private func mergeParameters(_ identity: MapValue, onCreate: Value, onMatch: Value) -> [String: Value] {
+    [
+        "identity": .map(identity), "created": onCreate.isNull ? .noOptions : onCreate,
+        "matched": onMatch.isNull ? .noOptions : onMatch,
+    ]
 }

@@ -1,5 +1,4 @@
 internal import GraphModel
-internal import MartletText
 internal import ProcedureAPI
 internal import Storage
 
@@ -11,7 +10,10 @@ enum RefactorProcedures {
             "Merges nodes into the first, with their labels, properties and relationships."
         ) { context, arguments throws(GraphError) in
             let nodes = try context.nodes(arguments[0]).distinct
-            if !nodes.isEmpty { try EntityMerger(context, arguments).merge(nodes) }
+            let merger = try arguments.options(1, context) { options throws(GraphError) in
+                try NodeMerger(context, &options)
+            }
+            try merger.merge(nodes)
             return nodes.prefix(1).map { [.node($0)] }
         },
         UserProcedure(
@@ -25,7 +27,9 @@ enum RefactorProcedures {
             guard Set(records.map { [$0.start, $0.end] }).count <= 1 else {
                 throw arguments.invalid("all relationships must have the same start and end nodes")
             }
-            let merger = try EntityMerger(context, arguments)
+            let merger = try arguments.options(1, context) { options throws(GraphError) in
+                try PropertyMerger(context, &options)
+            }
             for other in records.dropFirst() {
                 try merger.absorb(.relationship(other.id), into: .relationship(records[0].id))
             }
@@ -71,7 +75,8 @@ enum RefactorProcedures {
             "apoc.refactor.\(name)", [.relationship("rel")] + others,
             gives: ["input": .integer, "output": .relationship, "error": .string], mode: .write, summary
         ) { context, arguments throws(GraphError) in
-            if arguments[0].isNull { return [] }
+            // Null for the relationship or for its new end gives no row.
+            if arguments[0].isNull || others.first?.type == .node && arguments[1].isNull { return [] }
             let old = try context.record(arguments.relationship(0))
             var shape: Shape = (context.type(of: old), old.start, old.end)
             try change(&shape, arguments)
@@ -83,81 +88,9 @@ enum RefactorProcedures {
     }
 }
 
-/// Merges entities by the options in the second argument.
-private struct EntityMerger {
-    /// What happens to a property that both entities have.
-    private enum Rule: String { case discard, overwrite, override, combine }
-
-    private let context: any ProcedureContext
-    private let config: MapValue
-    /// By regular expressions for keys. That for all keys is the last.
-    private var rules: [(keys: RegularExpression, rule: Rule)] = []
-
-    init(_ context: any ProcedureContext, _ arguments: Arguments) throws(GraphError) {
-        (self.context, config) = (context, try arguments.map(1))
-        let option = config["properties"] ?? .string(config.boolean("mergeRels") == true ? "combine" : "overwrite")
-        let entries: [MapEntry] = if case .map(let map) = option { map.entries } else { [(".*", option)] }
-        for (pattern, name) in entries.filter({ $0.key != ".*" }) + entries.filter({ $0.key == ".*" }) {
-            guard let rule = Rule(rawValue: name.scalarText.lowercased()) else {
-                throw arguments.invalid("a rule for properties is discard, overwrite or combine, not \(name.javaText)")
-            }
-            rules.append((try RegularExpression(pattern), rule))
-        }
-    }
-
-    func merge(_ nodes: [NodeID]) throws(GraphError) {
-        let (target, all) = (nodes[0], Set(nodes))
-        for node in nodes {
-            for inner in try context.relationships(of: node, .outgoing)
-            where all.contains(inner.end)
-                && config.boolean(inner.end == node ? "preserveExistingSelfRels" : "produceSelfRel") == false
-            {
-                try context.delete(.relationship(inner.id))
-            }
-        }
-        for source in nodes.dropFirst() {
-            try context.change(context.labels(of: source), false, of: .node(target))
-            for old in try context.relationships(of: source) { try context.copy(old, replacing: source, by: target) }
-            try absorb(.node(source), into: .node(target))
-        }
-        guard nodes.count > 1, config.boolean("mergeRels") == true else { return }
-        var kept: [[UInt64]: RelationshipID] = [:]
-        for record in try context.relationships(of: target) {
-            let shape = [UInt64(record.type), record.start.rawValue, record.end.rawValue]
-            if let first = kept[shape] {
-                try absorb(.relationship(record.id), into: .relationship(first))
-            } else {
-                kept[shape] = record.id
-            }
-        }
-    }
-
-    /// Deletes an entity and gives its properties to another.
-    func absorb(_ source: Value, into target: Value) throws(GraphError) {
-        let (own, added) = (MapValue(try context.properties(of: target)), try context.properties(of: source))
-        try context.delete(source)
-        for (key, value) in added {
-            switch (own[key], try rule(for: key)) {
-            case (nil, _), (_, .overwrite), (_, .override): try context.set(key, value, of: target)
-            case (_, .discard): break
-            case (let old?, .combine):
-                let values = (old.asList + value.asList).distinct
-                try context.set(
-                    key,
-                    values.count == 1 && config.boolean("singleElementAsArray") != true ? values[0] : .list(values),
-                    of: target)
-            }
-        }
-    }
-
-    private func rule(for key: String) throws(GraphError) -> Rule {
-        for (keys, rule) in rules where try keys.matchesAll(of: key, context) { return rule }
-        return .overwrite
-    }
-}
-
 extension ProcedureContext {
-    fileprivate func copy(_ old: RelationshipRecord, replacing node: NodeID, by other: NodeID) throws(GraphError) {
+    /// Creates a relationship like another one, at `other` where that one is at `node`.
+    func copy(_ old: RelationshipRecord, replacing node: NodeID, by other: NodeID) throws(GraphError) {
         try createRelationship(
             type(of: old), from: old.start == node ? other : old.start, to: old.end == node ? other : old.end,
             properties(of: .relationship(old.id)))

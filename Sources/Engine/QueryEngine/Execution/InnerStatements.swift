@@ -17,9 +17,10 @@ struct InnerStatements {
     mutating func removeAll() { if !plans.isEmpty { plans.removeAll() } }
 
     mutating func plan(
-        _ text: String, over transaction: Transaction, _ running: RunningQueries, _ extensions: ExtensionCatalog
+        _ statement: ComposedStatement, over transaction: Transaction, _ running: RunningQueries,
+        _ extensions: ExtensionCatalog
     ) throws(GraphError) -> PreparedQuery {
-        if let known = plans[CodeUnitKey(text)] { return known }
+        if let known = plans[CodeUnitKey(statement.key)] { return known }
         guard depth < Self.depthMaximum else {
             throw GraphError(
                 .argumentError, "statements run each other more than \(Self.depthMaximum) deep: does one run itself?")
@@ -27,9 +28,9 @@ struct InnerStatements {
         var options = QueryEngine.Options()
         options.extensions = extensions
         let plan = try PreparedQuery(
-            try Parser.parse(text, dialect: .cypher9), over: transaction, options, running, allowance)
+            try statement.makeQuery(), over: transaction, options, running, allowance)
         if plans.count >= Self.planCountMaximum { plans.removeAll() }
-        plans[CodeUnitKey(text)] = plan
+        plans[CodeUnitKey(statement.key)] = plan
         return plan
     }
 }
@@ -38,18 +39,20 @@ extension Frame {
     /// Runs a statement in the transaction of this one. It goes through the same operators, its changes count as changes
     /// of this statement, and what ends this one ends it.
     ///
-    /// - Throws: also `.readOnly`, for a statement that writes where this one only reads, and `.forbidden`.
+    /// - Throws: also `.accessMode`, for a statement that writes where this one only reads, and `.forbidden`.
     func run(
-        _ text: String, _ parameters: [String: Value], mayWrite: Bool, take: (MapValue) throws(GraphError) -> Void
+        _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
+        take: (MapValue) throws(GraphError) -> Void
     ) throws(GraphError) {
-        let plan = try innerStatements.plan(text, over: transaction, running, extensions)
+        let plan = try innerStatements.plan(statement, over: transaction, running, extensions)
         try control.access.require(plan.privilege, at: .innerStatement)
         // The text around it would show the password, and the audit log would miss the change.
         guard plan.isCacheable else {
             throw GraphError(.argumentError, "a procedure cannot change users: send the command by itself")
         }
-        if plan.changesGraph, !mayWrite {
-            throw GraphError(.readOnly, "a statement that writes cannot run within one that only reads")
+        if plan.changesGraph {
+            guard mayWrite, !transaction.isReadOnly else { throw .writeWithinReading }
+            transaction.usedPrivilege = max(transaction.usedPrivilege, plan.privilege)
         }
         let changes = try plan.run(within: self, parameters) { batch throws(GraphError) in
             for row in 0..<batch.rowCount {
@@ -58,5 +61,12 @@ extension Frame {
         }
         statistics.add(changes)
     }
+}
 
+extension GraphError {
+    /// Not `.readOnly`: drivers take that for a member that is no longer the master, and try elsewhere.
+    static let writeWithinReading = GraphError(
+        .accessMode,
+        "a statement that writes cannot run where a procedure only reads: use one that may write, such as apoc.cypher.doIt, or the second statement of apoc.periodic.iterate"
+    )
 }

@@ -10,6 +10,8 @@ extension Frame: ProcedureContext {
         try control.access.require(privilege, at: .innerStatement)
     }
 
+    func warn(_ description: String) { statistics.warn(description) }
+
     var changeCounts: [(name: String, count: Int)] { statistics.counts }
 
     func sleep(milliseconds: Int) throws(GraphError) {
@@ -28,6 +30,7 @@ extension Frame: ProcedureContext {
 
     func commitBatch(_ body: (any ProcedureContext) throws(GraphError) -> Void) throws(GraphError) -> GraphError? {
         guard transaction.isReadOnly else {
+            warn("The batches are not committed one by one: they are part of the transaction around them.")
             try body(self)
             return nil
         }
@@ -40,7 +43,9 @@ extension Frame: ProcedureContext {
                 try body(inside)
             }
         } catch {
-            if error.code == .outcomeUnknown || control.isOver { throw error }
+            // Nobody knows what became of the batch, or no later one could succeed.
+            let isRefusal = [.unauthorized, .credentialsExpired, .forbidden].contains(error.code)
+            if error.code == .outcomeUnknown || isRefusal || control.isOver { throw error }
             return error
         }
         statistics.add(inside.statistics)

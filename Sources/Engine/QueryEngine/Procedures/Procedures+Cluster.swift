@@ -35,7 +35,11 @@ extension Procedure {
         ) { frame, arguments throws(GraphError) in
             if !arguments[1].isNull { try DatabaseName.require(arguments.string(1)) }
             let online = servers(frame).filter { $0.isOnline && !$0.isDrained }
-            let zone = try arguments.map(0).string("zone")
+            let zone = try arguments.options(0, frame) { options throws(GraphError) in
+                // Drivers send the address that they were given. Every address gets the same table.
+                _ = options.value("address")
+                return try options.string("zone")
+            }
             let near = online.filter { $0.zone == zone }
             let roles = [
                 ("WRITE", online.filter(\.isWriter)), ("READ", near.isEmpty ? online : near), ("ROUTE", online),

@@ -1,3 +1,4 @@
+internal import Cypher
 internal import ProcedureAPI
 internal import GraphModel
 internal import Storage
@@ -39,7 +40,46 @@ extension Procedure {
             }
             return try awaitIndexes(frame, named: name, seconds: try arguments.integer(1))
         },
+        creating(.index, "db.createIndex", as: "CREATE INDEX", status: "index created"),
+        creating(
+            .unique, "db.createUniquePropertyConstraint", as: "CREATE CONSTRAINT … IS UNIQUE",
+            status: "uniqueness constraint online"),
+        creating(.key, "db.createNodeKey", as: "CREATE CONSTRAINT … IS NODE KEY", status: "node key constraint online"),
     ]
+
+    /// The default providers of Neo4j 4 and 5. They mean the only kind of index that these procedures make.
+    private static let plainProviders = ["", "native-btree-1.0", "range-1.0"]
+
+    /// A procedure of Neo4j 4 that makes an index or a constraint for nodes.
+    private static func creating(_ rule: SchemaCommand.Rule, _ name: String, as command: String, status: String)
+        -> Procedure
+    {
+        Procedure(
+            name,
+            [
+                .string(rule == .index ? "indexName" : "constraintName"), .strings("labels"), .strings("properties"),
+                .string("providerName"), .config,
+            ],
+            gives: [
+                "name": .string, "labels": .strings, "properties": .strings, "providerName": .string, "status": .string,
+            ],
+            mode: .schema, "Neo4j 4's form of \(command)."
+        ) { frame, arguments throws(GraphError) in
+            let labels = try arguments.strings(1)
+            let keys = try arguments.strings(2)
+            guard labels.count == 1, !keys.isEmpty else {
+                throw arguments.invalid("it takes one label, and one or more properties")
+            }
+            let provider = arguments[3].isNull ? "" : try arguments.string(3)
+            if !plainProviders.contains(provider) {
+                frame.warn("\(name) ignores the provider `\(provider.prefix(100))`: the index is a RANGE index.")
+            }
+            try arguments.options(4, frame) { _ in }
+            let ruleName = arguments[0].isNull ? nil : try arguments.string(0)
+            try frame.values(of: .create(rule, name: ruleName, label: labels[0], keys: keys))
+            return [[arguments[0], arguments[1], arguments[2], arguments[3], .string(status)]]
+        }
+    }
 
     /// Rows in the order of a procedure's fields.
     private static func values(_ rows: [TableCommand.Row], _ name: String) -> [[Value]] {

@@ -75,9 +75,10 @@ extension Procedure {
             gives: hitFields(ofNodes: ofNodes), "The nearest neighbours of a vector, the nearest first. Option: ef."
         ) { frame, arguments throws(GraphError) in
             let search = try RankedSearch(frame, arguments, isFullText: false, isOfNodes: ofNodes)
-            return try search.nearest(
-                arguments[2], limit: Int(arguments.integer(1)), width: search.count("ef", in: arguments.map(3))
-            ).map(search.row)
+            let width = try arguments.options(3, frame) { options throws(GraphError) in
+                try search.count("ef", in: &options)
+            }
+            return try search.nearest(arguments[2], limit: Int(arguments.integer(1)), width: width).map(search.row)
         }
     }
 
@@ -88,11 +89,13 @@ extension Procedure {
             Field.list(hitFields(ofNodes: ofNodes)), .read,
             "The matches of a query in Lucene's syntax, the best first. Options: skip, limit, analyzer.",
             .stream { frame, arguments, emit throws(GraphError) in
-                let (search, options) = (
-                    try RankedSearch(frame, arguments, isFullText: true, isOfNodes: ofNodes), try arguments.map(2)
-                )
-                let query = try search.text(arguments.string(1), analyzer: options.string("analyzer"))
-                let (skip, limit) = (try search.count("skip", in: options) ?? 0, try search.count("limit", in: options))
+                let search = try RankedSearch(frame, arguments, isFullText: true, isOfNodes: ofNodes)
+                let (analyzer, skip, limit) = try arguments.options(2, frame) { options throws(GraphError) in
+                    let analyzer = try options.string("analyzer")
+                    let skip = try search.count("skip", in: &options) ?? 0
+                    return (analyzer, skip, try search.count("limit", in: &options))
+                }
+                let query = try search.text(arguments.string(1), analyzer: analyzer)
                 var done = skip
                 // A LIMIT behind the call mostly ends it after the first page.
                 for end in limit.map({ [skip + $0] }) ?? [skip + 25, skip + 1000, .max] {

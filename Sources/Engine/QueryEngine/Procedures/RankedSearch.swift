@@ -33,12 +33,11 @@ struct RankedSearch {
     }
 
     /// A non-negative integer among options.
-    func count(_ key: String, in options: MapValue) throws(GraphError) -> Int? {
-        guard let value = options[key], !value.isNull else { return nil }
-        guard let count = value.asDouble.flatMap({ Int(exactly: min($0, 1e15)) }), count >= 0 else {
-            throw Self.failure(procedure, "'\(key)' must be an integer from 0 on, not \(value.notation)")
-        }
-        return count
+    func count(_ key: String, in options: inout ProcedureOptions) throws(GraphError) -> Int? {
+        guard let count = try options.integer(key) else { return nil }
+        guard count >= 0 else { throw Self.failure(procedure, "'\(key)' must be an integer from 0 on, not \(count)") }
+        // So that two counts can be added.
+        return min(count, .max / 2)
     }
 
     func row(_ hit: SearchHit) -> [Value] {

@@ -18,19 +18,22 @@ struct JSONSequence {
     private static let expansion = 8
 
     init(read: @escaping DocumentBytes, name: String, splitsArray: Bool, context: any ProcedureContext) {
-        (self.read, self.name, self.splitsArray, self.context) = (read, name, splitsArray, context)
+        self.read = read
+        self.name = name
+        self.splitsArray = splitsArray
+        self.context = context
     }
 
     mutating func next() throws(GraphError) -> Value? {
-        var (text, depth, isInString, isEscaped) = ([UInt8](), 0, false, false)
+        var text: [UInt8] = []
+        var depth = 0
         valueCount += 1
-        while let byte = try nextByte(holding: text.count) {
-            let scalar = Unicode.Scalar(byte)
-            if isInString {
-                (isInString, isEscaped) = (isEscaped || scalar != "\"", !isEscaped && scalar == "\\")
-                text.append(byte)
-                continue
+        while var byte = try nextByte(holding: text.count) {
+            if byte == UInt8(ascii: "/") {
+                try skipComment()
+                byte = UInt8(ascii: " ")
             }
+            let scalar = Unicode.Scalar(byte)
             switch scalar {
             case " ", "\t", "\r", "\n": if text.count <= 1 { continue }
             // The byte order mark.
@@ -41,15 +44,47 @@ struct JSONSequence {
             case "{" where splitsArray && !isInArray && text.elementsEqual("[".utf8): (text, isInArray) = ([], true)
             case "{", "[": depth += 1
             case "}", "]": depth -= 1
-            default: isInString = scalar == "\""
+            case "\"" where depth > 0, "'" where depth > 0:
+                try copyString(quote: byte, to: &text)
+                continue
+            default: break
             }
             text.append(byte)
             if depth > 0 { continue }
             guard text.count > 1 else { throw malformed("expected an object or an array") }
-            do throws(JSONError) { return try JSONParser.parse(text) } catch { throw malformed("\(error)") }
+            do throws(JSONError) { return try JSONParser.parse(text, limits: .lenient) } catch {
+                throw malformed("\(error)")
+            }
         }
         guard text.isEmpty, !isInArray else { throw malformed("the document ends too early") }
         return nil
+    }
+
+    /// Copies a string whose opening quote has been read.
+    private mutating func copyString(quote: UInt8, to text: inout [UInt8]) throws(GraphError) {
+        text.append(quote)
+        var isEscaped = false
+        while let byte = try nextByte(holding: text.count) {
+            text.append(byte)
+            if byte == quote, !isEscaped { return }
+            isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+        }
+    }
+
+    /// Passes a comment whose first slash has been read.
+    private mutating func skipComment() throws(GraphError) {
+        switch try nextByte(holding: 0).map(Unicode.Scalar.init) {
+        case "/":
+            while let byte = try nextByte(holding: 0), byte != UInt8(ascii: "\n"), byte != UInt8(ascii: "\r") {}
+        case "*":
+            var followsStar = false
+            while let byte = try nextByte(holding: 0) {
+                if followsStar, byte == UInt8(ascii: "/") { return }
+                followsStar = byte == UInt8(ascii: "*")
+            }
+            throw malformed("a comment has no end")
+        default: throw malformed("a comment begins with // or /*")
+        }
     }
 
     private mutating func nextByte(holding byteCount: Int) throws(GraphError) -> UInt8? {

@@ -32,32 +32,63 @@ enum JSONFunctions {
             "apoc.load.json", [.string("urlOrKeyOrBinary"), .string("path", ""), .config], Field.list(["value": .map]),
             .read, "The objects of a JSON or JSON Lines document, from where LOAD CSV may read.",
             .stream { context, arguments, emit throws(GraphError) in
-                let (address, path) = (try arguments.string(0), try JSONPath(arguments))
-                let read: DocumentBytes
-                do throws(GraphError) { read = try context.open(address) } catch {
-                    if try arguments.map(2).boolean("failOnError") == false { return }
-                    throw error
+                let address = try arguments.string(0)
+                let path = try JSONPath(arguments)
+                let failsOnError = try arguments.options(2, context) { options throws(GraphError) in
+                    // The first bytes of the document show whether it is compressed.
+                    for name in ["NONE", "GZIP"] { options.accept("compression", ifEqualTo: .string(name)) }
+                    return try options.boolean("failOnError") ?? true
                 }
                 // The query of an address often holds a signature.
-                var document = JSONSequence(
-                    read: read, name: String(address.prefix { $0 != "?" }), splitsArray: path.isRoot, context: context)
+                let name = String(address.unicodeScalars.prefix { $0 != "?" })
+                let read: DocumentBytes
+                do throws(GraphError) { read = try unpacked(context.open(url(of: address)), name: name) } catch {
+                    if failsOnError { throw error }
+                    return
+                }
+                var document = JSONSequence(read: read, name: name, splitsArray: path.isRoot, context: context)
                 while let value = try document.next() {
-                    let found = path.select(in: value)
+                    let found = try path.select(in: value, context)
                     let areMaps = found.asList.allSatisfy { if case .map = $0 { true } else { false } }
                     for row in areMaps ? found.asList : [.map(["result": found])] where try !emit([row]) { return }
                 }
             })
     ]
 
+    /// A path without a scheme, and `file://` with two slashes, name a file in the import directory.
+    private static func url(of address: String) -> String {
+        let scalars = address.unicodeScalars
+        let scheme = scalars.prefix { $0.isASCII && ($0.isLetter || $0.isDigit || "+-.".unicodeScalars.contains($0)) }
+        let rest = scalars[scheme.endIndex...]
+        guard !scheme.isEmpty, rest.first == ":" else { return "file:///" + address.replacingScalar("%", with: "%25") }
+        guard String(scheme).lowercased() == "file" else { return address }
+        return "file:///" + String(rest.dropFirst().drop { $0 == "/" })
+    }
+
+    /// Whether the `pathOptions` ask for a list even where the path finds one value.
+    private static func wantsList(_ arguments: Arguments, _ context: any ProcedureContext) throws(GraphError) -> Bool {
+        let options = try arguments.strings(2)
+        let obeyed = ["ALWAYS_RETURN_LIST", "DEFAULT_PATH_LEAF_TO_NULL", "SUPPRESS_EXCEPTIONS"]
+        for option in options where !obeyed.contains(option) {
+            if option == "AS_PATH_LIST" {
+                throw arguments.invalid("the option AS_PATH_LIST is missing: only values are found")
+            }
+            context.warn("\(arguments.name) ignores the option `\(option.prefix(100))`.")
+        }
+        return options.contains("ALWAYS_RETURN_LIST")
+    }
+
     private static func parsing(_ name: String, _ result: SignatureType, _ summary: String) -> UserFunction {
         UserFunction(name, [.string("json"), .string("path", ""), .strings("pathOptions", .null)], result, summary) {
-            _, arguments throws(GraphError) in
-            let (text, path, value): (String, JSONPath, Value)
-            (text, path) = (try arguments.string(0), try JSONPath(arguments))
+            context, arguments throws(GraphError) in
+            let text = try arguments.string(0)
+            let path = try JSONPath(arguments)
             if text.isEmpty { return .null }
-            do throws(JSONError) { value = path.select(in: try JSONParser.parse(Array(text.utf8))) } catch {
+            let document: Value
+            do throws(JSONError) { document = try JSONParser.parse(Array(text.utf8), limits: .lenient) } catch {
                 throw arguments.invalid("\(error)")
             }
+            let value = try path.select(in: document, asList: wantsList(arguments, context), context)
             switch (result, value) {
             case (.any, _), (_, .null), (.map, .map), (.list, .list): return value
             default: throw arguments.invalid("the JSON is a \(value.kindName)")
@@ -104,34 +135,11 @@ enum JSONFunctions {
     }
 }
 
-/// JSONPath with members, indexes and wildcards: `$.items[*].name`.
-private struct JSONPath {
-    private let steps: [String]
-
-    var isRoot: Bool { steps.isEmpty }
-
-    /// From the second argument.
-    init(_ arguments: Arguments) throws(GraphError) {
-        let text = arguments[1].isNull ? "" : try arguments.string(1)
-        guard !text.contains(".."), !text.contains(where: "?(,:".contains) else {
-            throw arguments.invalid("a path has only names, indexes and *, unlike \(text): filter with WHERE")
-        }
-        // Every second piece is in quotes.
-        steps = text.trimmingPrefix("$").split(separator: "'", omittingEmptySubsequences: false).enumerated().flatMap {
-            $0 % 2 == 1 ? [$1] : $1.split(whereSeparator: ".[]".contains)
-        }.map(String.init)
-    }
-
-    func select(in root: Value) -> Value {
-        let found = steps.reduce([root]) { values, step in
-            values.flatMap { value -> [Value] in
-                if case .map(let map) = value { return step == "*" ? map.entries.map(\.value) : [map[step] ?? .null] }
-                guard case .list(let list) = value else { return [] }
-                guard let number = Int(step) else { return step == "*" ? list.elements : [] }
-                let index = number < 0 ? number + list.elements.count : number
-                return list.elements.indices.contains(index) ? [list.elements[index]] : []
-            }
-        }
-        return steps.contains("*") ? .list(found) : found.first ?? .null
+extension JSONParser.Limits {
+    /// APOC reads what Python and JavaScript print, too.
+    static var lenient: Self {
+        var limits = Self()
+        limits.isLenient = true
+        return limits
     }
 }

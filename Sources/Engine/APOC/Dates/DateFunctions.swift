@@ -1,0 +1,126 @@
+internal import FileSystem
+internal import GraphModel
+internal import MartletTime
+internal import ProcedureAPI
+
+/// `apoc.date.*`, whose times are numbers of a unit since 1970, and `apoc.temporal.*`.
+enum DateFunctions {
+    private static let unit = Parameter.string("unit", "ms")
+    private static let defaultFormat = "yyyy-MM-dd HH:mm:ss"
+    private static let format = Parameter.string("format", defaultFormat)
+    private static let timezone = Parameter.string("timezone", "")
+
+    static let all: [UserFunction] = [
+        UserFunction("apoc.date.format", [.integer("time"), unit, format, timezone], .string, "A time as a string.") {
+            _, arguments throws(GraphError) in
+            .string(try simpleFormat(arguments, 2).text(of: instant(arguments, in: zone(arguments[3]))))
+        },
+        UserFunction(
+            "apoc.date.parse", [.string("time"), unit, format, timezone], .integer, "The time that a string names."
+        ) { _, arguments throws(GraphError) in
+            let text = try arguments.string(0)
+            if text.allSatisfy(\.isWhitespace) { return .null }
+            let time = try simpleFormat(arguments, 2).parse(text, in: zone(arguments[3]))
+            return .integer(Int64(clamping: try nanoseconds(of: time) / length(ofUnit: arguments, 1)))
+        },
+        UserFunction("apoc.date.toISO8601", [.integer("time"), unit], .string, "A time in the format of ISO 8601.") {
+            _, arguments throws(GraphError) in
+            .string(try DateFormat("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").text(of: instant(arguments, in: .utc)))
+        },
+        UserFunction(
+            "apoc.date.fromISO8601", [.string("time")], .integer,
+            "The milliseconds of a time in the format of ISO 8601."
+        ) { _, arguments throws(GraphError) in
+            let time = try DateFormat("iso_instant").parse(arguments.string(0), in: .utc)
+            return .integer(Int64(clamping: nanoseconds(of: time) / 1_000_000))
+        },
+        UserFunction(
+            "apoc.date.convert", [.integer("time"), .string("unit"), .string("toUnit")], .integer,
+            "A time in another unit."
+        ) { _, arguments throws(GraphError) in
+            .integer(Int64(clamping: try nanoseconds(arguments, 0) / length(ofUnit: arguments, 2)))
+        },
+        UserFunction(
+            "apoc.date.add", [.integer("time"), .string("unit"), .integer("addValue"), .string("addUnit")], .integer,
+            "The sum of two times, in the unit of the first."
+        ) { _, arguments throws(GraphError) in
+            // What is added is cut to whole units first.
+            let added = try nanoseconds(arguments, 2) / length(ofUnit: arguments, 1)
+            return .integer(Int64(clamping: Int128(try arguments.integer(0)) + added))
+        },
+        UserFunction(
+            "apoc.date.convertFormat",
+            [.string("temporal"), .string("currentFormat"), .string("convertTo", "yyyy-MM-dd")], .string,
+            "A date in another format."
+        ) { _, arguments throws(GraphError) in
+            if arguments[0] == .string("") { return .null }
+            let time = try DateFormat(arguments.string(1)).parse(arguments.string(0), in: .utc)
+            return .string(try DateFormat(arguments.string(2)).text(of: time))
+        },
+        UserFunction("apoc.date.currentTimestamp", [], .integer, traits: .volatile, "The milliseconds of this moment.")
+        { _, _ in .integer(wallClockMilliseconds()) },
+        formatting(
+            "format", [.any("temporal"), .string("format", "yyyy-MM-dd")], "A date, time or duration as a string."),
+        formatting("formatDuration", [.any("input"), .string("format")], "A duration as a string."),
+        UserFunction(
+            "apoc.temporal.toZonedTemporal", [.string("time"), format, .string("timezone", "UTC")], .zonedDateTime,
+            "The date and time that a string names."
+        ) { _, arguments throws(GraphError) in
+            try simpleFormat(arguments, 1).parse(arguments.string(0), in: zone(arguments[2])).value()
+        },
+    ]
+
+    private static func formatting(_ name: String, _ parameters: [Parameter], _ summary: String) -> UserFunction {
+        UserFunction("apoc.temporal.\(name)", parameters, .string, summary) { _, arguments throws(GraphError) in
+            guard case .temporal(let temporal) = arguments[0] else {
+                throw arguments.wrong(0, "a date, time or duration", arguments[0])
+            }
+            return .string(try DateFormat(arguments.string(1)).text(of: temporal.content))
+        }
+    }
+
+    /// An argument in the notation of `SimpleDateFormat`. Null and the empty string mean the default.
+    private static func simpleFormat(_ arguments: Arguments, _ index: Int) throws(GraphError) -> DateFormat {
+        let pattern = arguments[index].isNull ? "" : try arguments.string(index)
+        let currentYear = Calendar.year(wallClockMilliseconds() / 86_400_000)
+        return DateFormat(pattern.isEmpty ? defaultFormat : pattern, .simple(currentYear: currentYear))
+    }
+
+    private static func zone(_ name: Value) throws(GraphError) -> Zone {
+        name.scalarText.isEmpty ? .utc : try Zone(javaID: name.scalarText)
+    }
+
+    /// In nanoseconds. Null means milliseconds.
+    private static func length(ofUnit arguments: Arguments, _ index: Int) throws(GraphError) -> Int128 {
+        let unit = arguments[index].isNull ? "ms" : try arguments.string(index)
+        switch unit.lowercased() {
+        case "ms", "milli", "millis", "milliseconds": return 1_000_000
+        case "s", "second", "seconds": return 1_000_000_000
+        case "m", "minute", "minutes": return 60_000_000_000
+        case "h", "hour", "hours": return 3_600_000_000_000
+        case "d", "day", "days": return DurationParts.nanosecondsPerDay
+        default: throw GraphError(.argumentError, "'\(unit)' is no unit of time: there are ms, s, m, h and d")
+        }
+    }
+
+    /// Of an argument and the unit behind it.
+    private static func nanoseconds(_ arguments: Arguments, _ index: Int) throws(GraphError) -> Int128 {
+        try Int128(arguments.integer(index)) * length(ofUnit: arguments, index + 1)
+    }
+
+    private static func nanoseconds(of temporal: Temporal) -> Int128 {
+        guard case .dateTime(let seconds, let fraction, _, _) = temporal else {
+            preconditionFailure("parse returns a zoned date and time")
+        }
+        return Int128(seconds) * 1_000_000_000 + Int128(fraction)
+    }
+
+    private static func instant(_ arguments: Arguments, in zone: Zone) throws(GraphError) -> Temporal {
+        guard let milliseconds = Int64(exactly: try nanoseconds(arguments, 0) / 1_000_000) else {
+            throw Calendar.outOfRange
+        }
+        return zone.dateTime(
+            seconds: milliseconds.flooredQuotient(1000),
+            nanoseconds: Int32(milliseconds.flooredRemainder(1000)) * 1_000_000)
+    }
+}
