@@ -1,6 +1,10 @@
 """What needs a server: batches that commit, loading, privileges and time limits."""
 
+import gzip
+import json
+
 import pytest
+from harness import Instance, temporary
 from neo4j import GraphDatabase, Query
 from neo4j.exceptions import Forbidden, Neo4jError
 
@@ -24,6 +28,51 @@ def test_batches_are_part_of_an_explicit_transaction(session, ending):
     assert transaction.run(ITERATE, action=f"CREATE (:batch_{ending})").single()["total"] == 5
     getattr(transaction, ending)()
     assert session.run(f"RETURN COUNT {{ (:batch_{ending}) }}").value() == [5 if ending == "commit" else 0]
+
+
+def test_a_setting_commits_batches_beside_an_explicit_transaction():
+    with (
+        temporary(Instance, {"martlet.apoc.separate_batches": "true"}) as server,
+        GraphDatabase.driver("bolt://" + server.bolt_address) as driver,
+        driver.session() as session,
+    ):
+        [result] = driver.execute_query(ITERATE, action="CREATE (:Batch {v: 6 / (i - 1)})").records
+        assert result.values("committedOperations", "failedBatches") == [3, 1]
+        assert driver.execute_query("RETURN COUNT { (:Batch) }").records[0][0] == 3
+
+        session.execute_write(lambda transaction: transaction.run(ITERATE, action="CREATE (:Marked)").consume())
+        after_batches = session.last_bookmarks().raw_values
+        session.execute_read(lambda transaction: transaction.run("RETURN 1").consume())
+        assert session.last_bookmarks().raw_values == after_batches
+
+        # Once the transaction has changes, the batches join it.
+        transaction = session.begin_transaction()
+        transaction.run(ITERATE, action="CREATE (:Separate)").consume()
+        transaction.run("CREATE (:Own)").consume()
+        summary = transaction.run(ITERATE, action="CREATE (:Joined)").consume()
+        assert any("not committed one by one" in status.status_description for status in summary.gql_status_objects)
+        transaction.rollback()
+        assert session.run("RETURN COUNT { (:Separate) }, COUNT { (:Own|Joined) }").values() == [[5, 0]]
+
+
+@pytest.mark.parametrize(
+    "query",
+    ["CALL apoc.cypher.run('CREATE ()', {})", "CALL apoc.periodic.iterate('MERGE (n:A) RETURN n', 'RETURN 1', {})"],
+)
+def test_a_write_within_a_read_is_an_error_of_the_statement(session, query):
+    with pytest.raises(Neo4jError) as error:
+        session.run(query).consume()
+    assert error.value.code == "Neo.ClientError.Statement.AccessMode"
+
+
+def test_an_ignored_option_reaches_the_client(server, session):
+    query = "CALL apoc.periodic.iterate('RETURN 1 AS i', 'RETURN i', {parallel: true})"
+    wanted = "apoc.periodic.iterate ignores the option `parallel`."
+    assert "warn: " + wanted in [
+        status.status_description for status in session.run(query).consume().gql_status_objects
+    ]
+    response = json.loads(server.connect().ask("/db/neo4j/query/v2", {"statement": query})[1])
+    assert [note["description"] for note in response["notifications"]] == [wanted]
 
 
 def test_a_write_behind_batches(session):
@@ -62,6 +111,7 @@ def test_inner_statements_end_at_the_time_limit(session, query):
         ('{"a": 1}\r\n{"a": "}\\""}', ""),
         ('\ufeff[\n {"a": 1}, {"a": "}\\""}\n]\n', ""),
         ('{"b": [{"a": 1}, {"a": "}\\""}]}', "$.b"),
+        ("// it's a list\n[{a: 1, b: NaN}, /* } */ {'a': '}\"'}]", ""),
     ],
 )
 def test_json_is_loaded(session, imports, text, path):
@@ -69,10 +119,16 @@ def test_json_is_loaded(session, imports, text, path):
     assert session.run(LOAD, address="file:///a.json", path=path).value() == [1, '}"']
 
 
+@pytest.mark.parametrize("address", ["b 1%.json.gz", "/b 1%.json.gz", "file://b%201%25.json.gz"])
+def test_json_is_found_by_its_path_and_decompressed(session, imports, address):
+    (imports / "b 1%.json.gz").write_bytes(gzip.compress(b'{"a": 1}'))
+    assert session.run(LOAD, address=address, path="").value() == [1]
+
+
 def test_json_that_is_cut_off_or_not_allowed(server, session, imports):
     (imports / "cut.json").write_text('[{"a": 1},')
     (imports.parent / "outside.json").write_text("{}")
-    for address in ("file:///cut.json", "file:///../outside.json", server.url):
+    for address in ("file:///cut.json", "file:///../outside.json", "../outside.json", server.url):
         with pytest.raises(Neo4jError) as error:
             session.run(LOAD, address=address, path="").value()
         assert error.value.code.endswith("ExternalResourceFailed")
