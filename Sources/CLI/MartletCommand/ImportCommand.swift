@@ -147,11 +147,11 @@ struct ImportCommand: AsyncParsableCommand {
     var badTolerance: Int?
 
     @Option(
-        name: .customLong("skip-duplicate-nodes"), defaultAsFlag: true,
+        name: .customLong("skip-duplicate-nodes"), defaultAsFlag: "true", parsing: .next,
         help: ArgumentHelp(
             "As for neo4j-admin. A node with a repeated id is always skipped, and reported as a bad row.",
             valueName: "true"))
-    var skipsDuplicateNodes: Bool?
+    var skipDuplicateNodes: String?
 
     @OptionGroup(title: "From Neo4j")
     var neo4j: Neo4jOptions
@@ -163,9 +163,10 @@ struct ImportCommand: AsyncParsableCommand {
         if let badTolerance, badTolerance < 0 {
             throw ValidationError("--bad-tolerance \(badTolerance): expected 0 or more")
         }
-        if skipsDuplicateNodes == false {
+        if let skipDuplicateNodes, skipDuplicateNodes.lowercased() != "true" {
             throw ValidationError(
-                "--skip-duplicate-nodes=false: to end at the first repeated id, use --bad-tolerance 0")
+                "--skip-duplicate-nodes=\(skipDuplicateNodes): expected true; --bad-tolerance 0 ends at a repeated id"
+            )
         }
         if let skippedRows, !(0...1_000_000).contains(skippedRows) {
             throw ValidationError("--skip-rows \(skippedRows): expected 0 to 1000000")
