@@ -41,6 +41,10 @@ extension QueryNotification {
                     "Statement.UnknownOption", status: "01000", .warning, "UNRECOGNIZED",
                     title: "The statement has an unknown option.",
                     "The option `\(name)` is unknown and has no effect. Check its spelling.")
+            case .procedureWarning(let text):
+                self.init(
+                    "Procedure.ProcedureWarning", status: "01N62", .warning, "GENERIC",
+                    title: "A procedure or function did not do all that it was asked.", text)
             case .cartesianProduct:
                 self.init(
                     "Statement.CartesianProduct", status: "03N90", .information, "PERFORMANCE",

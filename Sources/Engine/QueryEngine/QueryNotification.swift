@@ -14,6 +14,8 @@ package struct QueryNotification: Sendable {
         case unknownOption(String)
         /// A part of a pattern is connected with no other, and is scanned for each row.
         case cartesianProduct
+        /// What a procedure or function has said while it ran.
+        case procedureWarning(String)
 
         /// A statement that writes may introduce such a name itself.
         var isUnknownName: Bool {
@@ -30,7 +32,7 @@ package struct QueryNotification: Sendable {
             case .unknownType(let name): transaction.token(.relationshipType, name) == nil
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
-            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct: true
+            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct, .procedureWarning: true
             }
         }
 

@@ -175,7 +175,16 @@ extension Database {
         let query = try engine.prepare(
             statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
         if query.changesGraph { try statement.requireMayWrite() }
-        return try run(query, statement, control, consumer, in: transaction)
+        return try runWithin(query, statement, control, consumer, in: transaction)
+    }
+
+    /// The same for a statement that the server has put together.
+    package func run<Consumer: ResultConsumer>(
+        _ composed: ComposedStatement, _ parameters: [String: Value], _ control: ExecutionControl, _ consumer: Consumer,
+        in transaction: Transaction
+    ) throws(GraphError) -> Consumer {
+        let query = try engine.prepare(composed, over: transaction)
+        return try run(query, Statement(query.text, parameters: parameters), control, consumer, in: transaction)
     }
 
     /// The plan of a query as it would run now, see ``PlanDescription/text``. Plans again, on the caller's thread.
@@ -224,6 +233,7 @@ extension Database {
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)
             try consumer.begin(columns: query.columns, in: transaction)
+            let firstChange = transaction.changeCount
             let statistics: QueryStatistics
             do throws(GraphError) {
                 statistics = try query.run(
@@ -237,6 +247,10 @@ extension Database {
             if query.changesGraph, !transaction.isReadOnly {
                 try access.requireNames(of: transaction)
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
+            }
+            if !query.changesAdministration, !SchemaChangeList(of: transaction, since: firstChange).descriptions.isEmpty
+            {
+                transaction.hasHiddenSchemaChanges = true
             }
             if !transaction.isReadOnly { transaction.author = control.origin }
             try consumer.end(statistics, in: transaction)
@@ -252,6 +266,18 @@ extension Database {
         // What failed for a moment runs again.
         guard query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false) else { return }
         options.noteStatement?(query.changesAdministration ? query.text : "a statement", control.origin, error)
+    }
+
+    /// What tells the audit log, once the outcome of the commit is known, of the changes of the schema that no
+    /// statement's text has shown; nil when there are none.
+    func auditOfHiddenChanges(in transaction: Transaction) -> (@Sendable (GraphError?) -> Void)? {
+        guard transaction.hasHiddenSchemaChanges, let note = options.noteStatement else { return nil }
+        let descriptions = SchemaChangeList(of: transaction).descriptions
+        let origin = transaction.author as? QueryOrigin
+        return { error in
+            guard error == nil || error?.code == .outcomeUnknown else { return }
+            for description in descriptions { note(description, origin, error) }
+        }
     }
 }
 
