@@ -55,8 +55,32 @@ public final class LogOutput: Sendable {
     }
 
     private static func oneLine(_ text: String) -> String {
-        guard text.utf8.contains(where: { $0 == 0x0A || $0 == 0x0D }) else { return text }
-        return String(text.flatMap { $0.isNewline ? Array("\\n") : [$0] })
+        if text.utf8.allSatisfy({ 0x20..<0x7F ~= $0 }) { return text }
+        var line = ""
+        for character in text {
+            if character.isNewline {
+                line += "\\n"
+                continue
+            }
+            for scalar in character.unicodeScalars {
+                line += scalar != "\t" && isControl(scalar) ? escaped(scalar) : String(scalar)
+            }
+        }
+        return line
+    }
+
+    /// Whether a terminal obeys it instead of showing it: the C0 and C1 controls, and those that reorder text.
+    private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case 0..<0x20, 0x7F...0x9F, 0x202A...0x202E, 0x2066...0x2069: true
+        default: false
+        }
+    }
+
+    /// `\u001b`
+    private static func escaped(_ scalar: Unicode.Scalar) -> String {
+        let digits = String(scalar.value, radix: 16)
+        return "\\u" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
     }
 
     /// A JSON string.
@@ -67,8 +91,7 @@ public final class LogOutput: Sendable {
             case "\"": quoted += "\\\""
             case "\\": quoted += "\\\\"
             case "\n": quoted += "\\n"
-            case _ where scalar.value < 0x20:
-                quoted += "\\u00" + (scalar.value < 0x10 ? "0" : "") + String(scalar.value, radix: 16)
+            case _ where isControl(scalar): quoted += escaped(scalar)
             default: quoted.unicodeScalars.append(scalar)
             }
         }
