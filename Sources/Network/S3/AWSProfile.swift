@@ -7,35 +7,47 @@ package struct AWSProfile {
         let id: String
         let secret: String
         let sessionToken: String?
+        /// When they expire, in ms since 1970; nil for those that do not tell.
+        var expiresAt: Int64?
 
         package init(id: String, secret: String, sessionToken: String?) {
-            (self.id, self.secret, self.sessionToken) = (id, secret, sessionToken)
+            self.id = id
+            self.secret = secret
+            self.sessionToken = sessionToken
         }
     }
 
-    private let environment = processEnvironment().filter { !$0.value.isEmpty }
-    private var settings: [String: String] = [:]
-    private let name: String
+    let environment = processEnvironment().filter { !$0.value.isEmpty }
+    private(set) var settings: [String: String] = [:]
+    let name: String
+    /// Whether one of the files has a section for it.
+    private(set) var exists = false
+    /// Why a file that is there could not be read.
+    private(set) var unreadable: FileError?
 
-    init() {
-        name = environment["AWS_PROFILE"] ?? "default"
+    /// - Parameter name: nil for the one that the environment names.
+    init(named name: String? = nil) {
+        let name = name ?? environment["AWS_PROFILE"] ?? environment["AWS_DEFAULT_PROFILE"] ?? "default"
+        self.name = name
         let directory = (environment["HOME"] ?? "") + "/.aws"
-        read(
-            environment["AWS_CONFIG_FILE"] ?? directory + "/config",
-            section: name == "default" ? name : "profile \(name)")
+        let configuration = environment["AWS_CONFIG_FILE"] ?? directory + "/config"
+        if name == "default" { read(configuration, section: name) }
+        read(configuration, section: "profile \(name)")
         read(environment["AWS_SHARED_CREDENTIALS_FILE"] ?? directory + "/credentials", section: name)
-        if let services = settings["services"] {
-            read(
-                environment["AWS_CONFIG_FILE"] ?? directory + "/config", section: "services \(services)", service: "s3")
-        }
+        if let services = settings["services"] { read(configuration, section: "services \(services)", service: "s3") }
     }
 
     private mutating func read(_ path: String, section wanted: String, service: String? = nil) {
         func trimmed(_ text: Substring) -> String { text.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
         var (section, group) = ("", "")
-        let text = String(decoding: (try? readStream(path)) ?? [], as: UTF8.self).trimmingPrefix("\u{FEFF}")
+        var bytes: [UInt8] = []
+        do throws(FileError) { bytes = try readStream(path) } catch {
+            if POSIXFileSystem().exists(path) { unreadable = error }
+        }
+        let text = String(decoding: bytes, as: UTF8.self).trimmingPrefix("\u{FEFF}")
         for line in text.split(whereSeparator: \.isNewline).map(trimmed) {
             if line.hasPrefix("[") { section = trimmed(line.dropFirst().prefix { $0 != "]" }) }
+            if section == wanted { exists = true }
             let parts = line.split(separator: "=", maxSplits: 1).map(trimmed)
             if parts.count == 1, line.hasSuffix("=") { group = parts[0] }
             if section == wanted, group == service ?? group, parts.count == 2 {
@@ -54,24 +66,4 @@ package struct AWSProfile {
 
     var authorityPath: String? { environment["AWS_CA_BUNDLE"] ?? settings["ca_bundle"] }
     var addressingStyle: String? { settings["addressing_style"] }
-
-    /// Throws `.configuration` when there are none.
-    func credentials() throws(GraphError) -> Credentials {
-        if let id = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] {
-            return Credentials(id: id, secret: secret, sessionToken: environment["AWS_SESSION_TOKEN"])
-        }
-        let temporary = TemporaryCredentials(
-            environment: environment, settings: settings, region: region ?? "us-east-1", authorityPath: authorityPath)
-        if let found = try temporary.ofWebIdentity() { return found }
-        guard let id = settings["aws_access_key_id"], let secret = settings["aws_secret_access_key"] else {
-            if let found = try temporary.ofProcess() { return found }
-            if let found = try temporary.ofContainer() { return found }
-            if let found = try temporary.ofInstance() { return found }
-            throw GraphError(
-                .configuration,
-                "there are no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the profile \(name) keys in ~/.aws/credentials"
-            )
-        }
-        return Credentials(id: id, secret: secret, sessionToken: settings["aws_session_token"])
-    }
 }

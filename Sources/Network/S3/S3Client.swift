@@ -3,7 +3,6 @@ internal import Cryptography
 package import FileSystem
 package import GraphModel
 internal import HTTPClient
-internal import Synchronization
 internal import Transport
 
 /// The objects below one path of a bucket, at Amazon S3 or a store with its API. Keys are relative to that path.
@@ -32,11 +31,11 @@ package final class S3Client: Sendable {
     private let region: String
     private let patienceSeconds: Double
     private let http: WebClient
-    private let credentials: Mutex<AWSProfile.Credentials>
+    private let credentials: CredentialCache
 
     package static let scheme = "s3://"
 
-    /// Throws `.configuration`.
+    /// Throws `.configuration`, and `.unavailable` when the source of credentials keeps failing.
     package init(_ url: String, _ options: Options) throws(GraphError) {
         let parts = url.trimmingPrefix(Self.scheme).split(separator: "/").map(String.init)
         guard let bucket = parts.first, bucket == percentEncoded(bucket), !parts.contains(".."), !parts.contains(".")
@@ -62,7 +61,7 @@ package final class S3Client: Sendable {
         }
         let security = address.isSecure ? try TLSClient(authorityPath: profile.authorityPath, identity: nil) : nil
         http = try WebClient(address, tls: security, proxy: Proxy(for: address))
-        credentials = Mutex(try profile.credentials())
+        credentials = try CredentialCache(patienceSeconds: options.patienceSeconds)
         patienceSeconds = options.patienceSeconds
     }
 
@@ -143,15 +142,14 @@ package final class S3Client: Sendable {
     func send(_ request: S3Request) throws(FileError) -> ClientResponse {
         let path = request.key.isEmpty ? address.path : address.path + Self.encoded(prefix + request.key)
         let target = request.query.isEmpty ? path : "\(path)?\(request.queryText)"
-        let start = monotonicNanoseconds()
-        var pause: UInt64 = 50_000_000
+        var backoff = Backoff(patienceSeconds: patienceSeconds)
         // Some sources give new credentials each time, so a second refusal is final.
         var mayRenew = true
         while true {
-            let used = credentials.withLock { $0 }
+            let used = credentials.current()
             let headers = request.signedHeaders(
                 host: address.authority, path: path, region: region, used, at: wallClockMilliseconds())
-            let problem: FileError
+            var problem: FileError
             switch Result(catching: { () throws(GraphError) in
                 try http.sendBlocking(
                     ClientRequest(request.method, target, headers: headers, body: request.body, timeout: .idle(30_000)),
@@ -163,18 +161,20 @@ package final class S3Client: Sendable {
                 let hasFailedLate = request.method == "POST" && (try? XMLTree(utf8: answer.body))?.name == "Error"
                 if (200..<300).contains(answer.status), !hasFailedLate { return answer }
                 problem = refusal(request, answer)
-                guard
-                    problem.kind == .io
-                        || (problem.kind == .permission && exchange(&mayRenew, with: false) && renewCredentials(used))
-                else {
-                    throw problem
+                if problem.kind == .io { break }
+                guard problem.kind == .permission, mayRenew else { throw problem }
+                switch Result(catching: { () throws(GraphError) in try credentials.replace(used) }) {
+                case .success(true): mayRenew = false
+                case .success(false): throw problem
+                case .failure(let error):
+                    problem = failure(.permission, request, "\(problem.detail); \(error.message)")
+                    // A source of temporary credentials has worked before, so whatever is wrong with it may pass.
+                    guard error.code == .unavailable || used.expiresAt != nil else { throw problem }
                 }
             }
-            guard Double(monotonicNanoseconds() - start) / 1e9 < patienceSeconds else {
+            guard backoff.pause() else {
                 throw failure(.other, request, "\(problem.detail); gave up after \(Int(patienceSeconds)) s")
             }
-            pauseThread(nanoseconds: pause)
-            pause = min(2 * pause, 2_000_000_000)
         }
     }
 
@@ -211,13 +211,6 @@ package final class S3Client: Sendable {
         document["Code"].map { code in
             [code, String(document["Message"]?.prefix(300) ?? "")].filter { !$0.isEmpty }.joined(separator: ": ")
         }
-    }
-
-    /// Whether there are other credentials now than those that were refused.
-    private func renewCredentials(_ refused: AWSProfile.Credentials) -> Bool {
-        guard let present = try? AWSProfile().credentials(), present != refused else { return false }
-        credentials.withLock { $0 = present }
-        return true
     }
 
     func failure(_ kind: FileError.Kind, _ request: S3Request, _ detail: String) -> FileError {

@@ -27,7 +27,8 @@ package struct S3Request {
     ///
     /// - Parameter milliseconds: the present time, since 1970.
     package func signedHeaders(
-        host: String, path: String, region: String, _ credentials: AWSProfile.Credentials, at milliseconds: Int64
+        host: String, path: String, region: String, service: String = "s3", _ credentials: AWSProfile.Credentials,
+        at milliseconds: Int64
     ) -> [(String, String)] {
         func hash(_ bytes: some Sequence<UInt8>) -> String { Crypto.hexadecimal(Crypto.sha256(Array(bytes))) }
         let time = timestampText(milliseconds).prefix(19).filter { $0 != "-" && $0 != ":" } + "Z"
@@ -38,7 +39,7 @@ package struct S3Request {
         let sorted = all.sorted { $0.key < $1.key }
         let names = sorted.map(\.key).joined(separator: ";")
         let canonical = [method, path, queryText] + sorted.map { "\($0.key):\($0.value)" } + ["", names, bodyHash]
-        let scope = [String(time.prefix(8)), region, "s3", "aws4_request"]
+        let scope = [String(time.prefix(8)), region, service, "aws4_request"]
         let statement = [
             "AWS4-HMAC-SHA256", time, scope.joined(separator: "/"), hash(canonical.joined(separator: "\n").utf8),
         ]

@@ -6,7 +6,8 @@ internal import JSON
 internal import MartletText
 internal import Transport
 
-/// Fetches credentials that expire. Each source gives nil unless it is configured, and throws `.configuration` when it fails.
+/// Fetches credentials that expire. Each source gives nil unless it is configured, and throws when it fails:
+/// `.unavailable` where another try may help, else `.configuration`.
 struct TemporaryCredentials {
     typealias Credentials = AWSProfile.Credentials
 
@@ -17,21 +18,46 @@ struct TemporaryCredentials {
 
     /// STS's AssumeRoleWithWebIdentity, as on EKS.
     func ofWebIdentity() throws(GraphError) -> Credentials? {
-        guard let path = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] ?? settings["web_identity_token_file"],
-            let role = environment["AWS_ROLE_ARN"] ?? settings["role_arn"]
-        else { return nil }
-        let session = environment["AWS_ROLE_SESSION_NAME"] ?? settings["role_session_name"] ?? "martlet-backup"
-        let fields = [
-            "Action": "AssumeRoleWithWebIdentity", "Version": "2011-06-15", "RoleArn": role, "RoleSessionName": session,
-            "WebIdentityToken": try token(path),
-        ]
-        let url =
-            environment["AWS_ENDPOINT_URL_STS"] ?? environment["AWS_ENDPOINT_URL"]
+        guard let path = environment["AWS_WEB_IDENTITY_TOKEN_FILE"] ?? settings["web_identity_token_file"] else {
+            return nil
+        }
+        guard let role = environment["AWS_ROLE_ARN"] ?? settings["role_arn"] else {
+            throw Self.failure(path, "a web identity needs AWS_ROLE_ARN, or role_arn in the profile")
+        }
+        let form = form("AssumeRoleWithWebIdentity", role, ["WebIdentityToken": try token(path)])
+        return try askSTS(form, [("Content-Type", Self.formType)])
+    }
+
+    /// STS's AssumeRole, for a profile with `role_arn`.
+    func assuming(_ role: String, as source: Credentials) throws(GraphError) -> Credentials {
+        let more = ["ExternalId": settings["external_id"], "DurationSeconds": settings["duration_seconds"]]
+        let form = form("AssumeRole", role, more.compactMapValues(\.self))
+        let address = try WebAddress(stsURL)
+        let request = S3Request(
+            method: "POST", key: "", headers: ["content-type": Self.formType], body: Array(form.utf8))
+        let headers = request.signedHeaders(
+            host: address.authority, path: address.path, region: region, service: "sts", source,
+            at: wallClockMilliseconds())
+        return try askSTS(form, headers)
+    }
+
+    private static let formType = "application/x-www-form-urlencoded"
+
+    private var stsURL: String {
+        environment["AWS_ENDPOINT_URL_STS"] ?? environment["AWS_ENDPOINT_URL"]
             ?? AWSProfile.defaultEndpoint("sts", region)
-        let form = fields.sorted(by: <).map { "\($0)=\(percentEncoded($1))" }.joined(separator: "&")
-        let response = try fetch("POST", url, [("Content-Type", "application/x-www-form-urlencoded")], body: form)
+    }
+
+    private func form(_ action: String, _ role: String, _ more: [String: String]) -> String {
+        let session = environment["AWS_ROLE_SESSION_NAME"] ?? settings["role_session_name"] ?? "martlet-backup"
+        let fields = ["Action": action, "Version": "2011-06-15", "RoleArn": role, "RoleSessionName": session]
+        return fields.merging(more) { $1 }.sorted(by: <).map { "\($0)=\(percentEncoded($1))" }.joined(separator: "&")
+    }
+
+    private func askSTS(_ form: String, _ headers: [(String, String)]) throws(GraphError) -> Credentials {
+        let response = try fetch("POST", stsURL, headers, body: form)
         let document = try? XMLTree(utf8: response)
-        return try credentials(from: url) { document?[$0] }
+        return try credentials(from: stsURL) { document?[$0] }
     }
 
     /// The profile's `credential_process`.
@@ -70,10 +96,12 @@ struct TemporaryCredentials {
             environment["AWS_EC2_METADATA_SERVICE_ENDPOINT"] ?? settings["ec2_metadata_service_endpoint"]
             ?? "http://169.254.169.254"
         let base = endpoint + (endpoint.hasSuffix("/") ? "latest/" : "/latest/")
-        guard
-            let session = try? fetch(
-                "PUT", base + "api/token", [("X-aws-ec2-metadata-token-ttl-seconds", "60")], body: "", timeout: 2000)
+        let tokenURL = base + "api/token"
+        let lifetime = ("X-aws-ec2-metadata-token-ttl-seconds", "60")
+        guard let response = try? send("PUT", tokenURL, [lifetime], body: "", timeout: 2000),
+            response.status == 200 || Self.isTransient(response)
         else { return nil }
+        let session = try body(of: response, from: tokenURL)
         let (headers, roles) = (
             [("X-aws-ec2-metadata-token", Self.firstLine(session))], base + "meta-data/iam/security-credentials/"
         )
@@ -85,8 +113,8 @@ struct TemporaryCredentials {
         String(decoding: bytes.prefix { $0 >= 0x20 }, as: UTF8.self)
     }
 
-    private static func failure(_ source: String, _ reason: String) -> GraphError {
-        GraphError(.configuration, "no credentials for S3 from \(source): \(reason)")
+    private static func failure(_ source: String, _ reason: String, mayPass: Bool = false) -> GraphError {
+        GraphError(mayPass ? .unavailable : .configuration, "no credentials for S3 from \(source): \(reason)")
     }
 
     private func token(_ path: String) throws(GraphError) -> String {
@@ -96,10 +124,14 @@ struct TemporaryCredentials {
     }
 
     private func fetch(
-        _ method: String, _ url: String, _ headers: [(String, String)], body: String? = nil,
-        timeout: Milliseconds = 30_000
+        _ method: String, _ url: String, _ headers: [(String, String)], body: String? = nil
     ) throws(GraphError) -> [UInt8] {
-        let response: ClientResponse
+        try self.body(of: try send(method, url, headers, body: body, timeout: 30_000), from: url)
+    }
+
+    private func send(
+        _ method: String, _ url: String, _ headers: [(String, String)], body: String?, timeout: Milliseconds
+    ) throws(GraphError) -> ClientResponse {
         do throws(GraphError) {
             let address = try WebAddress(url)
             // A proxy must not see credentials in plain text.
@@ -108,15 +140,29 @@ struct TemporaryCredentials {
                 ? try WebClient(
                     address, tls: TLSClient(authorityPath: authorityPath, identity: nil), proxy: Proxy(for: address))
                 : try WebClient(address, proxy: nil)
-            response = try client.sendBlocking(
+            return try client.sendBlocking(
                 ClientRequest(
                     method, address.path, headers: headers + [("Connection", "close")],
                     body: body.map { Array($0.utf8) }, timeout: .total(timeout)), limit: 1 << 20)
-        } catch { throw Self.failure(url, error.message) }
+        } catch { throw Self.failure(url, error.message, mayPass: error.code != .configuration) }
+    }
+
+    private func body(of response: ClientResponse, from url: String) throws(GraphError) -> [UInt8] {
         guard response.status == 200 else {
-            throw Self.failure(url, "status \(response.status) \((try? XMLTree(utf8: response.body))?["Code"] ?? "")")
+            let reason = "status \(response.status) \(Self.errorCode(of: response))"
+            throw Self.failure(url, reason, mayPass: Self.isTransient(response))
         }
         return response.body
+    }
+
+    private static func errorCode(of response: ClientResponse) -> String {
+        (try? XMLTree(utf8: response.body))?["Code"] ?? ""
+    }
+
+    private static func isTransient(_ response: ClientResponse) -> Bool {
+        let code = errorCode(of: response)
+        return response.status >= 500 || [408, 429].contains(response.status) || code.contains("Throttl")
+            || code == "IDPCommunicationError"
     }
 
     private func credentials(json: [UInt8], from source: String) throws(GraphError) -> Credentials {
@@ -130,6 +176,12 @@ struct TemporaryCredentials {
         guard let id = field("AccessKeyId"), let secret = field("SecretAccessKey") else {
             throw Self.failure(source, "AccessKeyId or SecretAccessKey is missing")
         }
-        return Credentials(id: id, secret: secret, sessionToken: field("SessionToken") ?? field("Token"))
+        var credentials = Credentials(id: id, secret: secret, sessionToken: field("SessionToken") ?? field("Token"))
+        if case .dateTime(let seconds, _, _, _)? = field("Expiration").flatMap({ Temporal($0, .dateTime) }),
+            0..<1 << 40 ~= seconds
+        {
+            credentials.expiresAt = seconds * 1000
+        }
+        return credentials
     }
 }
