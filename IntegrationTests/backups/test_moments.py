@@ -48,6 +48,10 @@ def test_a_hundred_moments_between_kills(tmp_path, place, store, request):
         backups.source = "ha://" + ",".join(f"127.0.0.1:{member.backup}" for member in members)
         members[0].connect().rows("UNWIND range(0, 19) AS id CREATE (:A {id: id, money: 0})")
         backups.make()
+        # The log begins at the newest backup that its first follower finds. All moments must lie after that.
+        backups.follow()
+        members[0].connect().rows("CREATE (:Begun)")
+        backups.catch_up(members.master())
 
         def write():
             while not is_over.wait(0.01):
@@ -76,7 +80,8 @@ def test_a_hundred_moments_between_kills(tmp_path, place, store, request):
         backups.catch_up(members.master())
     question = "MATCH (a:A) RETURN sum(a.money), COLLECT { MATCH ()-[t]->() RETURN t.n ORDER BY t.n }"
     for moment in chance.choices(list(transfers), k=100):
-        assert backups.restore("--to-transaction", moment)["last_tx"] == moment
+        summary = backups.restore("--to-transaction", moment)
+        assert isinstance(summary, dict) and summary["last_tx"] == moment, summary
         assert ask(backups.restored, question) == [
             0,
             sorted(number for tx, number in transfers.items() if tx <= moment),
