@@ -26,7 +26,7 @@ def test_they_need_every_member_to_know_them(tmp_path):
     members = Members(PROGRAM, str(tmp_path), {"ha.protocol_version": 5})
     members[2].configure({"ha.protocol_version": 4})
     with members:
-        assert "too old" in str(members.master().connect().cypher(RULES[0]))
+        assert "members 3 do not agree to version 5" in str(members.master().connect().cypher(RULES[0]))
         members[2].end()
         members[2].configure({"ha.protocol_version": 5})
         members[2].start()

@@ -19,9 +19,31 @@ extension MemberCore {
     /// The version that a cluster speaks as soon as every member can.
     static let usualVersion = LogContent.graph.protocolVersion
 
+    /// The newest version that this member agrees to.
+    package var agreedVersion: UInt16 { agreedVersion(in: register) }
+
+    /// What this member's entry in the register says.
+    ///
+    /// A member with a ``ReplicationOptions/foundingVersion`` offers it only while there is neither a cluster nor a store
+    /// of its own, and later follows the version that the register has recorded. So only a founding on empty stores goes
+    /// beyond the default: an upgrade, a restore or a wiped member never does.
+    func agreedVersion(in register: ClusterRegister?) -> UInt16 {
+        let configured = options.member.protocolVersion
+        guard let newest = options.foundingVersion, let register else { return configured }
+        guard register.storeID == .none else { return max(configured, min(register.clusterVersion, newest)) }
+        return store == .open ? configured : newest
+    }
+
+    /// The version of a cluster that this member founds with the members of the register.
+    func versionAtFounding(_ register: ClusterRegister) -> UInt16 {
+        let isNew = register.members.allSatisfy { $0.storeID == .none }
+        if isNew, let newest = options.foundingVersion, register.commonVersion >= newest { return newest }
+        return possibleVersion(register, upTo: Self.usualVersion)
+    }
+
     /// The version that the cluster should speak, as far as every member can.
     func possibleVersion(_ register: ClusterRegister, upTo wanted: UInt16) -> UInt16 {
-        min(register.commonVersion, options.member.protocolVersion, wanted)
+        min(register.commonVersion, agreedVersion(in: register), wanted)
     }
 
     /// The version that this member, as master, has been asked for.
@@ -45,7 +67,7 @@ extension MemberCore {
                 }
             return GraphError(
                 code,
-                "\(problem) yet: the programs of members \(old.joined(separator: ", ")) are too old, or ha.protocol_version is below \(version) there. Upgrade them, or take them out of the cluster"
+                "\(problem) yet: members \(old.joined(separator: ", ")) do not agree to version \(version) of the protocol. Set ha.protocol_version=\(version) there and restart them one after the other; a program that refuses this value has to be upgraded first"
             )
         }
         return GraphError(

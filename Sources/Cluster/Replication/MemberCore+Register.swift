@@ -15,10 +15,10 @@ extension MemberCore {
                 ))
             return
         }
-        if register.clusterVersion > options.member.protocolVersion {
+        if register.clusterVersion > options.understoodVersion {
             actions.append(
                 .refuse(
-                    "the cluster speaks version \(register.clusterVersion) of the protocol, this member \(options.member.protocolVersion): upgrade it"
+                    "the cluster speaks version \(register.clusterVersion) of the protocol, this member \(options.understoodVersion): upgrade it, or raise its ha.protocol_version"
                 ))
             return
         }
@@ -193,6 +193,7 @@ extension MemberCore {
     mutating func announce(_ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]) {
         guard let register else { return }
         var own = options.member
+        own.protocolVersion = agreedVersion(in: register)
         if register.storeID == .none {
             if store != .open { own.storeID = .none }
             own.position = log.durable
@@ -243,7 +244,7 @@ extension MemberCore {
         actions.append(.persist(hard))
         next.begin(max(hard.promised, log.last.epoch).next, master: id, at: log.durable)
         next.syncSet = [id]
-        next.clusterVersion = possibleVersion(next, upTo: Self.usualVersion)
+        next.clusterVersion = versionAtFounding(register)
         if next.clusterVersion >= 2 { next.commitMode = options.commitMode }
         actions.append(.note("founding cluster \"\(options.clusterName)\" with store \(next.storeID)"))
         actions.append(.compareAndSet(expected: register.revision, next))

@@ -129,7 +129,7 @@ public final class MemberEngine {
     public func receive(_ frame: ClusterFrame, now: Instant) {
         switch frame {
         case .member(let message, let sender, let version):
-            if version > options.member.protocolVersion { return refuseVersion(version, of: sender) }
+            if version > options.understoodVersion { return refuseVersion(version, of: sender) }
             core.heard(version: version)
             switch message {
             case .commit(let id, let writeSet, let lockSession, let epoch):
@@ -279,7 +279,7 @@ public final class MemberEngine {
         guard refusedVersions.insert(version).inserted else { return }
         host.note(
             .warning,
-            "member \(sender.rawValue) speaks version \(version) of the protocol, this member \(options.member.protocolVersion): what it says is dropped"
+            "member \(sender.rawValue) speaks version \(version) of the protocol, this member \(options.understoodVersion): what it says is dropped"
         )
     }
 
@@ -339,7 +339,7 @@ public final class MemberEngine {
         send(message, toAddress: address)
     }
 
-    var spokenVersion: UInt8 { UInt8(clamping: max(1, min(core.clusterVersion, options.member.protocolVersion))) }
+    var spokenVersion: UInt8 { UInt8(clamping: max(1, min(core.clusterVersion, options.understoodVersion))) }
 
     func send(_ message: ReplicationMessage, toAddress address: String) {
         host.send(ClusterFrame.member(message, from: options.member.id, version: spokenVersion).encode(), to: address)

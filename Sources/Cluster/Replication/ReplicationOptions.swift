@@ -39,6 +39,9 @@ public struct ReplicationOptions: Sendable {
     public var foundingDelay: Milliseconds = 2000
     /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
     public var mayFound = true
+    /// The newest version of the protocol, for a member whose operator has set none. It founds a new cluster with that
+    /// version, and speaks it in a cluster that does. In any other it agrees only to that of ``member``.
+    package var foundingVersion: UInt16?
     package var profile = MemberProfile()
     /// Whether this member, as master, commits only what two zones have.
     package var needsTwoZones = false
@@ -55,6 +58,9 @@ public struct ReplicationOptions: Sendable {
         self.member = member
         self.clusterName = clusterName
     }
+
+    /// The newest version of the protocol that this member understands.
+    var understoodVersion: UInt16 { foundingVersion ?? member.protocolVersion }
 }
 
 /// To which slaves optimistic commits are pushed.

@@ -41,6 +41,8 @@ struct MemberSnapshot: Sendable {
     var storeID: StoreID?
     var peers: [MemberID: MemberCore.PeerStatus] = [:]
     var clusterVersion: UInt16 = 1
+    /// nil until the member has started.
+    var agreedVersion: UInt16?
     var applied = TransactionID.zero
     var receivedLogByteCount: UInt64 = 0
     var graphComparison: GraphComparison?
@@ -108,6 +110,7 @@ struct MemberSnapshot: Sendable {
         peers = core.peerStatus
         placement = core.placement
         clusterVersion = core.clusterVersion
+        agreedVersion = core.agreedVersion
         applied = engine.store?.applied.transactionID ?? .zero
         receivedLogByteCount = core.receivedLogByteCount
         graphComparison = engine.graphComparison
@@ -150,7 +153,7 @@ extension ClusterMember {
         status.lastUpdate = member.isMaster ? nil : member.lastUpdate
         status.fetched = .init(
             logByteCount: member.receivedLogByteCount, storeCopyByteCount: meter.storeCopyByteCount)
-        status.protocolVersion = configuration.replication.member.protocolVersion
+        status.protocolVersion = member.agreedVersion ?? configuration.replication.member.protocolVersion
         status.clusterVersion = member.clusterVersion
         status.graphComparison = member.graphComparison
         // A store that is known to be damaged answers every query with an error.

@@ -37,6 +37,12 @@ package struct Schedule: Sendable {
     /// How many members, the first ones, speak the protocol of one version before until they start again in the second half
     /// of the time with faults.
     package var oldVersionCount = 0
+    /// The version of the protocol that those speak.
+    package var oldVersion: UInt16 = 1
+    /// Whether the other members run without `ha.protocol_version`. Otherwise it is set to the newest.
+    package var leavesVersionUnset = false
+    /// What such a member agrees to in a cluster that it has not founded on empty stores.
+    package static let defaultVersion: UInt16 = 4
     /// How many members, the last ones, start some time after the others.
     package var lateCount = 0
     /// Whether clients create nodes with names that a constraint keeps unique, instead of others.
@@ -100,6 +106,7 @@ package struct Schedule: Sendable {
         for kind in FaultKind.drawnLast where generator.below(4) == 0 { schedule.faults.insert(kind) }
         // Who takes a place without asking loses what only its former disk had: as with disks that are wiped.
         if schedule.commitMode == .optimistic { schedule.faults.remove(.namesake) }
+        schedule.leavesVersionUnset = generator.below(2) == 0
         return schedule
     }
 

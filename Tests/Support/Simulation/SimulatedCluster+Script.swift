@@ -40,6 +40,9 @@ extension SimulatedCluster {
 
     package func clusterVersion(as member: Int) -> UInt16 { nodes[member - 1].engine?.core.clusterVersion ?? 0 }
 
+    /// The newest version that all members agree to, as one of them has read it in the register.
+    package func commonVersion(as member: Int) -> UInt16 { nodes[member - 1].engine?.core.register?.commonVersion ?? 0 }
+
     /// The last transaction that a member has made readable; 0 without a store.
     package func applied(at member: Int) -> UInt64 {
         nodes[member - 1].engine?.store?.applied.transactionID.rawValue ?? 0

@@ -181,7 +181,15 @@ final class SimulatedNode: MemberHost {
             options.pullInterval = schedule.pullInterval
         }
         if cluster.now >= schedule.faultyMilliseconds * 500_000 { isUpgraded = true }
-        options.member.protocolVersion = isOld ? 1 : UInt16(ReplicationMessage.protocolVersion)
+        let newest = UInt16(ReplicationMessage.protocolVersion)
+        if isOld {
+            options.member.protocolVersion = schedule.oldVersion
+        } else if schedule.leavesVersionUnset {
+            options.member.protocolVersion = Schedule.defaultVersion
+            options.foundingVersion = newest
+        } else {
+            options.member.protocolVersion = newest
+        }
     }
 
     /// Whether it runs a program of the version before.

@@ -13,6 +13,9 @@ extension ReplicationOptions {
                 id: MemberID(UInt32(id)), address: address, isSlaveOnly: isSlaveOnly,
                 protocolVersion: UInt16(configuration.value(Settings.protocolVersion))),
             clusterName: clusterName)
+        if !configuration.isSet(Settings.protocolVersion) {
+            foundingVersion = UInt16(ReplicationMessage.protocolVersion)
+        }
         mayFound = configuration.value(Settings.mayFound)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)
