@@ -134,8 +134,8 @@ class Stage:
         served = self.get(self.members[0], "/metrics")
         with open(os.path.join(FILES, "alerts.yml")) as file:
             named = set(re.findall(r"\b(?:martlet|process)_\w+", file.read()))
-        # IntegrationTests/backups checks the one that `martlet backup` writes.
-        named.remove("martlet_backup_last_success_timestamp_seconds")
+        # IntegrationTests/backups checks those that `martlet backup` writes.
+        named -= {"martlet_backup_last_success_timestamp_seconds", "martlet_backup_last_run_exit_code"}
         missing = [name for name in named if "# TYPE %s " % name not in served]
         assert named and not missing, missing
 

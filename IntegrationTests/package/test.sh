@@ -323,7 +323,6 @@ answers_to_neo4j() {
 }
 
 backs_up_on_a_timer() {
-    sed -n 's,.*BACKUP_PORT=,FROM=single://127.0.0.1:,p' "$root/etc/default/martlet" >"$root/etc/default/martlet-backup"
     inside systemctl enable --now martlet-backup.timer && inside systemctl start martlet-backup &&
         grep '^martlet_backup_last_success' "$root/var/lib/martlet-backup/martlet-backup.prom"
 }

@@ -101,3 +101,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the last good backup is {{ $value | humanizeDuration }} old"
           description: "journalctl -u martlet-backup says why it fails."
+
+      - alert: MartletBackupFails
+        expr: martlet_backup_last_run_exit_code != 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the last backup ended with exit code {{ $value }}"
+          description: "journalctl -u martlet-backup says why."
+
+      - alert: MartletNoBackup
+        expr: absent(martlet_backup_last_success_timestamp_seconds)
+        for: 26h
+        labels: { severity: warning }
+        annotations:
+          summary: "No machine reports a good backup"
+          description: "Enable martlet-backup.timer, and link its martlet-backup.prom into the node exporter's textfile directory."

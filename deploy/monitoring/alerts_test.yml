@@ -112,3 +112,16 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="MartletBackupIsOld"})', eval_time: 1m, exp_samples: [] }
       - { expr: 'count(ALERTS{alertname="MartletBackupIsOld"})', eval_time: 3m, exp_samples: [{ value: 1 }] }
+
+  - name: a backup has never worked
+    interval: 1m
+    input_series:
+      - { series: 'martlet_backup_last_run_exit_code{instance="a"}', values: 2x1700 }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="MartletBackupFails", alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: [{ value: 1 }]
+      - { expr: 'count(ALERTS{alertname="MartletNoBackup", alertstate="firing"})', eval_time: 25h, exp_samples: [] }
+      - expr: 'count(ALERTS{alertname="MartletNoBackup", alertstate="firing"})'
+        eval_time: 27h
+        exp_samples: [{ value: 1 }]

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import ArgumentParser
 internal import Backup
 internal import FileSystem
@@ -47,9 +46,17 @@ struct BackupCommand: ParsableCommand {
     @Option(
         name: .withOneOrTwoDashes("from"),
         help: ArgumentHelp(
-            "single://host[:port] or ha://host[:port],host[:port]; default port \(BackupSource.defaultPort).",
+            "single://host[:port] or ha://host[:port],host[:port]; default port \(BackupSource.defaultPort). Left out or \"\(Self.configuredSource)\": the server of --config.",
             valueName: "URI"))
-    var from: String
+    var from: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "A server's configuration, for its address, cluster name, and secret or certificate. Other options go first.",
+            valueName: "FILE"))
+    var config: String?
+
+    private static let configuredSource = "config"
 
     @Option(
         name: .withOneOrTwoDashes("to"),
@@ -67,7 +74,9 @@ struct BackupCommand: ParsableCommand {
             "Make each backup a directory of its own within the directory and keep so many of them.", valueName: "N"))
     var keep: Int?
 
-    @Flag(name: .customLong("fallback-full"), help: "With -incremental: take a full backup where the log is pruned.")
+    @Flag(
+        name: .customLong("fallback-full"),
+        help: "With -incremental: take a full backup where the log is pruned or the last backup is damaged.")
     var fallbackFull = false
 
     @Option(
@@ -104,7 +113,7 @@ struct BackupCommand: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "After a good backup, write its time here for the node exporter's textfile collector.", valueName: "FILE"))
+            "Write the result of each run here, for the node exporter's textfile collector.", valueName: "FILE"))
     var metricsFile: String?
 
     @Flag(help: "Print the result as JSON.")
@@ -122,6 +131,9 @@ struct BackupCommand: ParsableCommand {
     func validate() throws {
         if [full, incremental, follow].count(where: \.self) != 1 {
             throw ValidationError("Say either -full or -incremental, or --follow.")
+        }
+        if from ?? Self.configuredSource == Self.configuredSource, config == nil {
+            throw ValidationError("Name the server with --from or --config.")
         }
         if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
         if follow && to == OffsiteOptions.pipe { throw ValidationError("--follow needs a directory or a bucket") }
@@ -143,10 +155,22 @@ struct BackupCommand: ParsableCommand {
     private var logByteCount: UInt64 { Settings.copyRate.parse(logSize) ?? 0 }
 
     func run() throws {
-        // The threads that are made from here on are as low: a server on this machine goes first.
-        if !follow { lowerThreadPriority() }
+        let metrics = metricsFile.map(BackupMetrics.init)
+        do { try backUp() } catch {
+            do throws(FileError) { try metrics?.record(exitCode: CommandLineTool.outcome(of: error).exitCode) } catch {
+                StandardStream.error.writeLine("martlet: warning: \(error)")
+            }
+            throw error
+        }
+        try metrics?.record(exitCode: 0)
+    }
+
+    private func toolOptions() throws(GraphError) -> BackupTool.Options {
+        let server = try config.map { file throws(GraphError) in try ServerCommand.ConfigurationOptions.load(file, []) }
+        var address = from ?? Self.configuredSource
+        if address == Self.configuredSource, let server { address = try server.backupSource() }
         var options = BackupTool.Options(
-            source: try BackupSource(from), directory: to, kind: full ? .full : .incremental)
+            source: try BackupSource(address), directory: to, kind: full ? .full : .incremental)
         options.offsite = offsite.options
         options.offsite.workDirectory = workDir
         options.keep = keep
@@ -154,13 +178,21 @@ struct BackupCommand: ParsableCommand {
         options.byteCountPerSecond = maxRate.flatMap(Settings.copyRate.parse) ?? 0
         options.compresses = compress
         options.yields = !noYield
-        options.clusterName = cluster
+        options.clusterName = cluster ?? (options.source.mode == .ha ? server?.clusterNameForBackups : nil)
         options.checksResult = !noCheck
         if let tlsCa, let tlsCertificate, let tlsKey {
             options.security = try TLSClient(
                 authorityPath: tlsCa, identity: TLSIdentity(certificatePath: tlsCertificate, keyPath: tlsKey))
         }
         if let secretFile { options.security = try PeerSecurity(secretPath: secretFile).client }
+        if options.security == nil { options.security = try server?.securityForBackups() }
+        return options
+    }
+
+    private func backUp() throws {
+        // The threads that are made from here on are as low: a server on this machine goes first.
+        if !follow { lowerThreadPriority() }
+        let options = try toolOptions()
         if follow {
             var follower = try LogFollower(options, .init(byteCount: logByteCount, lagSeconds: maxLag)) {
                 StandardStream.error.writeLine("\(timestampText(wallClockMilliseconds())) \($0)")
@@ -176,16 +208,6 @@ struct BackupCommand: ParsableCommand {
             )
             throw ExitStatus.possiblyStale
         }
-        if let metricsFile { try Self.writeMetrics(to: metricsFile) }
-    }
-
-    private static func writeMetrics(to path: String) throws(FileError) {
-        let name = "martlet_backup_last_success_timestamp_seconds"
-        let text =
-            "# HELP \(name) When the last good backup ended.\n# TYPE \(name) gauge\n\(name) \(wallClockMilliseconds() / 1000)\n"
-        try POSIXFileSystem().replace(path, with: Array(text.utf8))
-        // The collector runs as another user.
-        guard chmod(path, 0o644) == 0 else { throw FileError(errno: errno, operation: "chmod", path: path) }
     }
 
     private static func json(_ summary: BackupTool.Summary) -> String {

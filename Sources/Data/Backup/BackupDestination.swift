@@ -22,6 +22,8 @@ struct BackupDestination {
     static let suffix = "incomplete"
     static let workName = "backup." + suffix
     static let replacedSuffix = "replaced"
+    /// At the top of an ext4 volume, also of an empty one.
+    private static let fileSystemsOwnName = "lost+found"
 
     let kind: Kind
     let directory: String
@@ -83,7 +85,8 @@ struct BackupDestination {
         guard kind != .existing, fileSystem.exists(path) else { return }
         let mayHoldGenerations = kind != .empty && kind != .new
         let stranger = try fileSystem.list(path).first {
-            $0 != workName && !(mayHoldGenerations && (BackupGeneration.isName($0) || $0 == BackupGeneration.logName))
+            $0 != workName && $0 != fileSystemsOwnName
+                && !(mayHoldGenerations && (BackupGeneration.isName($0) || $0 == BackupGeneration.logName))
         }
         guard let stranger else { return }
         let advice =

@@ -32,8 +32,13 @@ extension BackupTool {
         guard let previous = destination.previous else {
             throw GraphError(.general, "\(options.directory): there is no backup to go on from")
         }
-        let listing = try BackupListing.read(previous, fileSystem: fileSystem)
-        if options.checksResult, let listing { try listing.verify(previous, fileSystem) }
+        let listing: BackupListing?
+        do throws(GraphError) {
+            listing = try BackupListing.read(previous, fileSystem: fileSystem)
+            if options.checksResult { try listing?.verify(previous, fileSystem) }
+        } catch {
+            throw damageOfPrevious(error)
+        }
         let candidates = try candidates(report)
         var (summary, store) = try firstOf(candidates, report) { host throws(CopyFailure) in
             try extendPrevious(from: host, at: destination, report)
@@ -41,9 +46,18 @@ extension BackupTool {
         defer { store.close() }
         try catchUp(store, candidates, &summary, report)
         if options.checksResult { summary.check = Self.check(store, report) }
+        // Without a listing nothing has shown that the fault is the member's.
+        if listing == nil, options.fallsBackToFull, let problem = summary.check?.problems.first {
+            throw GraphError(.corrupt, "\(previous) is inconsistent: \(problem)")
+        }
         // Of segments alone: they never change.
         let known = (listing?.files ?? []).filter { $0.name.hasSuffix(".seg") }.map { ($0.name, $0.checksum) }
         return (summary, Dictionary(known, uniquingKeysWith: { a, _ in a }))
+    }
+
+    /// For a tool that may fall back, a file of the previous backup that cannot be read is damage like any other.
+    private func damageOfPrevious(_ error: GraphError) -> GraphError {
+        options.fallsBackToFull && error.code == .storageIO ? GraphError(.corrupt, error.message) : error
     }
 
     // MARK: One member
@@ -84,7 +98,7 @@ extension BackupTool {
             try destination.stagePrevious()
             store = try open(destination)
         } catch {
-            throw CopyFailure(error: error, isLocal: true)
+            throw CopyFailure(error: damageOfPrevious(error), isLocal: true)
         }
         let previous = store.applied
         report(.note("asking \(host) for what follows \(previous.transactionID)"))

@@ -70,13 +70,23 @@ extension BackupTool {
             }
         }
         guard failures.count > 1 else {
-            throw failures.first
+            throw failures.first.map(advisingOnPorts)
                 ?? GraphError(.unavailable, "\(options.source): no member has a store that can be copied now")
         }
         // Of an incremental backup: the way out is the same whatever else is the matter.
         let code = failures.first { $0.code == .logPruned }?.code ?? failures[failures.count - 1].code
-        throw GraphError(
-            code, "no member of \(options.source) could be copied: " + failures.map(\.message).joined(separator: "; "))
+        let reasons = failures.map(\.message).joined(separator: "; ")
+        throw advisingOnPorts(GraphError(code, "no member of \(options.source) could be copied: \(reasons)"))
+    }
+
+    /// The tool of Neo4j 1.8 took the coordinators' addresses after `ha://`.
+    private func advisingOnPorts(_ error: GraphError) -> GraphError {
+        let hasOtherPort = options.source.hosts.contains { $0.port != BackupSource.defaultPort }
+        guard options.source.mode == .ha, error.code == .network, hasOtherPort else { return error }
+        return GraphError(
+            error.code,
+            "\(error.message). Note that ha:// names the members' backup ports (online_backup_port, \(BackupSource.defaultPort) by default), not the coordinators"
+        )
     }
 
     /// Asks all at once, so that hosts that are down cost their time-out only once.

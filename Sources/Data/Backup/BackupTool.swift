@@ -22,7 +22,7 @@ public struct BackupTool: Sendable {
         public var offsite = OffsiteOptions()
         /// Makes each backup a directory of its own within ``directory`` and keeps so many of them, at least 1.
         public var keep: Int?
-        /// Takes a full backup where the log that an incremental one needs is pruned.
+        /// Takes a full backup where the log that an incremental one needs is pruned, or the backup before is damaged.
         public var fallsBackToFull = false
         /// Takes no more bytes per second; 0 is no limit, the least otherwise 1 MiB.
         public var byteCountPerSecond: UInt64 = 0
@@ -194,11 +194,16 @@ public struct BackupTool: Sendable {
         do throws(GraphError) {
             return try makeIncremental(at: destination, report)
         } catch {
-            guard error.code == .logPruned, options.fallsBackToFull else { throw error }
-            report(.note("\(error.message); taking a full backup instead"))
+            guard [.logPruned, .corrupt].contains(error.code), options.fallsBackToFull else { throw error }
+            let note = "\(error.message); taking a full backup instead"
+            report(.note(error.code == .corrupt ? Self.warningOfDamage(error) : note))
             try destination.clear()
             return try makeFull(at: destination, report)
         }
+    }
+
+    static func warningOfDamage(_ error: GraphError) -> String {
+        "warning: \(error.message); taking a full backup instead. Earlier generations may share the damage"
     }
 
     /// Whether segments of a full backup are left that the next one need not ask for.

@@ -25,9 +25,16 @@ struct BucketBackup {
         let latest = try latestGeneration()
         var local = options
         (local.directory, local.keep, local.offsite) = (copy, nil, OffsiteOptions())
+        var hasCopy = false
         if options.kind == .incremental, let latest {
-            try prepareCopy(of: latest, report)
-        } else {
+            do throws(GraphError) {
+                try prepareCopy(of: latest, report)
+                hasCopy = true
+            } catch  where options.fallsBackToFull && [.corrupt, .storageIO].contains(error.code) {
+                report(.note(BackupTool.warningOfDamage(error)))
+            }
+        }
+        if !hasCopy {
             local.kind = .full
             try translatingErrors(of: fileSystem.removeTree(copy))
         }

@@ -80,11 +80,7 @@ struct BackupAssembly: Sendable {
                     }
                 return .init(role: role, lagTransactions: status.lagTransactions, lag: status.lag)
             })
-        // Backups are asked for where replication is, so by the same address of the machine.
-        let host =
-            configuration.value(Settings.backupAddress) ?? configuration.value(Settings.haListenAddress)
-            ?? configuration.value(Settings.haServer).flatMap { HostPort($0)?.host }
-            ?? configuration.value(Settings.webAddress)
+        let host = configuration.backupHost
         let wanted = HostPort(host: host, port: configuration.value(Settings.backupPort))
         do throws(GraphError) {
             let address: HostPort

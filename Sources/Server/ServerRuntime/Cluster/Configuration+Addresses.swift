@@ -8,6 +8,12 @@ extension Configuration {
         HostPort(host: value(Settings.haListenAddress) ?? address.host, port: address.port)
     }
 
+    /// Where the backup service listens. Backups are asked for where replication is, so by the same address of the machine.
+    var backupHost: String {
+        value(Settings.backupAddress) ?? value(Settings.haListenAddress)
+            ?? value(Settings.haServer).flatMap { HostPort($0)?.host } ?? value(Settings.webAddress)
+    }
+
     /// What to tell other members of a listener.
     func announced(_ address: HostPort) -> HostPort {
         guard ["0.0.0.0", "::", value(Settings.haListenAddress)].contains(address.host),

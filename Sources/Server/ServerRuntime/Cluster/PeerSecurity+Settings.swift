@@ -49,7 +49,7 @@ extension PeerSecurity {
     static func ofSingleServer(_ configuration: Configuration, _ logger: Logger) throws(GraphError) -> PeerSecurity? {
         if let security = try configured(configuration, logger) { return security }
         guard configuration.value(Settings.authEnabled), configuration.value(Settings.backupEnabled) else { return nil }
-        let path = configuration.path(Settings.location) + ".secret"
+        let path = configuration.ownSecretPath
         let fileSystem = POSIXFileSystem()
         if !fileSystem.exists(path) {
             let digits = Array("0123456789abcdef")
