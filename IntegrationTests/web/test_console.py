@@ -168,3 +168,10 @@ def test_sample_graph_schema_and_saved_queries(site, open_page):
     page.get_by_role("button", name="Schema").click()
     for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
         expect(page.get_by_role("img", name="Schema")).to_contain_text(name)
+
+
+def test_a_statement_with_a_password_is_not_saved(site, open_page):
+    page = open_page(site, "#/console")
+    run(page, "CREATE USER ann SET PASSWORD 'opensesame'", "Save")
+    expect(page.get_by_text("It is not saved")).to_be_visible()
+    assert "opensesame" not in page.evaluate("JSON.stringify(localStorage)")

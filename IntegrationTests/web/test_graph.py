@@ -136,6 +136,24 @@ def test_the_form_writes_only_what_was_changed(cluster, open_page):
     assert read() == [labels, properties | {"name": "two\nlines"}]
 
 
+@pytest.mark.parametrize("kind", ["FLOAT32", "INTEGER8"])
+def test_an_edited_vector_keeps_its_type(cluster, open_page, kind):
+    server = cluster.master
+    server.query(f"CREATE (:{kind} {{name: '{kind}', v: vector([1, 7], 2, {kind})}})")
+    read = lambda: server.query(f"MATCH (n:{kind}) RETURN valueType(n.v), n.v")[0]
+    stored_type, _ = read()
+    page = open_page(server, f"#/graph/find/{kind}")
+    page.get_by_role("button", name="Edit").click()
+    dialog = page.get_by_role("dialog")
+    values = dialog.get_by_label("Value", exact=True)
+    expect(values).to_have_count(2)
+    field = next(field for field in values.all() if "7" in field.input_value())
+    field.fill(field.input_value().replace("7", "9"))
+    dialog.get_by_role("button", name="Save").click()
+    expect(dialog).to_be_hidden()
+    assert read() == [stored_type, [1, 9]]
+
+
 def test_nodes_come_and_go(cluster, open_page):
     server = cluster.master
     page = open_page(server, "#/graph")

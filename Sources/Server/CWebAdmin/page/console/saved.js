@@ -1,4 +1,5 @@
 // Queries that the browser keeps. A comment in the first line is the title.
+import { mayHoldPassword } from "../cypher/editor.js";
 import { button, iconButton, make, put } from "../dom.js";
 
 const key = "martlet.saved";
@@ -37,12 +38,19 @@ export function savedQueries(input) {
       localStorage.setItem(key, JSON.stringify(queries));
       put(element, queries.map(entry));
     } catch (problem) {
-      element.append(
-        make("p", { class: "note bad", role: "alert" }, `The browser does not save it: ${problem.message}`),
-      );
+      complain(`The browser does not save it: ${problem.message}`);
     }
   }
 
+  function complain(text) {
+    put(element, [...load().map(entry), make("p", { class: "note bad", role: "alert" }, text)]);
+  }
+
+  function add(text) {
+    if (mayHoldPassword(text)) complain("It is not saved: the browser keeps no statement that mentions a password.");
+    else if (text.trim()) store([...new Set([...load(), text.trim()])]);
+  }
+
   put(element, load().map(entry));
-  return { element, add: text => text.trim() && store([...new Set([...load(), text.trim()])]) };
+  return { element, add };
 }

@@ -14,9 +14,12 @@ function readHistory() {
   }
 }
 
+/** Such a statement is never kept in the browser. */
+export const mayHoldPassword = text => /password/i.test(text);
+
 /** Remembers a statement in this browser, unless it may hold a password. */
 export function remember(text) {
-  if (/password/i.test(text)) return;
+  if (mayHoldPassword(text)) return;
   const list = [text, ...readHistory().filter(other => other !== text)].slice(0, historyLength);
   try {
     localStorage.setItem(historyName, JSON.stringify(list));

@@ -59,6 +59,8 @@ function written(value, type) {
 function expression(value, type) {
   const element = /^LIST<(.*?)(?: NOT NULL)?>$/.exec(type)?.[1];
   if (element && Array.isArray(value)) return `[${value.map(part => expression(part, element)).join(", ")}]`;
+  const [, coordinateType] = /^VECTOR<(\w+)/.exec(type) ?? [];
+  if (coordinateType) return `vector(${literal(value)}, ${value.length}, ${coordinateType})`;
   if (functions[type]) return `${functions[type]}(${literal(value)})`;
   if (value?.crs) {
     const [x, y, z] = value.coordinates;
