@@ -147,6 +147,16 @@ def lay_out_ports(arguments):
     ports = [port(first + index) for index in range(count) for first in (7474, 5001, 6001, 6362)]
     with open(f"{directory}/ports", "w") as file:
         file.write(" ".join(str(one) for one in [*ports, port(7480), port(7481)]))
+    with open(f"{directory}/bolt-ports", "w") as file:
+        file.write(" ".join(str(port(one)) for one in [7687, 7686, *range(7688, 7687 + count)]))
+
+
+def usual_bolt_address() -> str:
+    """What stands for the shell's default: a local cluster's HAProxy, or the port that the kernel has chosen for a server."""
+    if is_serving({"serves": [("127.0.0.1", port(7687))]}):
+        return f"bolt://127.0.0.1:{port(7687)}"
+    with urllib.request.urlopen(f"http://127.0.0.1:{port(7474)}/", timeout=30) as discovery:
+        return str(json.load(discovery)["bolt_direct"])
 
 
 def martlet(arguments):
@@ -166,9 +176,7 @@ def martlet(arguments):
         if "--from" not in arguments:
             arguments = [*arguments, "--from", f"127.0.0.1:{port(7474)}"]
     elif command == ["shell", "-c"]:
-        # The kernel has chosen the port of Bolt.
-        with urllib.request.urlopen(f"http://127.0.0.1:{port(7474)}/", timeout=30) as discovery:
-            os.environ["NEO4J_URI"] = json.load(discovery)["bolt_direct"]
+        os.environ["NEO4J_URI"] = usual_bolt_address()
     elif command[:1] == ["backup"]:
         arguments = [
             re.sub(r"(?<=[/,])([\w.-]+)(?=,|$)", rf"\1:{port(6362)}", one) if "://" in one else one for one in arguments

@@ -6,8 +6,8 @@ import socket
 PLACE = re.compile(r"((?:\d+(?:\.\d+){2}\.(?:\d+|\$\w+)|localhost|_address=):|(?<![a-z])port[ =])(\d{4,5})\b")
 MACHINE = re.compile(r"\b10\.0\.0\.")
 # What commands and configurations use that name no port: HTTPS, HAProxy, and for five members HTTP, coordinator,
-# replication, backup.
-USUAL = [7473, 7480, 7481, *(first + index for first in (7474, 5001, 6001, 6362) for index in range(5))]
+# replication, backup, Bolt.
+USUAL = [7473, 7480, 7481, 7686, *(first + index for first in (7474, 5001, 6001, 6362, 7687) for index in range(5))]
 ADDRESS = re.compile(r"(?<![\w.])(\d+\.\d+\.\d+\.\d+)(?![\w.])|https?://([A-Za-z][\w.-]*)")
 
 

@@ -50,6 +50,8 @@ package struct LocalCluster: Sendable {
     package let members: [Member]
     package let writePort: Int
     package let readPort: Int
+    /// nil where HAProxy does not pass Bolt on.
+    private(set) var bolt: BoltProxy?
     private var fileSystem: POSIXFileSystem { POSIXFileSystem() }
 
     /// A cluster that was laid out before, as it is: for stopping it.
@@ -97,6 +99,7 @@ package struct LocalCluster: Sendable {
                 try fileSystem.replace(options.directory + "/ports", with: Array(text.utf8))
             }
             self.init(options, ports)
+            bolt = try BoltProxy(for: self, besides: ports)
             for member in members {
                 try fileSystem.createDirectory(member.directory)
                 try fileSystem.replace(member.configurationPath, with: Array(configuration(of: member).utf8))
@@ -150,8 +153,12 @@ package struct LocalCluster: Sendable {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// The usual one and those after it, where HTTP has the usual ones; else the kernel chooses.
-    private func boltPort(of member: Member) -> Int { member.httpPort == 7473 + member.id ? 7686 + member.id : 0 }
+    var hasUsualPorts: Bool { members.first?.httpPort == Self.usualPorts(1).first }
+
+    /// Without a proxy: the usual one and those after it, where HTTP has the usual ones; else the kernel chooses.
+    private func boltPort(of member: Member) -> Int {
+        bolt?.memberPorts[member.id - 1] ?? (hasUsualPorts ? BoltProxy.usualPort + member.id - 1 : 0)
+    }
 
     // MARK: Processes
 
@@ -294,7 +301,7 @@ package struct LocalCluster: Sendable {
                 option httpchk GET /hastatus/read
                 http-check disable-on-404
             \(servers)
-
+            \(bolt?.configuration(members) ?? "")
             """
     }
 }

@@ -102,8 +102,9 @@ package enum LocalClusterRunner {
         let discovery = try await AdminClient().request("GET", http, "/").json
         let program = invocation(of: cluster.options.program)
         var rows: [[String]] = []
-        if case .string(let bolt)? = ClusterTool.member(discovery, "bolt_routing") {
-            rows += [["Drivers:", bolt.text], ["Shell:", "\(program) shell -a \(bolt.text)"]]
+        let proxied = cluster.proxy == nil ? nil : cluster.bolt.map { "neo4j://127.0.0.1:\($0.port)" }
+        if let bolt = proxied ?? ClusterTool.member(discovery, "bolt_routing")?.scalarText {
+            rows += [["Drivers:", bolt], ["Shell:", "\(program) shell -a \(bolt)"]]
         }
         rows += [["Web page:", "http://\(http)/webadmin/"], ["Status:", "\(program) cluster status --from \(http)"]]
         if cluster.options.isDetached {
@@ -115,6 +116,7 @@ package enum LocalClusterRunner {
             lines.append("Reads go to the slaves at   http://127.0.0.1:\(cluster.readPort)/")
         } else {
             lines.append("\(reasonWithoutProxy(cluster)): talk to the members themselves. Each takes writes too.")
+            lines.append("The addresses below are those of member 1. While it is down, use those of another member.")
         }
         return (lines + ["", ClusterTool.aligned(rows)]).joined(separator: "\n")
     }
