@@ -99,6 +99,10 @@ struct ClusterCommand: AsyncParsableCommand {
 
         func run() async throws {
             StandardStream.output.writeLine(try await ClusterTool.switchMaster(from: cluster.client(), to: to))
+            // The switch is done, also if the members cannot be asked again.
+            if let warning = try? await ClusterTool.warningOfFailback(from: cluster.client()) {
+                StandardStream.error.writeLine("martlet: warning: \(warning)")
+            }
         }
     }
 

@@ -182,6 +182,24 @@ package enum ClusterTool {
         return try await ask(client, master, "switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
     }
 
+    /// Says that a member which has just become master will not stay it; nil unless another one has a higher priority.
+    package static func warningOfFailback(from client: AdminClient) async throws(GraphError) -> String? {
+        guard let status = master(try await view(from: client))?.status,
+            case .list(let list)? = member(status, "members")
+        else { return nil }
+        func priority(_ entry: Value) -> Int64 { number(member(entry, "priority")) ?? 0 }
+        let masterID = number(member(status, "master_id"))
+        let candidates = list.elements.filter {
+            member($0, "drained") != .boolean(true) && member($0, "slave_only") != .boolean(true)
+        }
+        guard let own = list.elements.first(where: { number(member($0, "id")) == masterID }),
+            let best = candidates.max(by: { priority($0) < priority($1) }), priority(best) > priority(own)
+        else { return nil }
+        let id = text(member(best, "id"))
+        return
+            "member \(id) has a higher ha.priority, and becomes master again after ha.failback_delay. To prevent that, run: martlet cluster drain \(id)"
+    }
+
     /// Takes a member out of the cluster, through the master.
     package static func removeMember(from client: AdminClient, _ id: Int) async throws(GraphError) {
         let master = try await requireMaster(from: client)
