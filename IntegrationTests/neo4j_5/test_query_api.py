@@ -84,3 +84,32 @@ def test_errors(post):
         assert code(post("RETURN 1", **body)) == (400, "Invalid")
     post("CREATE CONSTRAINT FOR (n:Once) REQUIRE n.v IS UNIQUE")
     assert code(post("CREATE (:Once {v: 1}), (:Once {v: 1})")) == (400, "ConstraintValidationFailed")
+
+
+@pytest.mark.parametrize("kind", ["INT8", "INT16", "INT32", "INT64", "FLOAT32", "FLOAT64"])
+def test_version_1_1_has_vectors(post, kind):
+    coordinates = ["1", "-2"] if kind.startswith("INT") else ["1.5", "-2.0"]
+    vector = typed("Vector", {"coordinatesType": kind, "coordinates": coordinates})
+    assert post("RETURN $v", kind=TYPED + ".v1.1", parameters={"v": vector})[1]["data"]["values"] == [[vector]]
+    assert post("RETURN $v", kind=TYPED, parameters={"v": vector})[1]["data"]["values"][0][0]["$type"] == "List"
+    for wrong in ([], ["NaN"], [None], ["1e400"]):
+        vector["_value"]["coordinates"] = wrong
+        assert post("RETURN $v", kind=TYPED + ".v1.1", parameters={"v": vector})[0] == 400
+
+
+def test_an_implicit_transaction_runs_batches(post):
+    batches = "UNWIND range(1, 4) AS i CALL (i) { CREATE (:Batched) } IN TRANSACTIONS OF 2 ROWS"
+    count = lambda **body: post("MATCH (n:Batched) RETURN count(n)", **body)[1]["data"]["values"]
+    assert post(batches, at="/tx")[0] == 409
+    begin = lambda: "/tx/" + post(at="/tx", txType="IMPLICIT")[1]["transaction"]["id"]
+    path = begin()
+    assert post(batches, at=path)[0] == 202
+    assert count(bookmarks=post(at=path + "/commit")[1]["bookmarks"]) == [[4]]
+    path = begin()
+    post("CREATE (:Batched)", at=path)
+    post(at=path, method="DELETE")
+    assert count() == [[4]]
+
+
+def test_transactions_are_listed_with_their_protocol(post):
+    assert post("SHOW TRANSACTIONS YIELD protocol RETURN DISTINCT protocol")[1]["data"]["values"] == [["http"]]

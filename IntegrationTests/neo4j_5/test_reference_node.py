@@ -29,3 +29,11 @@ def test_it_comes_at_the_first_use_and_only_once(kind):
 def test_the_setting_decides(setting, found):
     with temporary(Instance, {"martlet.reference_node": setting}) as server:
         assert ids(server) == ids(server, "START n = node(*) RETURN id(n)") == found
+
+
+def test_other_reads_do_not_bring_it_about():
+    with temporary(Instance) as server:
+        client = server.connect()
+        assert "/db/data/node/0" in client.ask("/db/data/")[1]
+        assert [client.ask("/db/data/" + path)[0] for path in ("ext", "node/7")] == [200, 404]
+        assert ids(server) == []

@@ -128,7 +128,9 @@ def test_zones_and_priorities(tmp_path):
         until("the preferred one is master", lambda: members.master() is preferred)
         until(
             "zones are known",
-            lambda: all(one.bolt_address in routes(preferred, "READ", zone=one.settings["ha.zone"]) for one in members),
+            lambda: all(
+                routes(preferred, "READ", zone=one.settings["ha.zone"]) == [one.bolt_address] for one in (near, far)
+            ),
         )
         assert routes(preferred, "READ", zone="b") == [far.bolt_address]
         for zone, reader in (("a", near), ("b", far)):
@@ -146,3 +148,16 @@ def test_zones_and_priorities(tmp_path):
         assert connection.cypher("CREATE ()")[0] != 200
         far.start()
         until("writes go on", lambda: preferred.connect().cypher("CREATE ()")[0] == 200)
+
+
+def test_a_switch_that_will_be_undone_says_so(tmp_path):
+    members = Members(PROGRAM, str(tmp_path), {"ha.failback_delay": "1h"})
+    members[0].configure({"ha.priority": 1})
+    with members:
+
+        def switch(number):
+            words = [PROGRAM, "cluster", "switch-master", "--to", str(number), "--from", f"127.0.0.1:{members[0].http}"]
+            return subprocess.run(words, capture_output=True, text=True, check=True).stderr
+
+        assert "martlet cluster drain 1" in switch(3 if members.master() is members[1] else 2)
+        assert switch(1) == ""

@@ -58,6 +58,10 @@ public struct ServerDescription: Sendable, Equatable {
     public var lag: Int64 = 0
     package var zone = ""
     package var httpAddress = ""
+    /// nil for another member, and without HTTPS.
+    package var httpsAddress: String?
+    /// The release of its program; nil if it has not told.
+    package var version: String?
     package var isDrained = false
     package var isSlaveOnly = false
     /// Whether it is the server that answers.

@@ -19,7 +19,7 @@ package struct AccessRule: Sendable, Equatable {
     package init?(_ text: String) {
         var words = text.split(separator: " ").map(String.init)[...]
         guard let path = words.popFirst(), path.hasPrefix("/") else { return nil }
-        pattern = Array(path.utf8)
+        pattern = Array(Self.lowercasingDatabaseName(path).utf8)
         isClosed = words.first == "nobody"
         role = words.first.flatMap { Role(name: $0) }
         if isClosed || role != nil { words.removeFirst() }
@@ -33,13 +33,21 @@ package struct AccessRule: Sendable, Equatable {
         addresses = ranges
     }
 
+    private static func lowercasingDatabaseName(_ path: String) -> String {
+        guard path.hasPrefix("/db/") else { return path }
+        let end = path.dropFirst("/db/".count).firstIndex { $0 == "/" || $0 == "*" } ?? path.endIndex
+        return path[..<end].lowercased() + path[end...]
+    }
+
     /// - Parameters:
     ///   - path: decoded, with a slash at its beginning and none at its end.
+    ///   - synonyms: the same path with each name of the database, if it has such a name in it.
     ///   - address: the client's; empty when it is not known.
     /// - Throws: `.unauthorized` for whom the rule does not let in, and `.forbidden` for a user without the role.
-    package func check(path: String, from address: String, _ access: Access) throws(GraphError) {
-        // `/db/manage/*` is also about `/db/manage`.
-        guard matches(path) || matches(path + "/") else { return }
+    package func check(
+        path: String, synonyms: [String] = [], from address: String, _ access: Access
+    ) throws(GraphError) {
+        guard covers(path) || synonyms.contains(where: coversSynonym) else { return }
         if isClosed || !addresses.isEmpty && !addresses.contains(where: { $0.contains(address) }) {
             throw GraphError(.unauthorized, "a rule of this server closes \(path) to you")
         }
@@ -49,6 +57,14 @@ package struct AccessRule: Sendable, Equatable {
             throw GraphError(.forbidden, "a rule of this server asks for the role \(role.name) at \(path)")
         }
         throw Access.unauthorized
+    }
+
+    /// `/db/manage/*` is also about `/db/manage`.
+    private func covers(_ path: String) -> Bool { matches(path) || matches(path + "/") }
+
+    /// `/db/data/*` means the REST API of Neo4j 1.8, which lies there, and not the database named `data`.
+    private func coversSynonym(_ path: String) -> Bool {
+        covers(path) && !(path.hasPrefix("/db/data/") && covers("/db/data"))
     }
 
     /// Goes back no further than to the last star, so its time is bounded by the product of the lengths.

@@ -68,11 +68,13 @@ package struct Account: Sendable, Equatable {
     }
 
     /// - Throws: `.argumentError` for a password that nobody should have. The message does not repeat it.
-    package static func requireAcceptable(password: String) throws(GraphError) {
-        guard password.count >= passwordCharacterCountMinimum, password.utf8.count <= passwordByteCountMaximum else {
+    package static func requireAcceptable(
+        password: String, characterCountMinimum: Int = passwordCharacterCountMinimum
+    ) throws(GraphError) {
+        guard password.count >= characterCountMinimum, password.utf8.count <= passwordByteCountMaximum else {
             throw GraphError(
                 .argumentError,
-                "A password must be at least \(passwordCharacterCountMinimum) characters, and at most \(passwordByteCountMaximum) bytes."
+                "A password must be at least \(characterCountMinimum) characters, and at most \(passwordByteCountMaximum) bytes."
             )
         }
     }

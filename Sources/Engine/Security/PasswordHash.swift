@@ -86,6 +86,17 @@ package protocol PasswordHasher: AnyObject, Sendable {
     func hash(_ password: String) throws(GraphError) -> PasswordHash
     /// Whether a hash was made from this password.
     func matches(_ password: String, _ hash: PasswordHash) throws(GraphError) -> Bool
+    /// The least length of a new password.
+    var characterCountMinimum: Int { get }
+}
+
+extension PasswordHasher {
+    package var characterCountMinimum: Int { Account.passwordCharacterCountMinimum }
+
+    /// - Throws: `.argumentError` for a password that nobody should have.
+    package func requireAcceptable(_ password: String) throws(GraphError) {
+        try Account.requireAcceptable(password: password, characterCountMinimum: characterCountMinimum)
+    }
 }
 
 /// Whether two secrets are the same. Takes equally long wherever they differ.

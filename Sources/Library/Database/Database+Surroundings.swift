@@ -11,6 +11,8 @@ extension Database: QuerySurroundings {
         var own = ServerDescription()
         own.databaseID = status.storeID?.description ?? ""
         own.isReadOnly = options.isReadOnly
+        own.httpsAddress = options.operations.httpsAddress
+        own.version = martletVersion
         guard status.mode == .ha else {
             own.id = own.databaseID
             own.address = boltAddress
@@ -28,6 +30,10 @@ extension Database: QuerySurroundings {
             (server.zone, server.httpAddress, server.isLocal) = (member.zone, member.httpAddress, isHere)
             (server.isDrained, server.isSlaveOnly) = (member.isDrained, member.isSlaveOnly)
             server.isOnline = isHere ? status.isReadable : member.isReachable && member.role != .pending
+            if !isHere {
+                server.httpsAddress = nil
+                server.version = member.version
+            }
             server.problem = isHere ? status.problem ?? "" : ""
             if isHere {
                 server.lag = Int64(clamping: status.lagTransactions)

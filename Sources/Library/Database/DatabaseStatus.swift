@@ -30,6 +30,8 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var protocolVersion: UInt16
         /// `host:port` where its clients reach it for Bolt; empty while it serves none, or is silent.
         public var boltAddress = ""
+        /// The release of another member's program; nil if it has not told.
+        package var version: String?
         /// Whether the member has been heard lately. If not, ``role`` is a guess.
         public var isRoleKnown = true
         /// `ha.zone`; empty for none.

@@ -14,14 +14,18 @@ package final class PasswordThread: PasswordHasher {
 
     /// The cost of new hashes.
     package let cost: PasswordHash.Cost
+    package let characterCountMinimum: Int
     private let queue = Monitor(Queue())
     private let thread = Mutex<DedicatedThread?>(nil)
 
     /// Jobs that may wait. What comes beyond that is refused as overload.
     static let waitingCountMaximum = 1000
 
-    package init(cost: PasswordHash.Cost = .standard) {
+    package init(
+        cost: PasswordHash.Cost = .standard, characterCountMinimum: Int = Account.passwordCharacterCountMinimum
+    ) {
         self.cost = cost
+        self.characterCountMinimum = characterCountMinimum
         let queue = queue
         let started = DedicatedThread(name: "martlet-login", niceness: 10) {
             while let job = queue.wait({ queue -> (@Sendable () -> Void)?? in

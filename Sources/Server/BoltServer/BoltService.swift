@@ -5,6 +5,7 @@ internal import HTTPServer
 internal import NIOCore
 internal import NIOPosix
 internal import Glibc
+internal import QueryEngine
 internal import Synchronization
 public import Transport
 
@@ -78,6 +79,9 @@ public final class BoltService: Sendable {
         let channel = try await listen(host: options.host, port: options.port, [.noticesAbsence], makePreparation())
         let port = channel.localAddress?.port ?? 0
         state.withLock { $0 = State(listener: channel, port: port) }
+        database.change { options in
+            options.operations.routingTable = { [weak self] in self?.routingTable(reachedAt: $0, zone: $1) }
+        }
         return port
     }
 
@@ -102,7 +106,9 @@ public final class BoltService: Sendable {
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit,
-            routes: { [weak self] request in self?.routes(request) ?? RoutingTable(alone: "") })
+            routes: { [weak self] request in
+                self?.routingTable(reachedAt: request.address, zone: request.zone) ?? RoutingTable(alone: "")
+            })
         return { [options, connections] channel in
             let connection = BoltConnection(channel, backend, name: connections.nextName())
             let detector = ProtocolDetector(
@@ -114,11 +120,12 @@ public final class BoltService: Sendable {
         }
     }
 
-    private func routes(_ request: RouteRequest) -> RoutingTable {
+    /// - Parameter used: the address that the client says it has used.
+    private func routingTable(reachedAt used: String?, zone: String?) -> RoutingTable {
         // Behind a proxy, or in a container, only the client of a single server knows how it has come here.
-        if options.routesAtServer, let used = request.address { return RoutingTable(alone: used) }
-        if let table = RoutingTable(of: database.status, zone: request.zone) { return table }
-        return RoutingTable(alone: isAdvertised ? address : request.address ?? address)
+        if options.routesAtServer, let used { return RoutingTable(alone: used) }
+        if let table = RoutingTable(of: database.status, zone: zone) { return table }
+        return RoutingTable(alone: isAdvertised ? address : used ?? address)
     }
 
     /// Ends connections as soon as their clients have nothing open here. What has begun goes on.

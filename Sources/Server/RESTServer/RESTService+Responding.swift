@@ -134,7 +134,7 @@ extension RESTService {
             }
             let negotiated = ContentNegotiation.accepted(head.headerFields)
             func isTyped(_ name: HTTPField.Name) -> Bool {
-                resource.hasTypedJSON && QueryFormat(head.headerFields[name]) == .typed
+                resource.hasTypedJSON && QueryFormat(head.headerFields[name]).isTyped
             }
             if !negotiated.isJSON && !resource.isStatus && !resource.givesAnyType && !isTyped(.accept) {
                 throw GraphError(
@@ -278,7 +278,10 @@ extension Target {
     /// Whether it is a part of Neo4j 1.8's API that can reach node 0. The web page and the tools use the other parts.
     fileprivate func expectsReferenceNode(_ method: HTTPRequest.Method) -> Bool {
         guard segments.starts(with: ["db", "data"]) else { return method == .post && segments.last == "console" }
-        return segments.count == 2 || ["node", "cypher", "batch", "ext"].contains(segments[2])
-            || segments.count > 4 && segments[2...3] == ["index", "node"]
+        let below = segments.dropFirst(2)
+        // Health checks and monitors only read, and must not change the graph.
+        if [.get, .head, .options].contains(method) { return below.starts(with: ["node", "0"]) }
+        return ["node", "cypher", "batch", "ext"].contains(below.first)
+            || below.count > 2 && below.starts(with: ["index", "node"])
     }
 }

@@ -29,6 +29,8 @@ public final class RESTService: Sendable {
         public var openTransactionCountMaximum = 1000
         /// Whether the API describes itself in WADL, too.
         public var generatesWADL = false
+        /// Whether the Query API gives 400 to every error that is not the server's own, as Neo4j does.
+        package var queryAPIHasNeo4jStatuses = false
         /// The settings of this server, for whoever asks the management; secrets left out.
         public var configuration: [(name: String, description: String, value: String?)] = []
         /// What clients may keep open of paged traversals.
@@ -141,7 +143,8 @@ public final class RESTService: Sendable {
             OpenTransactions.Limits(
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
         TransactionRoutes(database: database, open: openTransactions).add(to: &table)
-        QueryRoutes(database: database, open: openTransactions).add(to: &table)
+        QueryRoutes(database: database, open: openTransactions, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
+            to: &table)
         ExportRoutes(database: database).add(to: &table)
         ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes(database: database).add(to: &table)

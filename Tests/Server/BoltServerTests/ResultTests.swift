@@ -3,6 +3,7 @@ import BoltServer
 import Database
 import GraphModel
 import NIOCore
+import QueryEngine
 import TestSupport
 import Testing
 

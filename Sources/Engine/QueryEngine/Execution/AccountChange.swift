@@ -103,7 +103,7 @@ private final class AccountChangeOperator: Operator {
             if let hash = PasswordHash(password) { return hash }
             throw GraphError(.argumentError, "an encrypted password must be one of Martlet's: it begins with $scrypt$")
         }
-        try Account.requireAcceptable(password: password)
+        try passwords.requireAcceptable(password)
         return try passwords.hash(password)
     }
 
@@ -154,7 +154,7 @@ private final class AccountChangeOperator: Operator {
         if codeUnitsEqual(old, new) {
             throw GraphError(.argumentError, "Old password and new password cannot be the same.")
         }
-        try Account.requireAcceptable(password: new)
+        try passwords.requireAcceptable(new)
         let hash = try passwords.hash(new)
         try frame.transaction.changeAccounts { accounts throws(GraphError) in
             try accounts.change(name) { $0.setPassword(hash, mustChange: false) }

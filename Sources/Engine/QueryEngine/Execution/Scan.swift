@@ -113,10 +113,9 @@ private final class IDSeekOperator: BatchingOperator {
         let number: UInt64
         switch value {
         case _ where plan.mode.takesElementIDs:
-            // `07` is no element id, although it is a number.
-            guard case .string(let text) = value, let id = UInt64(text.text), String(id) == text.text else {
-                return nil
-            }
+            guard case .string(let text) = value,
+                let id = ElementID.number(in: text.text, isNode ? .node : .relationship)
+            else { return nil }
             number = id
         case _ where plan.mode.takesEntities:
             guard value.kindName == what else { return nil }

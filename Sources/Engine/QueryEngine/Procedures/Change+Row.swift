@@ -39,7 +39,7 @@ extension Change {
         ]
         guard let ends else { return .map(MapValue(entity.entriesOfNode + common)) }
         let own: [(key: String, value: Value)] = [
-            ("elementId", entity.elementID), ("type", .string(entity.labels[0])),
+            ("elementId", entity.elementID(.relationship)), ("type", .string(entity.labels[0])),
             ("keys", .list(entity.keys.map { .map($0.values) })), ("start", .map(MapValue(ends.start.entriesOfNode))),
             ("end", .map(MapValue(ends.end.entriesOfNode))),
         ]
@@ -55,13 +55,13 @@ extension Change {
 
 extension Change.Identity {
     /// As `elementId()` gives it.
-    var elementID: Value { .string(String(id)) }
+    func elementID(_ kind: ElementID.Kind) -> Value { .string(ElementID.text(id, kind)) }
 
     fileprivate var entriesOfNode: [(key: String, value: Value)] {
         let keysByLabel = labels.compactMap { label -> (key: String, value: Value)? in
             let found = keys.filter { codeUnitsEqual($0.label, label) }
             return found.isEmpty ? nil : (label, .list(found.map { .map($0.values) }))
         }
-        return [("elementId", elementID), ("labels", .strings(labels)), ("keys", .map(MapValue(keysByLabel)))]
+        return [("elementId", elementID(.node)), ("labels", .strings(labels)), ("keys", .map(MapValue(keysByLabel)))]
     }
 }

@@ -43,10 +43,12 @@ package struct ChangeSelectors: Sendable {
             let names = try kind == "n" ? field.strings() : [field.string()]
             return { ($0.entity.labels + ($0.after?.labels ?? [])).has(all: names) }
         case ("elementId", "n"), ("elementId", "r"), ("key", "n"), ("key", "r"):
-            let holds = try identityCondition(field)
+            let holds = try identityCondition(field, of: kind == "n" ? .node : .relationship)
             return { holds($0.entity) }
         case ("start", "r"), ("end", "r"):
-            let conditions = try SelectorField.all(of: field.map()).map(identityCondition)
+            let conditions = try SelectorField.all(of: field.map()).map { field throws(GraphError) in
+                try identityCondition(field, of: .node)
+            }
             return { change in
                 guard let node = field.name == "start" ? change.ends?.start : change.ends?.end else { return false }
                 return conditions.allSatisfy { $0(node) }
@@ -57,14 +59,16 @@ package struct ChangeSelectors: Sendable {
         }
     }
 
-    private static func identityCondition(_ field: SelectorField) throws(GraphError) -> Condition<Change.Identity> {
+    private static func identityCondition(_ field: SelectorField, of kind: ElementID.Kind) throws(GraphError)
+        -> Condition<Change.Identity>
+    {
         switch field.name {
         case "select":
             _ = try field.string(among: ["n"])
             return { _ in true }
         case "elementId":
             let id = Value.string(try field.string())
-            return { $0.elementID == id }
+            return { $0.elementID(kind) == id }
         case "key":
             let wanted = try field.map()
             return { $0.keys.map(\.values).has(all: wanted) }

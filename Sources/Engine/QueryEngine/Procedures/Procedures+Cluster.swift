@@ -34,18 +34,16 @@ extension Procedure {
             gives: ["ttl": .integer, "servers": .maps], mode: .dbms, "The members that write, read and route."
         ) { frame, arguments throws(GraphError) in
             if !arguments[1].isNull { try DatabaseName.require(arguments.string(1)) }
-            let online = servers(frame).filter { $0.isOnline && !$0.isDrained }
-            let zone = try arguments.map(0).string("zone")
-            let near = online.filter { $0.zone == zone }
-            let roles = [
-                ("WRITE", online.filter(\.isWriter)), ("READ", near.isEmpty ? online : near), ("ROUTE", online),
-            ]
-            return [
-                [
-                    .integer(10),
-                    .list(roles.map { .map(["role": .string($0), "addresses": .strings($1.map(\.address))]) }),
-                ]
-            ]
+            guard let surroundings = frame.control.surroundings as? any OperatedSurroundings else { return [] }
+            let context = try arguments.map(0)
+            let address = try context.checkedText("address")
+            let zone = try context.checkedText("zone")
+            let policy = try context.checkedText("policy")
+            let table = surroundings.routingTable(reachedAt: address, zone: zone ?? policy)
+            let servers = table.roles.map {
+                Value.map(["role": .string($0.name), "addresses": .strings($0.addresses)])
+            }
+            return [[.integer(table.lifetimeSeconds), .list(servers)]]
         },
     ]
 
@@ -56,17 +54,23 @@ extension TableCommand {
     static let showServers = TableCommand(
         "SERVERS", singular: "SERVER",
         gives: [
-            "serverId*": .string, "name": .string, "address": .string, "httpAddress*": .string, "state": .string,
-            "health": .string, "hosting": .strings, "tags*": .strings, "modeConstraint*": .string,
+            "serverId*": .string, "name": .string, "address": .string, "httpAddress*": .string,
+            "httpsAddress*": .string, "state": .string, "health": .string, "hosting": .strings,
+            "requestedHosting*": .strings, "tags*": .strings, "allowedDatabases*": .strings,
+            "deniedDatabases*": .strings, "modeConstraint*": .string, "version*": .string,
         ], needs: .anyUser,
         rows: { frame, _ in
-            (frame.control.surroundings?.servers ?? []).map { server in
+            let hosted = Value.strings([DatabaseName.standard, DatabaseName.system])
+            return (frame.control.surroundings?.servers ?? []).map { server in
                 [
                     "serverId": .string(server.id), "name": .string(server.id), "address": .string(server.address),
                     "httpAddress": .string(server.httpAddress),
                     "state": .string(server.isDrained ? "Cordoned" : "Enabled"),
                     "health": .string(server.isOnline ? "Available" : "Unavailable"),
-                    "hosting": .strings([DatabaseName.standard, DatabaseName.system]), "tags": server.tags,
+                    "hosting": hosted, "requestedHosting": hosted, "tags": server.tags,
+                    "allowedDatabases": .strings([]), "deniedDatabases": .strings([]),
+                    "httpsAddress": server.httpsAddress.map { .string($0) } ?? .null,
+                    "version": server.version.map { .string($0) } ?? .null,
                     "modeConstraint": .string(server.isSlaveOnly ? "SECONDARY" : "NONE"),
                 ]
             }
@@ -78,4 +82,16 @@ extension ServerDescription {
         isWriter ? "LEADER" : !isOnline ? "UNKNOWN" : isSlaveOnly ? "READ_REPLICA" : "FOLLOWER"
     }
     fileprivate var tags: Value { .strings(zone.isEmpty ? [] : [zone]) }
+}
+
+extension MapValue {
+    /// An entry of a driver's routing context.
+    fileprivate func checkedText(_ key: String) throws(GraphError) -> String? {
+        switch self[key] ?? .null {
+        case .null: return nil
+        case .string(let text): return text.text
+        case let other:
+            throw GraphError(.argumentError, "\(key) in the routing context must be a string, not \(other.kindName)")
+        }
+    }
 }

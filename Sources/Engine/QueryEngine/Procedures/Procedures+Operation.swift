@@ -10,6 +10,10 @@ package struct ServerOperations: Sendable {
     /// Blocks until this member has what the master has committed.
     package var pullUpdates: (@Sendable () throws(GraphError) -> Void)?
     package var changeSetting: (@Sendable (_ key: String, _ text: String, QueryOrigin?) throws(GraphError) -> Void)?
+    /// The table that Bolt gives to a client in a zone that has used an address.
+    package var routingTable: (@Sendable (_ address: String?, _ zone: String?) -> RoutingTable?)?
+    /// `host:port` of this server's HTTPS.
+    package var httpsAddress: String?
 
     package init() {}
 }
@@ -20,6 +24,8 @@ package protocol OperatedSurroundings: QuerySurroundings {
     /// Blocks until this member has merged its recent changes into its files.
     func checkpoint() throws(GraphError)
     var engine: QueryEngine { get }
+    /// The table for a client in a zone that has used an address.
+    func routingTable(reachedAt address: String?, zone: String?) -> RoutingTable
     /// From 0 to 1.
     func populatedShare(of index: SchemaRuleID) -> Double
     /// Sleeps, and lets others use the processor.

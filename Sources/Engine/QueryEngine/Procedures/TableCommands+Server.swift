@@ -122,7 +122,7 @@ extension TableCommand {
             "currentQueryStartTime": startTime,
             "currentQueryStatus": entry.isIdle ? .string("") : entry.wait == nil ? status : .string("waiting"),
             "currentQueryElapsedTime": elapsed,
-            "protocol": .string(entry.origin == nil ? "" : "bolt"), "statusDetails": .string(details),
+            "protocol": .string(entry.origin?.protocolName ?? ""), "statusDetails": .string(details),
             "elapsedTimeMillis": .integer(milliseconds),
             "currentQueryAllocatedBytes": .integer(Int64(entry.queryByteCount)),
             "estimatedUsedHeapMemory": .integer(Int64(entry.queryByteCount + entry.changesByteCount)),
@@ -193,7 +193,8 @@ extension TableCommand {
         rows: { frame, names in
             let wanted = names?.map { $0.lowercased() }
             let servers = frame.control.surroundings?.servers ?? [ServerDescription()]
-            return ["neo4j", "system"].filter { wanted?.contains($0) ?? true }.flatMap { name in
+            let databases = [DatabaseName.standard, DatabaseName.system]
+            return databases.filter { wanted?.contains($0) ?? true }.flatMap { name in
                 servers.map { row(of: name, on: $0, frame, serverCount: servers.count) }
             }
         })
@@ -219,4 +220,9 @@ extension TableCommand {
             "options": isSystem || capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)]),
         ]
     }
+}
+
+extension QueryOrigin {
+    /// `bolt` for the connection `bolt-7`.
+    fileprivate var protocolName: String { String(connection.prefix { $0 != "-" }) }
 }

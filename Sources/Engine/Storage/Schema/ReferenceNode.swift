@@ -17,6 +17,8 @@ extension Store {
 }
 
 extension Transaction {
+    package var reservesReferenceNode: Bool { currentSchema.reservesReferenceNode }
+
     /// Creates node 0 if it is reserved.
     package func createReferenceNode() throws(GraphError) {
         guard currentSchema.reservesReferenceNode else { return }

@@ -16,7 +16,9 @@ extension PackStreamWriter {
     }
 
     /// As `elementId()` gives it; negative for what exists only in this result.
-    private mutating func elementID(_ id: UInt64) { string(String(Int64(bitPattern: id))) }
+    private mutating func elementID(_ id: UInt64, _ kind: ElementID.Kind) {
+        string(ElementID.text(Int64(bitPattern: id), kind))
+    }
 
     private mutating func number(_ id: UInt64) { value(Int64(bitPattern: id)) }
 
@@ -38,7 +40,7 @@ extension PackStreamWriter {
         list(count: labels.count)
         for label in labels { string(transaction.name(.label, label)) }
         properties(transaction.properties(ofNode: id), form, in: transaction)
-        if form.hasElementIDs { elementID(id.rawValue) }
+        if form.hasElementIDs { elementID(id.rawValue, .node) }
     }
 
     private mutating func relationship(_ id: RelationshipID, _ form: ValueForm, in transaction: Transaction) {
@@ -50,9 +52,9 @@ extension PackStreamWriter {
         string(transaction.name(.relationshipType, record.type))
         properties(transaction.properties(ofRelationship: id), form, in: transaction)
         if form.hasElementIDs {
-            elementID(id.rawValue)
-            elementID(record.start.rawValue)
-            elementID(record.end.rawValue)
+            elementID(id.rawValue, .relationship)
+            elementID(record.start.rawValue, .node)
+            elementID(record.end.rawValue, .node)
         }
     }
 
@@ -70,7 +72,7 @@ extension PackStreamWriter {
             number(id.rawValue)
             string(transaction.relationshipOrDeleted(id).map { transaction.name(.relationshipType, $0.type) } ?? "")
             properties(transaction.properties(ofRelationship: id), form, in: transaction)
-            if form.hasElementIDs { elementID(id.rawValue) }
+            if form.hasElementIDs { elementID(id.rawValue, .relationship) }
         }
         list(count: 2 * path.relationships.count)
         for (index, id) in path.relationships.enumerated() {

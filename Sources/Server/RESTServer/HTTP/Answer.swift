@@ -47,6 +47,7 @@ enum ContentType: String, Sendable {
     case json = "application/json"
     case streamedJSON = "application/json; stream=true"
     case typedJSON = "application/vnd.neo4j.query"
+    case typedJSONWithVectors = "application/vnd.neo4j.query.v1.1"
     /// One JSON value in each line.
     case jsonLines = "application/x-ndjson"
     case text = "text/plain; charset=utf-8"

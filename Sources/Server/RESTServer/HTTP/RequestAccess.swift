@@ -82,8 +82,25 @@ struct RequestAccess: Sendable {
     func checkRules(_ segments: [String], _ connection: HTTPConnection, _ access: Access) throws(GraphError) {
         if rules.isEmpty { return }
         let path = "/" + segments.joined(separator: "/")
-        for rule in rules { try rule.check(path: path, from: connection.clientAddress, access) }
+        let synonyms = Self.synonyms(of: segments)
+        for rule in rules { try rule.check(path: path, synonyms: synonyms, from: connection.clientAddress, access) }
     }
+
+    /// What follows `/db/{name}/` in the routes that name the database.
+    private static let partsOfNamedDatabase: Set = ["changes", "cluster", "export", "query", "tx", "upsert"]
+
+    /// The paths that lead to the same resource by each name of the database.
+    private static func synonyms(of segments: [String]) -> [String] {
+        var rest = segments[...]
+        guard rest.popFirst() == "db", let name = rest.popFirst(), DatabaseName.isKnown(name), let part = rest.first
+        else { return [] }
+        // Below /db/data the REST API of Neo4j 1.8 has paths of its own.
+        if name == "data", !partsOfNamedDatabase.contains(part) { return [] }
+        return DatabaseName.all.map { "/db/\($0)/" + rest.joined(separator: "/") }
+    }
+
+    /// A client of a server that asks nobody for a password.
+    static func anonymous(_ connection: HTTPConnection) -> QueryOrigin { origin(.unrestricted, connection) }
 
     private static let nobody = QueryOrigin(
         connection: "http", clientAddress: "", user: "", database: DatabaseName.standard, metadata: nil, access: .nobody

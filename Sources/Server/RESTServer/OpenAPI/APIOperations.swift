@@ -275,6 +275,7 @@ enum APIOperations {
     private static let cluster: [String: APIOperation] = [
         "GET /db/{name}/cluster/status": APIOperation(
             "This member's view of the cluster, as Neo4j 5 gives it", .json("Object")),
+        "GET /dbms/cluster/status": APIOperation("The same for each name of the database", .json("Objects")),
         "GET /db/{name}/cluster/writable": APIOperation(
             "Whether this is a master that takes writes", .text(200), .text(404)),
         "GET /db/{name}/cluster/read-only": APIOperation("Whether this is a slave that serves", .text(200), .text(404)),

@@ -3,6 +3,7 @@ enum APISchemas {
     /// By name, each a schema in JSON.
     static let all: [(name: String, schema: String)] = [
         ("Object", #"{"type": "object"}"#),
+        ("Objects", #"{"type": "array", "items": {"type": "object"}}"#),
         ("List", #"{"type": "array"}"#),
         ("Null", #"{"type": "null"}"#),
         ("Text", #"{"type": "string"}"#),

@@ -6,25 +6,48 @@ internal import Storage
 /// How the Query API writes values: as plain JSON, or each as `{"$type": …, "_value": …}`.
 enum QueryFormat: Sendable {
     case plain, typed
+    /// Version 1.1 of typed JSON. Before it, a VECTOR is a list.
+    case typedWithVectors
 
     /// From an `Accept` or `Content-Type` header.
     init(_ header: String?) {
         let types = (header ?? "").lowercased().split { ",; ".contains($0) }
-        self =
-            ["", ".v1.0", ".v1.1"].contains { types.contains(ContentType.typedJSON.rawValue + $0[...]) }
-            ? .typed : .plain
+        func names(_ version: String) -> Bool { types.contains(ContentType.typedJSON.rawValue + version[...]) }
+        self = names(".v1.1") ? .typedWithVectors : names("") || names(".v1.0") ? .typed : .plain
     }
 
-    var contentType: ContentType { self == .typed ? .typedJSON : .json }
+    var isTyped: Bool { self != .plain }
+
+    var contentType: ContentType {
+        switch self {
+        case .plain: .json
+        case .typed: .typedJSON
+        case .typedWithVectors: .typedJSONWithVectors
+        }
+    }
 
     // MARK: Writing
 
     func write(_ value: Value, to json: inout JSONWriter, _ transaction: Transaction) {
         if self == .plain { return writeContent(value, to: &json, transaction) }
+        if self == .typedWithVectors, case .list(let list) = value, let type = list.coordinateType {
+            return writeVector(list.elements, type, to: &json)
+        }
         json.beginObject()
         json.field("$type", Self.typeName(value))
         json.key("_value")
         if value.asDouble != nil { json.string(value.scalarText) } else { writeContent(value, to: &json, transaction) }
+        json.endObject()
+    }
+
+    private func writeVector(_ coordinates: [Value], _ type: CoordinateType, to json: inout JSONWriter) {
+        json.beginObject()
+        json.field("$type", "Vector")
+        json.key("_value")
+        json.beginObject()
+        json.field("coordinatesType", type.queryAPIName)
+        json.field("coordinates", coordinates.map(\.scalarText))
+        json.endObject()
         json.endObject()
     }
 
@@ -44,11 +67,11 @@ enum QueryFormat: Sendable {
             }
             json.endObject()
         }
-        func entity(_ id: UInt64, _ properties: [(key: TokenID, value: Value)], fields: (inout JSONWriter) -> Void) {
+        func entity(_ id: String, _ properties: [(key: TokenID, value: Value)], fields: (inout JSONWriter) -> Void) {
             json.beginObject()
-            json.field(self == .typed ? "_element_id" : "elementId", String(id))
+            json.field(isTyped ? "_element_id" : "elementId", id)
             fields(&json)
-            json.key(self == .typed ? "_properties" : "properties")
+            json.key(isTyped ? "_properties" : "properties")
             object(properties.lazy.map { (key: transaction.name(.propertyKey, $0), value: $1) })
             json.endObject()
         }
@@ -68,18 +91,20 @@ enum QueryFormat: Sendable {
             for element in list.elements { write(element, to: &json, transaction) }
             json.endList()
         case .node(let id):
-            entity(id.rawValue, transaction.properties(ofNode: id)) { json in
+            entity(ElementID.text(id.rawValue, .node), transaction.properties(ofNode: id)) { json in
                 json.field(
-                    self == .typed ? "_labels" : "labels",
+                    isTyped ? "_labels" : "labels",
                     transaction.labels(of: id).map { transaction.name(.label, $0) })
             }
         case .relationship(let id):
-            entity(id.rawValue, transaction.properties(ofRelationship: id)) { json in
+            entity(ElementID.text(id.rawValue, .relationship), transaction.properties(ofRelationship: id)) { json in
                 guard let record = transaction.relationshipOrDeleted(id) else { return }
                 json.field(
-                    self == .typed ? "_start_node_element_id" : "startNodeElementId", String(record.start.rawValue))
-                json.field(self == .typed ? "_end_node_element_id" : "endNodeElementId", String(record.end.rawValue))
-                json.field(self == .typed ? "_type" : "type", transaction.name(.relationshipType, record.type))
+                    isTyped ? "_start_node_element_id" : "startNodeElementId",
+                    ElementID.text(record.start.rawValue, .node))
+                json.field(
+                    isTyped ? "_end_node_element_id" : "endNodeElementId", ElementID.text(record.end.rawValue, .node))
+                json.field(isTyped ? "_type" : "type", transaction.name(.relationshipType, record.type))
             }
         }
     }
@@ -113,6 +138,7 @@ enum QueryFormat: Sendable {
             case ("Point", .string): PointValue(text.replacing(" (", with: "(")).map(Value.point)
             case ("List", .list(let list)): .list(try list.elements.map(read(typed:)))
             case ("Map", .map(let map)): .map(try read(map))
+            case ("Vector", .map(let map)): try Self.readVector(map)
             default: try Self.sorts[type].map { sort throws(GraphError) in try ISOText.parse(text, sort).value() }
             }
         guard let value else {
@@ -121,5 +147,38 @@ enum QueryFormat: Sendable {
                 "\(content.kindName) '\(text.prefix(40))' is no parameter of the type \(type.prefix(40))")
         }
         return value
+    }
+
+    private static func readVector(_ fields: MapValue) throws(GraphError) -> Value {
+        guard let type = fields["coordinatesType"].flatMap({ CoordinateType(name: $0.scalarText) }),
+            case .list(let given)? = fields["coordinates"], VectorOptions.dimensionCounts.contains(given.elements.count)
+        else {
+            let types = CoordinateType.allCases.map(\.queryAPIName).joined(separator: ", ")
+            throw GraphError(
+                .invalidRequest, "a Vector has 1 to 4096 \"coordinates\", and one of \(types) as \"coordinatesType\"")
+        }
+        let coordinates = try given.elements.map { element throws(GraphError) -> Value in
+            let text = element.scalarText
+            let number = Int64(text).map(Value.integer) ?? Double(text).map(Value.float)
+            guard let coordinate = number.flatMap(type.coordinate) else {
+                throw GraphError(
+                    .invalidRequest, "'\(text.prefix(40))' is no coordinate of the type \(type.queryAPIName)")
+            }
+            return coordinate
+        }
+        return .list(ListValue(coordinates, coordinateType: type))
+    }
+}
+
+extension CoordinateType {
+    fileprivate var queryAPIName: String {
+        switch self {
+        case .integer8: "INT8"
+        case .integer16: "INT16"
+        case .integer32: "INT32"
+        case .integer64: "INT64"
+        case .float32: "FLOAT32"
+        case .float64: "FLOAT64"
+        }
     }
 }

@@ -9,12 +9,15 @@ struct QueryRequest {
     private(set) var statements: [StatementInput] = []
     private(set) var options: Database.RequestOptions
     private(set) var isReadOnly = false
+    /// Whether a transaction that this request begins may run `IN TRANSACTIONS`, as one of a single request may.
+    private(set) var isImplicit = false
 
     init(_ call: Call) async throws(GraphError) {
         let body = try await call.parsedMap()
         var (text, parameters, includesCounters) = ("", [String: Value](), false)
         options = call.options
         options.form = .current
+        options.origin = options.origin ?? RequestAccess.anonymous(call.connection)
         for (key, value) in body.entries where !value.isNull {
             switch (key, value) {
             case ("statement", .string(let statement)): text = statement.text
@@ -28,6 +31,8 @@ struct QueryRequest {
                 isReadOnly = value.scalarText.uppercased() == "READ"
             case ("maxExecutionTime", .integer(let seconds)) where seconds >= 0:
                 options.timeout = Milliseconds(UInt64(min(seconds, 1 << 32)) * 1000)
+            case ("txType", _) where ["IMPLICIT", "EXPLICIT"].contains(value.scalarText.uppercased()):
+                isImplicit = value.scalarText.uppercased() == "IMPLICIT"
             default:
                 if let wanted = Self.expectations[key] {
                     throw GraphError(.invalidRequest, "\"\(key)\" must be \(wanted)")
@@ -40,6 +45,6 @@ struct QueryRequest {
     private static let expectations = [
         "statement": "a string", "parameters": "an object", "includeCounters": "true or false",
         "bookmarks": "a list of strings", "accessMode": "READ or WRITE", "maxExecutionTime": "a number of seconds",
-        "impersonatedUser": "left out: log in as that user",
+        "txType": "IMPLICIT or EXPLICIT", "impersonatedUser": "left out: log in as that user",
     ]
 }

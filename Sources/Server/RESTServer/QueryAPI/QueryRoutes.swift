@@ -10,8 +10,13 @@ internal import Synchronization
 struct QueryRoutes: Sendable {
     let database: Database
     let open: OpenTransactions
+    /// Whether errors get the few statuses that Neo4j has for them.
+    let hasNeo4jStatuses: Bool
 
     static let path = "/db/{name}/query/v2"
+
+    /// Clients send it back with each request of a transaction, so that a load balancer finds the member.
+    private static let affinityHeader = HTTPField.Name("neo4j-cluster-affinity")
 
     private enum Action { case autoCommit, begin, proceed, commit, rollBack }
 
@@ -47,7 +52,7 @@ struct QueryRoutes: Sendable {
             }
             return action == .rollBack ? Answer(.ok) : try await run(action, call, &held)
         } catch  where error.committedTransaction == nil {
-            return Self.response(to: error)
+            return response(to: error)
         }
     }
 
@@ -56,7 +61,9 @@ struct QueryRoutes: Sendable {
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
         }
-        if action == .begin { held = try await open.begin(request.options, isReadOnly: request.isReadOnly) }
+        if action == .begin {
+            held = try await open.begin(request.options, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
+        }
         let control = database.makeControl(request.options)
         let work = StatementBatch(
             request.statements, request.options, database, control,
@@ -65,11 +72,19 @@ struct QueryRoutes: Sendable {
         call.connection.client.onLeaving { control.cancel() }
         defer { call.connection.client.onLeaving(nil) }
 
-        var (answer, json) = (Answer(.accepted, format.contentType), JSONWriter(.compact))
+        let isImplicit = held.map { open.isImplicit($0.id) } ?? false
+        var runsAlone = held == nil
+        if isImplicit, let held { runsAlone = try await work.canRunBeside(held.transaction) }
+
+        var answer = Answer(.accepted, format.contentType)
+        var json = JSONWriter(.compact)
         json.beginObject()
         if let (id, transaction) = held, action != .commit {
-            try await work.proceed(in: transaction)
+            if runsAlone { _ = try await work.autoCommit() } else { try await work.proceed(in: transaction) }
             held = nil
+            if let member = database.status.serverID {
+                answer.headers.append(HTTPField(name: Self.affinityHeader, value: String(member.rawValue)))
+            }
             let seconds = (wallClockMilliseconds() + Int64(clamping: open.giveBack(id).rawValue)) / 1000
             json.key("transaction")
             json.beginObject()
@@ -81,12 +96,14 @@ struct QueryRoutes: Sendable {
             json.endObject()
         } else {
             answer.transactionID =
-                if let held { try await work.commit(held.transaction) } else { try await work.autoCommit() }
+                if let held, !runsAlone { try await work.commit(held.transaction) } else { try await work.autoCommit() }
+            // Earlier requests may have committed batches after the transaction took its snapshot.
+            let seen = isImplicit ? database.status.applied.transactionID : work.snapshot
             if let known = work.earlierRules.withLock({ $0 }) {
                 try await database.untilEnforced(newSince: known, control)
             }
             json.field(
-                "bookmarks", [(answer.transactionID ?? work.snapshot ?? request.options.bookmark ?? .zero).bookmark])
+                "bookmarks", [(answer.transactionID ?? seen ?? request.options.bookmark ?? .zero).bookmark])
         }
         json.endObject()
         // One object with the members of both.
@@ -95,7 +112,7 @@ struct QueryRoutes: Sendable {
         return answer
     }
 
-    private static func response(to error: GraphError) -> Answer {
+    private func response(to error: GraphError) -> Answer {
         var json = JSONWriter(.compact)
         json.beginObject()
         json.key("errors")
@@ -106,7 +123,15 @@ struct QueryRoutes: Sendable {
         let isOfStatement = error.code.name.contains(".Statement.") || error.code.name.contains(".Schema.")
         var answer = Answer.error(error, request: "", isLegacy: false)
         if isOfStatement, error.code.httpStatus < 500 { answer.status = .badRequest }
+        if hasNeo4jStatuses { answer.status = Self.neo4jStatus(of: error.code) }
         answer.body = .bytes(json.bytes)
         return answer
+    }
+
+    /// Neo4j's clients read the code of an error only under these statuses.
+    private static func neo4jStatus(of code: ErrorCode) -> HTTPResponse.Status {
+        if code == .databaseNotFound || code == .transactionNotFound { return .notFound }
+        if code.httpStatus == 401 { return HTTPResponse.Status(code: code.httpStatus) }
+        return code.name.hasPrefix("Neo.DatabaseError.") ? HTTPResponse.Status(code: 500) : .badRequest
     }
 }

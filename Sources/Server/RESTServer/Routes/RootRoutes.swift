@@ -42,10 +42,10 @@ struct RootRoutes: Sendable {
         return call.json(.ok, json.bytes)
     }
 
-    /// 18.1: with the reference node only if it exists.
+    /// 18.1: with the reference node only if it exists, or is created when somebody fetches it.
     private func serviceRoot(_ call: Call, _ transaction: Transaction) -> Answer {
         let referenceNode = NodeID(0)
-        let hasReferenceNode = transaction.nodeExists(referenceNode)
+        let hasReferenceNode = transaction.nodeExists(referenceNode) || transaction.reservesReferenceNode
         let data = call.base.text + "/db/data"
         var json = JSONWriter(call.layout, capacity: 768)
         json.beginObject()

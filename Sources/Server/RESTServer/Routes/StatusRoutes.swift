@@ -33,6 +33,7 @@ struct StatusRoutes: Sendable {
         addClusterCheck("read-only", to: &table) { $0.isSlave }
         addClusterCheck("available", to: &table) { $0.isReadable }
         table.add("/db/{name}/cluster/status", isStatus: true, [(.get, .anyUser, .own(clusterStatus))])
+        table.add("/dbms/cluster/status", isStatus: true, [(.get, .anyUser, .own(statusOfDatabases))])
         table.add("/health", isStatus: true, [(.get, .anybody, .own(health))])
     }
 
@@ -49,9 +50,29 @@ struct StatusRoutes: Sendable {
 
     private func clusterStatus(_ call: Call) throws(GraphError) -> Answer {
         try DatabaseName.require(call.parameters[0])
-        let status = database.status
-        let own = status.members.first { $0.id == status.serverID }
         var json = JSONWriter(.compact)
+        writeClusterStatus(database.status, to: &json)
+        return Answer(.ok, .json, .bytes(json.bytes))
+    }
+
+    private func statusOfDatabases(_ call: Call) -> Answer {
+        let status = database.status
+        var json = JSONWriter(.compact)
+        json.beginList()
+        for name in [DatabaseName.standard, DatabaseName.system] {
+            json.beginObject()
+            json.field("databaseName", name)
+            json.field("databaseUuid", status.storeID?.description ?? "")
+            json.key("databaseStatus")
+            writeClusterStatus(status, to: &json)
+            json.endObject()
+        }
+        json.endList()
+        return Answer(.ok, .json, .bytes(json.bytes))
+    }
+
+    private func writeClusterStatus(_ status: DatabaseStatus, to json: inout JSONWriter) {
+        let own = status.members.first { $0.id == status.serverID }
         json.beginObject()
         json.field("core", own?.isSlaveOnly != true)
         json.field("lastAppliedRaftIndex", status.applied.transactionID.rawValue)
@@ -62,7 +83,6 @@ struct StatusRoutes: Sendable {
         if let id = status.masterID { json.field("leader", String(id.rawValue)) }
         json.field("millisSinceLastLeaderMessage", status.lag.rawValue)
         json.endObject()
-        return Answer(.ok, .json, .bytes(json.bytes))
     }
 
     private func yes(_ isYes: Bool, otherwise: HTTPResponse.Status = .notFound) -> Answer {

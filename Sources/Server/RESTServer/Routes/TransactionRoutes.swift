@@ -52,6 +52,7 @@ struct TransactionRoutes: Sendable {
             let path: String
             var later: LaterHeaders?
             var options = call.options
+            options.origin = options.origin ?? RequestAccess.anonymous(call.connection)
             switch style {
             case .transaction: path = "/db/data/transaction"
             case .tx: path = "/db/data/tx"

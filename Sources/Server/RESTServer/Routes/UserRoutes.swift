@@ -62,7 +62,7 @@ struct UserRoutes: Sendable {
             let passwords = database.options.passwords
         else { throw GraphError(.invalidRequest, "the body must be an object with the new password in \"password\"") }
         let password = text.text
-        try Account.requireAcceptable(password: password)
+        try passwords.requireAcceptable(password)
         let made = try await database.compute { () -> Result<PasswordHash, GraphError> in
             Result { () throws(GraphError) -> PasswordHash in
                 if try passwords.matches(password, account.password) {

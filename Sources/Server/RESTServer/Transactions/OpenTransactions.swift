@@ -25,6 +25,8 @@ package final class OpenTransactions: Sendable {
         let user: String
         /// Whether its client opened it for reading.
         let isReadOnly: Bool
+        /// Whether its statements may commit batches of their own.
+        let isImplicit: Bool
         /// On the clock; counts while no request uses the transaction.
         var deadline: UInt64
         var isInUse: Bool
@@ -75,10 +77,12 @@ package final class OpenTransactions: Sendable {
 
     /// Begins one, in use by the caller.
     ///
-    /// - Parameter isReadOnly: for ``isReadOnly(_:)``.
+    /// - Parameters:
+    ///   - isReadOnly: for ``isReadOnly(_:)``.
+    ///   - isImplicit: for ``isImplicit(_:)``.
     /// - Throws: `.overloaded` when too many are open, `.unavailable` after ``close()``, and what beginning throws.
     package func begin(
-        _ request: Database.RequestOptions, isReadOnly: Bool = false
+        _ request: Database.RequestOptions, isReadOnly: Bool = false, isImplicit: Bool = false
     ) async throws(GraphError) -> (id: UInt64, transaction: DetachedTransaction) {
         try state.withLock { state throws(GraphError) in
             if state.isClosed { throw GraphError(.unavailable, "this server is stopping: it begins no transactions") }
@@ -96,7 +100,8 @@ package final class OpenTransactions: Sendable {
                 var id: UInt64
                 repeat { id = .random(in: 1...Self.idMaximum) } while state.entries[id] != nil
                 state.entries[id] = Entry(
-                    transaction: transaction, user: request.access.user, isReadOnly: isReadOnly, deadline: .max,
+                    transaction: transaction, user: request.access.user, isReadOnly: isReadOnly, isImplicit: isImplicit,
+                    deadline: .max,
                     isInUse: true)
                 return id
             }
@@ -134,6 +139,9 @@ package final class OpenTransactions: Sendable {
 
     /// Whether the client of one that is open began it for reading only.
     func isReadOnly(_ id: UInt64) -> Bool { state.withLock { $0.entries[id]?.isReadOnly ?? false } }
+
+    /// Whether the client of one that is open lets its statements commit batches of their own.
+    func isImplicit(_ id: UInt64) -> Bool { state.withLock { $0.entries[id]?.isImplicit ?? false } }
 
     /// Ends the use of one that stays open. The milliseconds that are left for the next request.
     package func giveBack(_ id: UInt64) -> Milliseconds {

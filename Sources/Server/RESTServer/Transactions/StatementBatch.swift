@@ -62,6 +62,19 @@ final class StatementBatch: Sendable {
         }
     }
 
+    /// Whether this is one statement that commits batches of its own, and the open transaction has no changes that these
+    /// would have to see.
+    func canRunBeside(_ open: DetachedTransaction) async throws(GraphError) -> Bool {
+        guard statements.count == 1, !isReadOnly else { return false }
+        return try await open.run(control) {
+            true
+        } _: { [self] transaction throws(GraphError) -> Bool in
+            let text = statements[0].text
+            let query = try database.engine.prepare(text, dialect: .cypher9, control: control, over: transaction)
+            return query.commitsParts && !transaction.hasWrites
+        }
+    }
+
     /// Runs the statements as the last ones of an open transaction.
     func commit(_ open: DetachedTransaction) async throws(GraphError) -> TransactionID? {
         try await open.commit(control) { [self] transaction throws(GraphError) in

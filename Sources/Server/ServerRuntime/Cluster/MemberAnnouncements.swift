@@ -20,6 +20,8 @@ final class MemberAnnouncements: Sendable {
         let address: String
         /// nil from a release that does not tell.
         let role: DatabaseStatus.Role?
+        /// Of its program; nil from a release that does not tell.
+        let version: String?
         let heardAt = Instant.now
         let heardAtTime = wallClockMilliseconds()
     }
@@ -44,9 +46,8 @@ final class MemberAnnouncements: Sendable {
         var reader = ByteReader(frame[1...])
         if let id: UInt32 = try? reader.read(), let address = try? reader.readString() {
             let role = (try? reader.read(UInt8.self)).flatMap { Self.roles.dropFirst(Int($0)).first }
-            let before = state.withLock {
-                $0.others.updateValue(Announced(address: address, role: role), forKey: MemberID(id))
-            }
+            let announced = Announced(address: address, role: role, version: try? reader.readString())
+            let before = state.withLock { $0.others.updateValue(announced, forKey: MemberID(id)) }
             // A driver whose first routing table has one member cannot fail over.
             if before?.address != address { tell(status()) }
         }
@@ -65,6 +66,7 @@ final class MemberAnnouncements: Sendable {
         writer.write(ownID.rawValue)
         writer.write(string: status.isReadable ? state.withLock { $0.own } : "")
         writer.write(UInt8(Self.roles.firstIndex(of: status.servingRole) ?? 0))
+        writer.write(string: martletVersion)
         for member in status.members where member.id != ownID { network.send(writer.bytes, to: member.address) }
     }
 
@@ -82,6 +84,7 @@ final class MemberAnnouncements: Sendable {
             var member = member
             if member.id == ownID, status.isReadable { member.boltAddress = state.own }
             guard member.id != ownID, let other = state.others[member.id] else { return member }
+            member.version = other.version
             if now.milliseconds(since: other.heardAt) <= Self.silenceMaximum {
                 member.boltAddress = other.address
                 // Who is master is known by the protocol alone.

@@ -10,7 +10,10 @@ extension Function {
         Function(
             "elementId", .graph, ["entity": [.node, .relationship]], .string,
             "The identity of a node or relationship as a string.",
-            .unary { value throws(GraphError) in .string(String(try number(of: value, "elementId"))) }),
+            .unary { value throws(GraphError) in
+                let kind: ElementID.Kind = if case .node = value { .node } else { .relationship }
+                return .string(ElementID.text(try number(of: value, "elementId"), kind))
+            }),
         Function(
             "type", .graph, ["relationship": .relationship], .string, "The type of a relationship.",
             .reading { frame, value throws(GraphError) in
@@ -42,7 +45,9 @@ extension Function {
         Function(
             "db.nameFromElementId", .graph, ["elementId": .string], .string, "The name of the database.",
             .unary { value throws(GraphError) in
-                guard UInt64(try text("db.nameFromElementId", value)) != nil else {
+                let id = try text("db.nameFromElementId", value)
+                guard UInt64(id) ?? ElementID.number(in: id, .node) ?? ElementID.number(in: id, .relationship) != nil
+                else {
                     throw GraphError(.argumentError, "\(value.notation) is no element id")
                 }
                 return .string(DatabaseName.standard)
