@@ -10,7 +10,7 @@ def status(server, password):
     return server.connect(password and basic("neo4j", password)).cypher("RETURN 1")[0]
 
 
-@pytest.mark.parametrize("variable", ["NEO4J_AUTH", "NEO4J_AUTH_FILE"])
+@pytest.mark.parametrize("variable", ["NEO4J_AUTH", "NEO4J_AUTH_FILE", "NEO4J_AUTH_PATH"])
 def test_neo4j_auth_gives_the_first_password(tmp_path, monkeypatch, variable):
     server = Instance(PROGRAM, str(tmp_path))
     for password in ("longsecret", "latersecret"):

@@ -188,6 +188,7 @@ struct ImportCommand: AsyncParsableCommand {
             if status != .success { throw status }
             return
         }
+        if let into { try Configuration.noteNewStore(at: into, environment: processEnvironment()) }
         if let into, neo4j.isGiven {
             return try neo4j.run(into: into, memory: maxMemory, caPath: trust.caPath, asJSON: json)
         }

@@ -3,7 +3,8 @@ public import GraphModel
 internal import QueryEngine
 internal import Storage
 
-/// The effective configuration: defaults, then the file, then the environment, then the command line.
+/// The effective configuration: defaults, then those of the container image, the file, the environment, and the command
+/// line. Every key passes one reader, which obeys it, refuses it, or names it in ``warnings``.
 public struct Configuration: Sendable {
     struct Entry: Sendable {
         let text: String
@@ -13,14 +14,23 @@ public struct Configuration: Sendable {
         var otherKey: String?
     }
 
+    private static let commandLine = "command line"
+
     var entries: [String: Entry] = [:]
+    /// The last value of each key that is no setting of Martlet, by its name in Neo4j 5.
+    private(set) var neo4jEntries: [String: Entry] = [:]
+    let image: ContainerImage?
+    /// Why no server may open the store; tools may.
+    var refusalToStart: String?
+    /// Whether the store is about to be created with logins as its default.
+    var keepsLogins = false
     private(set) var initialPassword: Neo4jEnvironment.InitialPassword?
     private var isReadingTuning = false
     /// While `coord.cfg` is read.
     private var coordinatorFile: CoordinatorFile?
     private var keysWithoutMeaning: Set<String> = []
     /// One line per unknown key, and for what else has no effect.
-    public private(set) var warnings: [String] = []
+    public internal(set) var warnings: [String] = []
     /// Directory that relative paths start at: that of the file, or where the file is in the manual's place, the one above.
     public private(set) var baseDirectory: String
     private let fileDirectory: String
@@ -32,38 +42,99 @@ public struct Configuration: Sendable {
     ) throws(GraphError) {
         fileDirectory = file.map(parentDirectory) ?? "."
         baseDirectory = file.flatMap(Self.home) ?? fileDirectory
-        if let file {
-            let bytes: [UInt8]
-            do throws(FileError) { bytes = try readStream(file) } catch {
-                throw GraphError(.configuration, "cannot read the configuration: \(error)")
-            }
-            if lastPathComponent(of: file) == CoordinatorFile.name { coordinatorFile = CoordinatorFile() }
-            try read(bytes, file)
-            if let coordinatorFile {
-                self.coordinatorFile = nil
-                for (key, text) in try coordinatorFile.settings(home: baseDirectory) where entries[key] == nil {
-                    try set(key, text, file)
-                }
-            } else if entries[Settings.tuningFile.name] == nil, !file.hasSuffix("neo4j.properties") {
-                try readTuningBeside(file)
-            }
-        }
+        image = ContainerImage(environment)
         let neo4j = try Neo4jEnvironment(environment)
+        if let file {
+            try readFile(file)
+        } else if let mounted = image?.configurationFile {
+            try read(try Self.contents(of: mounted), mounted)
+            // In Neo4j's image the variable overrides this file.
+            if neo4j.variableWithoutLogins != nil { entries[Settings.authEnabled.name] = nil }
+        }
+        let followsNeo4j = image != nil || file.map(isInNeo4jFormat) == true
+        try read(environment, neo4j)
+        for (key, value) in overrides { try set(key, value, Self.commandLine) }
+
+        if let image { applyDefaults(of: image) }
+        try applyRestrictions()
+        try initialPassword?.requireAcceptable(characterCountMinimum: value(Settings.passwordLength))
+        keepStoreCopies()
+        warnOfKeysWithoutEffect()
+        stayWithStore()
+        if !isLocationFinal(environment), followsNeo4j || neo4jEntries[Neo4j5Keys.dataDirectory] != nil { findStore() }
+        if followsNeo4j { applyDefaultForLogins(variableWithoutLogins: neo4j.variableWithoutLogins) }
+    }
+
+    /// Whether the store is looked for nowhere but at the location that was named. In earlier images only Martlet's own
+    /// variable and the command line have moved it.
+    private func isLocationFinal(_ environment: [String: String]) -> Bool {
+        guard let entry = entries[Settings.location.name] else { return false }
+        return image == nil || environment[Settings.location.key.environmentName] != nil
+            || entry.source.hasPrefix(Self.commandLine)
+    }
+
+    private static func contents(of file: String) throws(GraphError) -> [UInt8] {
+        do throws(FileError) { return try readStream(file) } catch {
+            throw GraphError(.configuration, "cannot read the configuration: \(error)")
+        }
+    }
+
+    private mutating func readFile(_ file: String) throws(GraphError) {
+        if lastPathComponent(of: file) == CoordinatorFile.name { coordinatorFile = CoordinatorFile() }
+        try read(try Self.contents(of: file), file)
+        if let coordinatorFile {
+            self.coordinatorFile = nil
+            for (key, text) in try coordinatorFile.settings(home: baseDirectory) where entries[key] == nil {
+                try set(key, text, file)
+            }
+        } else if entries[Settings.tuningFile.name] == nil, !file.hasSuffix("neo4j.properties") {
+            try readTuningBeside(file)
+        }
+    }
+
+    /// Whether the file that was just read is one for Neo4j 5: by its name, or since it opens the server in Neo4j's words
+    /// and has none of Martlet's own.
+    private func isInNeo4jFormat(_ file: String) -> Bool {
+        if lastPathComponent(of: file) == "neo4j.conf" { return true }
+        let hasOwnKey = entries.contains { key, entry in
+            entry.otherKey == nil && !key.hasPrefix("server.") && !key.hasPrefix("dbms.") && !key.hasPrefix("initial.")
+        }
+        return neo4jEntries[Neo4j5Keys.defaultListenAddress] != nil && !hasOwnKey
+    }
+
+    private mutating func read(_ environment: [String: String], _ neo4j: Neo4jEnvironment) throws(GraphError) {
         initialPassword = neo4j.initialPassword
         for (key, text, variable) in neo4j.settings { try set(key, text, "environment variable \(variable)") }
-        for setting in Settings.all {
-            if let text = environment[setting.environmentName] {
-                try set(setting.name, text, "environment variable \(setting.environmentName)")
-            }
+        if image != nil, !neo4j.ignoredVariables.isEmpty {
+            warnings.append("these variables have no effect: \(neo4j.ignoredVariables.joined(separator: ", "))")
         }
-        for (key, value) in overrides { try set(key, value, "command line") }
-        // Members were started with this key before it had a meaning, and cannot do without what it switches off.
-        if value(Settings.mode) == .ha, value(Settings.backupEnabled) == false,
-            let entry = entries[Settings.backupEnabled.name], let key = entry.otherKey
-        {
-            entries[Settings.backupEnabled.name] = nil
+        let names = Settings.all.map(\.environmentName)
+        for (setting, name) in zip(Settings.all, names) {
+            if let text = environment[name] { try set(setting.name, text, "environment variable \(name)") }
+        }
+        // Other programs have variables with this beginning too, such as Kubernetes for a service named martlet.
+        for variable in environment.keys.sorted() where variable.hasPrefix("MARTLET_") && !names.contains(variable) {
+            let doubled = "MARTLET_" + variable
+            guard let meant = names.first(where: { $0 == doubled || Self.distance($0, variable) <= 2 }) else {
+                continue
+            }
+            warnings.append("unknown environment variable \(variable) is ignored. Did you mean \(meant)?")
+        }
+    }
+
+    /// Members were started with Neo4j's keys for backups before those had a meaning, and cannot do without the service.
+    private mutating func keepStoreCopies() {
+        guard value(Settings.mode) == .ha else { return }
+        for setting in [Settings.backupEnabled.key, Settings.backupAddress.key] {
+            guard let entry = entries[setting.name], let key = entry.otherKey, Parse.boolean(entry.text) != true else {
+                continue
+            }
+            entries[setting.name] = nil
             warnings.append("\(entry.source): \(key) has no effect: a member of a cluster must serve store copies")
         }
+    }
+
+    private mutating func warnOfKeysWithoutEffect() {
         if initialPassword != nil, !value(Settings.authEnabled), let entry = entries[Settings.authEnabled.name] {
             warnings.append("\(entry.source): \(Settings.authEnabled.name)=false, so NEO4J_AUTH has no effect")
         }
@@ -71,7 +142,6 @@ public struct Configuration: Sendable {
             let keys = keysWithoutMeaning.sorted().joined(separator: ", ")
             warnings.append("these keys have no meaning here, and nothing is lost without them: \(keys)")
         }
-        stayWithStore()
     }
 
     /// The manual's home directory, for its own files in `conf`; nil for all others.
@@ -147,34 +217,56 @@ public struct Configuration: Sendable {
         try read(bytes, path)
     }
 
-    private mutating func set(_ key: String, _ text: String, _ source: String) throws(GraphError) {
-        if try coordinatorFile?.take(key, text, source) ?? false { return }
-        if let settings = ManualKeys.sameMeaning(key, text) ?? Neo4j5Keys.sameMeaning(key, text) {
+    /// Takes one key of a file, the environment or the command line.
+    private mutating func set(_ writtenKey: String, _ writtenText: String, _ source: String) throws(GraphError) {
+        if try coordinatorFile?.take(writtenKey, writtenText, source) ?? false { return }
+        let key = Neo4j5Keys.currentName(of: writtenKey)
+        var text = writtenText
+        if let image, key.hasPrefix("server.directories."), !text.isEmpty, !text.hasPrefix("/") {
+            text = image.home + "/" + text
+        }
+        let setting = Settings.all.first { $0.name == key }
+        if setting == nil { neo4jEntries[key] = Entry(text: text, source: source) }
+
+        switch ManualKeys.meaning(key, text) ?? Neo4j5Keys.meaning(key, text) {
+        case .settings(let settings):
             for (name, value) in settings {
-                try set(name, value, "\(source), \(key)=\(text)")
+                // The address of HTTP itself goes before the default, wherever it stands.
+                if key == Neo4j5Keys.defaultListenAddress, entries[name]?.otherKey == Neo4j5Keys.httpListenAddress {
+                    continue
+                }
+                try set(name, value, "\(source), \(writtenKey)=\(writtenText)")
                 entries[name]?.otherKey = key
             }
-            return
+        case .ignored(let reason): warnings.append("\(source): \(writtenKey)=\(writtenText) has no effect: \(reason)")
+        case .refused(let reason):
+            throw GraphError(.configuration, "\(source): \(writtenKey)=\(writtenText) is not valid: \(reason)")
+        case nil:
+            guard let setting else { return passOver(writtenKey, knownAs: key, source) }
+            try set(setting, to: Neo4j5Keys.converted(text, for: setting), source)
         }
-        if let path = ManualKeys.fixedPaths[key], !text.hasSuffix(path), !text.hasSuffix(path + "/") {
-            return warnings.append("\(source): \(key)=\(text) has no effect: the path is always \(path)/")
+    }
+
+    private mutating func set(_ setting: SettingKey, to text: String, _ source: String) throws(GraphError) {
+        guard setting.accepts(text) else {
+            let shown = setting.isSecret ? "…" : text
+            throw GraphError(
+                .configuration, "\(source): \(setting.name)=\(shown) is not valid; allowed: \(setting.allowed)")
         }
+        entries[setting.name] = Entry(text: text, source: source)
+        if setting.name == Settings.tuningFile.name { try readTuning(text, source) }
+    }
+
+    /// Notes a key that stands for no setting, unless it is judged later.
+    private mutating func passOver(_ key: String, knownAs name: String, _ source: String) {
+        if Neo4jRestrictions.covers(name) || name == Neo4j5Keys.dataDirectory { return }
         if ManualKeys.isWithoutMeaning(key) || Neo4j5Keys.isWithoutMeaning(key) {
             keysWithoutMeaning.insert(key)
             return
         }
-        guard let setting = Settings.all.first(where: { $0.name == key }) else {
-            let nearest = Settings.all.map { ($0.name, Self.distance($0.name, key)) }.min { $0.1 < $1.1 }
-            let hint = nearest.flatMap { $0.1 <= max(3, key.count / 3) ? ". Did you mean \($0.0)?" : nil } ?? ""
-            warnings.append("\(source): unknown key \(key) is ignored\(hint)")
-            return
-        }
-        guard setting.accepts(text) else {
-            let shown = setting.isSecret ? "…" : text
-            throw GraphError(.configuration, "\(source): \(key)=\(shown) is not valid; allowed: \(setting.allowed)")
-        }
-        entries[key] = Entry(text: text, source: source)
-        if key == Settings.tuningFile.name { try readTuning(text, source) }
+        let nearest = Settings.all.map { ($0.name, Self.distance($0.name, key)) }.min { $0.1 < $1.1 }
+        let hint = nearest.flatMap { $0.1 <= max(3, key.count / 3) ? ". Did you mean \($0.0)?" : nil } ?? ""
+        warnings.append("\(source): unknown key \(key) is ignored\(hint)")
     }
 
     /// Levenshtein distance.
@@ -232,7 +324,8 @@ public struct Configuration: Sendable {
         _ setting: OptionalSetting<String>, because reason: String
     ) throws(GraphError) -> String { absolute(try required(setting, because: reason)) }
 
-    private func absolute(_ path: String) -> String { path.hasPrefix("/") ? path : baseDirectory + "/" + path }
+    /// A path that starts at ``baseDirectory``, unless it is absolute.
+    func absolute(_ path: String) -> String { path.hasPrefix("/") ? path : baseDirectory + "/" + path }
 
     /// Every key with its effective value and where it came from, one a line. Of secrets only the latter.
     public var dump: String {

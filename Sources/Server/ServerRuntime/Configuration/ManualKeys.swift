@@ -2,7 +2,7 @@
 enum ManualKeys {
     /// What a key means in Martlet's own; nil for all other keys. Ignored, some of them would leave something open that was to
     /// be closed.
-    static func sameMeaning(_ key: String, _ text: String) -> [(key: String, text: String)]? {
+    private static func sameMeaning(_ key: String, _ text: String) -> [(key: String, text: String)]? {
         switch key {
         case "enable_online_backup":
             // `port=9999` switches backups on as well.
@@ -13,19 +13,28 @@ enum ManualKeys {
             return text == "false" ? [] : [(Settings.slaveOnly.name, text)]
         case "clientPort": return [(Settings.coordinatorClientPort.name, text)]
         case "logging.threshold_for_rotation": return [(Settings.logByteCount.name, text)]
-        case "dbms.directories.import": return [(Settings.importDirectory.name, text)]
-        case "server.http.listen_address":
-            // Neo4j 5 takes `host:port`, `:port` and `host`.
-            let colon = text.hasSuffix("]") ? text.endIndex : text.lastIndex(of: ":") ?? text.endIndex
-            let (host, port) = (text[..<colon].filter { !"[]".contains($0) }, text[colon...].dropFirst())
-            return [(Settings.webAddress.name, String(host)), (Settings.webPort.name, String(port))].filter {
-                !$0.1.isEmpty
-            }
         case "store_dir": return [(Settings.location.name, text)]
         case "ha.lock_read_timeout": return [(Settings.lockTimeout.name, text)]
         case "ha.zk_session_timeout":
             // The manual's number without a unit is milliseconds here.
             return [(Settings.syncTimeout.name, Int(text) == nil ? text : text + "ms")]
+        default: return nil
+        }
+    }
+
+    /// What a key of the manual means; nil for all other keys.
+    static func meaning(_ key: String, _ text: String) -> KeyMeaning? {
+        if let settings = sameMeaning(key, text) { return .settings(settings) }
+        if let path = fixedPaths[key], !text.hasSuffix(path), !text.hasSuffix(path + "/") {
+            return .ignored("the path is always \(path)/")
+        }
+        switch key {
+        case "logical_log", "server.directories.transaction.logs.root":
+            return .ignored("\(Settings.transactionLogDirectory.name) puts the log on a disk of its own")
+        case "neo_store":
+            return .ignored(
+                "\(Settings.location.name) names the store, and \(Settings.transactionLogDirectory.name) a disk of its own for the log"
+            )
         default: return nil
         }
     }
@@ -36,7 +45,7 @@ enum ManualKeys {
             || key.hasPrefix("neostore.") && key.hasSuffix(".mapped_memory")
     }
 
-    static let fixedPaths = [
+    private static let fixedPaths = [
         "org.neo4j.server.webadmin.data.uri": "/db/data", "org.neo4j.server.webadmin.management.uri": "/db/manage",
     ]
 

@@ -1,36 +1,136 @@
 internal import GraphModel
 
-/// Keys of Neo4j 5 that Martlet knows under another name, or has no use for.
+/// Keys of Neo4j 5 that Martlet knows under another name, or has no use for. Those whose effect depends on other keys
+/// are in ``Neo4jRestrictions``.
 enum Neo4j5Keys {
-    private static let renamed = [
-        "server.default_listen_address": Settings.webAddress.key, "server.https.enabled": Settings.secureEnabled.key,
-        "db.transaction.timeout": Settings.queryTimeout.key, "db.lock.acquisition.timeout": Settings.lockTimeout.key,
-        "db.transaction.bookmark_ready_timeout": Settings.bookmarkTimeout.key,
-        "db.checkpoint.interval.time": Settings.checkpointInterval.key,
-        "db.tx_log.rotation.size": Settings.logRotation.key,
-        "db.tx_log.rotation.retention_policy": Settings.logRetention.key,
-        "db.logs.query.threshold": Settings.slowQueryThreshold.key,
-        "db.logs.query.parameter_logging_enabled": Settings.slowQueryParameters.key,
-        "db.memory.transaction.max": Settings.queryMemory.key,
-        "dbms.memory.transaction.total.max": Settings.memoryBudget.key,
-        "dbms.logs.http.enabled": Settings.requestLogEnabled.key,
-        "server.databases.default_to_read_only": Settings.readOnly.key,
-        "dbms.databases.default_to_read_only": Settings.readOnly.key,
-        "server.http.transaction_idle_timeout": Settings.transactionTimeout.key,
+    static let defaultListenAddress = "server.default_listen_address"
+    static let httpListenAddress = "server.http.listen_address"
+    static let httpsListenAddress = "server.https.listen_address"
+    static let backupListenAddress = "server.backup.listen_address"
+    static let dataDirectory = "server.directories.data"
+
+    /// A setting of Martlet that stands for a key, and how the value gets there.
+    private struct Counterpart {
+        let setting: SettingKey
+        let convert: @Sendable (String) -> String?
+        /// Whether the key limits or closes something. Then a value that cannot be taken ends the start.
+        var isProtection = false
+        /// Whether 0 means something that the setting cannot say, such as no limit.
+        var lacksZero = false
+    }
+
+    private static let counterparts: [String: Counterpart] = [
+        "db.transaction.timeout": .init(
+            setting: Settings.queryTimeout.key, convert: Neo4jValue.duration, isProtection: true),
+        "db.lock.acquisition.timeout": .init(
+            setting: Settings.lockTimeout.key, convert: Neo4jValue.duration, isProtection: true, lacksZero: true),
+        "server.http.transaction_idle_timeout": .init(
+            setting: Settings.transactionTimeout.key, convert: Neo4jValue.duration, isProtection: true, lacksZero: true),
+        "db.transaction.bookmark_ready_timeout": .init(
+            setting: Settings.bookmarkTimeout.key, convert: Neo4jValue.duration, lacksZero: true),
+        "db.checkpoint.interval.time": .init(
+            setting: Settings.checkpointInterval.key, convert: Neo4jValue.duration, lacksZero: true),
+        "db.logs.query.threshold": .init(
+            setting: Settings.slowQueryThreshold.key, convert: Neo4jValue.duration, lacksZero: true),
+        "db.memory.transaction.max": .init(
+            setting: Settings.queryMemory.key, convert: Neo4jValue.byteCount, isProtection: true),
+        "db.memory.transaction.total.max": .init(
+            setting: Settings.memoryBudget.key, convert: Neo4jValue.byteCount, isProtection: true, lacksZero: true),
+        "dbms.memory.transaction.total.max": .init(
+            setting: Settings.memoryBudget.key, convert: Neo4jValue.byteCount, isProtection: true, lacksZero: true),
+        "db.tx_log.rotation.size": .init(
+            setting: Settings.logRotation.key, convert: Neo4jValue.byteCount, lacksZero: true),
+        "db.tx_log.rotation.retention_policy": .init(setting: Settings.logRetention.key, convert: Neo4jValue.retention),
+        "db.logs.query.parameter_logging_enabled": .init(
+            setting: Settings.slowQueryParameters.key, convert: Parse.text),
+        "dbms.logs.http.enabled": .init(setting: Settings.requestLogEnabled.key, convert: Parse.text),
+        "server.directories.logs": .init(setting: Settings.requestLogFile.key, convert: { $0 + "/http.log" }),
+        "server.databases.default_to_read_only": .init(
+            setting: Settings.readOnly.key, convert: Parse.text, isProtection: true),
+        "server.https.enabled": .init(setting: Settings.secureEnabled.key, convert: Parse.text, isProtection: true),
+        "server.backup.enabled": .init(setting: Settings.backupEnabled.key, convert: Parse.text, isProtection: true),
+        defaultListenAddress: .init(
+            setting: Settings.webAddress.key, convert: { Neo4jValue.address($0).host }, isProtection: true),
     ]
 
-    /// nil also for a value that has no counterpart, such as 0 for no limit: earlier releases started with it.
-    static func sameMeaning(_ key: String, _ text: String) -> [(key: String, text: String)]? {
-        if key == "server.directories.logs" { return [(Settings.requestLogFile.name, text + "/http.log")] }
-        let value = text.replacing(#/(\d[kKmMgG])i?B$/#) { $0.1 }
-        guard let setting = renamed[key], setting.accepts(value), Parse.duration(value) != 0 else { return nil }
-        return [(setting.name, value)]
+    /// Names of Neo4j 3 and 4, which Neo4j 5 still obeys.
+    private static let earlierNames = [
+        "dbms.default_listen_address": defaultListenAddress,
+        "dbms.connectors.default_listen_address": defaultListenAddress,
+        "dbms.default_database": Settings.databaseName.name, "dbms.active_database": Settings.databaseName.name,
+        "dbms.read_only": "server.databases.default_to_read_only",
+        "dbms.transaction.timeout": "db.transaction.timeout",
+        "dbms.transaction.bookmark_ready_timeout": "db.transaction.bookmark_ready_timeout",
+        "dbms.lock.acquisition.timeout": "db.lock.acquisition.timeout",
+        "dbms.rest.transaction.idle_timeout": "server.http.transaction_idle_timeout",
+        "dbms.memory.transaction.max_size": "db.memory.transaction.max",
+        "dbms.memory.transaction.database_max_size": "db.memory.transaction.total.max",
+        "dbms.memory.transaction.global_max_size": "dbms.memory.transaction.total.max",
+        "dbms.security.procedures.whitelist": "dbms.security.procedures.allowlist",
+        "dbms.security.auth_provider": "dbms.security.authentication_providers",
+        "dbms.http_enabled_modules": "server.http_enabled_modules",
+    ]
+    private static let earlierPrefixes = [
+        "dbms.connector.": "server.", "dbms.directories.": "server.directories.", "dbms.backup.": "server.backup.",
+        "dbms.databases.": "server.databases.", "dbms.tx_log.": "db.tx_log.", "dbms.checkpoint.": "db.checkpoint.",
+        "dbms.logs.query.": "db.logs.query.",
+    ]
+
+    /// The name that a key has in Neo4j 5; any other key stays as it is.
+    static func currentName(of key: String) -> String {
+        if let name = earlierNames[key] { return name }
+        guard let (earlier, current) = earlierPrefixes.first(where: { key.hasPrefix($0.key) }) else { return key }
+        return current + key.dropFirst(earlier.count)
+    }
+
+    /// nil for a key that is not Neo4j's, and for a setting of Martlet whose value needs no conversion.
+    static func meaning(_ key: String, _ text: String) -> KeyMeaning? {
+        switch key {
+        case httpListenAddress: return listening(at: text, host: Settings.webAddress.key, port: Settings.webPort.key)
+        case httpsListenAddress: return listening(at: text, host: nil, port: Settings.securePort.key)
+        case backupListenAddress:
+            return listening(at: text, host: Settings.backupAddress.key, port: Settings.backupPort.key)
+        case Settings.webAdvertisedAddress.name where text.hasPrefix(":"):
+            return .ignored("it names no host; clients are told the address that they have used")
+        default: return counterparts[key].map { meaning(of: text, for: $0) }
+        }
+    }
+
+    /// A value of a setting whose name Martlet shares with Neo4j, in Martlet's form.
+    static func converted(_ text: String, for setting: SettingKey) -> String {
+        switch setting.name {
+        case Settings.boltListenAddress.name, Settings.boltAdvertisedAddress.name:
+            Neo4jValue.address(text, usualPort: 7687)
+        case Settings.webAdvertisedAddress.name: Neo4jValue.address(text, usualPort: Settings.webPort.defaultValue)
+        case Settings.loginLockTime.name: Neo4jValue.duration(text) ?? text
+        default: text
+        }
+    }
+
+    private static func meaning(of text: String, for counterpart: Counterpart) -> KeyMeaning {
+        let setting = counterpart.setting
+        guard !text.isEmpty else { return .ignored("it has no value") }
+        let value = counterpart.convert(text)
+        if counterpart.lacksZero, let value, Parse.duration(value) == 0 || Parse.byteCount(value) == 0 {
+            return .ignored("0 has no counterpart, so \(setting.name) stays as it is")
+        }
+        if let value, setting.accepts(value) { return .settings([(setting.name, value)]) }
+        let reason = "it stands for \(setting.name), which allows \(setting.allowed)"
+        return counterpart.isProtection ? .refused(reason) : .ignored(reason)
+    }
+
+    private static func listening(at text: String, host: SettingKey?, port: SettingKey) -> KeyMeaning {
+        let address = Neo4jValue.address(text)
+        var settings: [(key: String, text: String)] = []
+        if let host, !address.host.isEmpty { settings.append((host.name, address.host)) }
+        if !address.port.isEmpty { settings.append((port.name, address.port)) }
+        return .settings(settings)
     }
 
     /// Those of the Java machine, its page cache and its plugins.
     static func isWithoutMeaning(_ key: String) -> Bool {
         [
-            "server.memory.", "dbms.memory.heap.", "dbms.memory.pagecache.", "server.jvm.",
+            "server.memory.", "dbms.memory.heap.", "dbms.memory.pagecache.", "server.jvm.", "dbms.jvm.",
             "dbms.security.procedures.unrestricted", "dbms.usage_report.",
         ].contains(where: key.hasPrefix)
     }

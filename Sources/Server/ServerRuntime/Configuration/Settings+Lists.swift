@@ -8,12 +8,13 @@ extension Settings {
 
     /// All of them, in the order of the documentation.
     public static let all: [SettingKey] = [
-        mode.key, location.key, webAddress.key, webPort.key, webAdvertisedAddress.key, secureEnabled.key,
+        mode.key, location.key, databaseName.key, webAddress.key, webPort.key, webAdvertisedAddress.key,
+        secureEnabled.key,
         securePort.key, certificate.key, certificateKey.key,
         boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, router.key, boltTLSLevel.key,
         boltReceiveTimeout.key,
         boltConnectionLimit.key,
-        tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key,
+        tuningFile.key, bodyLimit.key, transactionTimeout.key, wadl.key, elementIDForm.key, queryAPIStatuses.key,
         allowedOrigins.key, consoleEngines.key, activityLocation.key, drainDelay.key, stopLimit.key, logLevel.key,
         logFile.key, logFormat.key,
         logByteCount.key, logPeriod.key, logFileCount.key, requestLogEnabled.key, requestLogFile.key,
@@ -39,7 +40,8 @@ extension Settings {
         updateMode.key, protocolVersion.key, bookmarkTimeout.key,
         agentCheckPort.key,
         backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,
-        authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordCost.key, secretFile.key,
+        authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordLength.key, passwordCost.key,
+        secretFile.key,
         securityRules.key, auditLog.key, auditLogLength.key, auditLogCount.key,
     ]
 }

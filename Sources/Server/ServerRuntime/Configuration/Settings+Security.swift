@@ -5,7 +5,7 @@ package import Security
 extension Settings {
     public static let authEnabled = Setting<Bool>(
         "dbms.security.auth_enabled", default: "false", allowed: "true or false; the same on all members of a cluster",
-        "Whether clients have to log in as a user, over HTTP and Bolt. Otherwise whoever reaches a port may do everything",
+        "Whether clients have to log in as a user, over HTTP and Bolt. Otherwise whoever reaches a port may do everything. A new store of a single server in the container image, or with a neo4j.conf, has true",
         parse: Parse.boolean)
     public static let failedLoginMaximum = Setting<Int>(
         "dbms.security.auth_max_failed_attempts", default: "3", allowed: "0 to 1000; 0 is no limit",
@@ -14,6 +14,9 @@ extension Settings {
     public static let loginLockTime = Setting<Milliseconds>(
         "dbms.security.auth_lock_time", default: "5s", allowed: "a duration", "How long that lasts",
         parse: Parse.duration)
+    static let passwordLength = Setting<Int>(
+        "dbms.security.auth_minimum_password_length", default: "\(Account.passwordCharacterCountMinimum)",
+        allowed: "1 to 256", "Least number of characters in a new password", parse: Parse.integer(1...256))
     public static let passwordCost = Setting<Int>(
         "martlet.security.password_cost", default: "\(PasswordHash.Cost.standard.rounds)", allowed: "10 to 17",
         "What it costs to compare a password, and so to guess it: each step doubles time and memory, 14 takes 16 MiB. Weaker hashes are replaced when their users log in",

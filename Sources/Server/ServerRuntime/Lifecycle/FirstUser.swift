@@ -18,7 +18,8 @@ package enum FirstUser {
     ///
     /// - Throws: `.argumentError` for a password that nobody should have, `.storageIO`.
     package static func setPassword(_ password: String, _ configuration: Configuration) throws(GraphError) {
-        try Account.requireAcceptable(password: password)
+        try Account.requireAcceptable(
+            password: password, characterCountMinimum: configuration.value(Settings.passwordLength))
         let cost = PasswordHash.Cost(rounds: configuration.value(Settings.passwordCost)) ?? .standard
         let passwords = PasswordThread(cost: cost)
         defer { passwords.close() }

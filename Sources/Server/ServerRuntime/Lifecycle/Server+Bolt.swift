@@ -39,9 +39,8 @@ extension Server {
 
     private func boltOptions(_ security: TLSServer?) throws(GraphError) -> BoltService.Options {
         var options = BoltService.Options()
-        let webHost = configuration.value(Settings.webAddress)
         let listening = Self.split(configuration.value(Settings.boltListenAddress))
-        options.host = listening?.host ?? webHost
+        options.host = listening?.host ?? configuration.defaultListenAddress
         options.port = listening?.port ?? (configuration.value(Settings.webPort) == 0 ? 0 : options.port)
         if let address = Self.split(configuration.value(Settings.boltAdvertisedAddress)) {
             (options.advertisedHost, options.advertisedPort) = (address.host, address.port)

@@ -62,6 +62,7 @@ extension Server {
                     logger.info("Bolt enabled on \(configuration.value(Settings.webAddress)):\(boltPort).")
                 }
                 logger.info("Remote interface available at http://localhost:\(httpPort)/")
+                logger.info("Started.")
                 StandardStream.output.writeLine(readyLine)
                 manager.tell("STATUS=\(readyLine)")
             case .stopRequested: break loop

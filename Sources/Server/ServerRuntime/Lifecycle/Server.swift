@@ -76,6 +76,7 @@ public final class Server: Sendable {
         if configuration.value(Settings.dumpsConfiguration) {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
         }
+        try configuration.prepareStart()
         MemoryBudget.process.limit = configuration.memoryBudget
         let spill = try configuration.openSpillDirectory()
         let requestLog = try openRequestLog()
@@ -143,6 +144,10 @@ public final class Server: Sendable {
             warnWhenOpen(host)
             logger.info("HTTP listens", metadata: ["address": "\(host):\(port)"])
             let certificate = try await listenSecurely(http)
+            if certificate != nil {
+                let address = configuration.announced(HostPort(host: host, port: http.securePort))
+                database.change { $0.operations.httpsAddress = address.description }
+            }
             let bolt = try await listenForBolt(database, http, certificate, open.authenticator, open.security.audit)
             parts.withLock { $0?.bolt = bolt }
             if let agentPort = configuration.value(Settings.agentCheckPort) {

@@ -34,7 +34,8 @@ struct ServerSecurity: Sendable {
                 onFailure: { logger.error("\(Settings.auditLog.name): nothing is recorded: \($0)") })
         }
         passwords = PasswordThread(
-            cost: PasswordHash.Cost(rounds: configuration.value(Settings.passwordCost)) ?? .standard)
+            cost: PasswordHash.Cost(rounds: configuration.value(Settings.passwordCost)) ?? .standard,
+            characterCountMinimum: configuration.value(Settings.passwordLength))
     }
 
     /// What the database needs to know to keep users.

@@ -1,0 +1,33 @@
+internal import GraphModel
+
+// For clients that rely on details of Neo4j 5.
+extension Settings {
+    enum ElementIDForm: String { case number, neo4j }
+    enum HTTPStatuses: String { case specific, neo4j }
+
+    static let databaseName = Setting<String>(
+        "initial.dbms.default_database", default: "neo4j",
+        allowed: "up to 63 letters, digits, dots, dashes and underscores, but not system or manage",
+        "The name of the one database; clients may also say neo4j",
+        parse: { text in
+            let name = text.lowercased()
+            let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_".contains($0)) }
+            return isPlain && (1...63).contains(name.count) && name != "system" && name != "manage" ? name : nil
+        })
+    static let elementIDForm = Setting<ElementIDForm>(
+        "martlet.element_ids", default: "number", allowed: "number or neo4j; the same on all members of a cluster",
+        "Whether an element id is the entity's number, or has Neo4j's form 4:UUID:number, which its Java client of the Query API needs",
+        parse: { ElementIDForm(rawValue: $0.lowercased()) })
+    static let queryAPIStatuses = Setting<HTTPStatuses>(
+        "martlet.query_api.http_statuses", default: "specific", allowed: "specific or neo4j",
+        "With neo4j the Query API gives 400 to client errors and transient errors, in place of 403, 409, 503 and others",
+        parse: { HTTPStatuses(rawValue: $0.lowercased()) })
+}
+
+extension Configuration {
+    /// Puts the names that hold for the whole process into force.
+    func applyNames() throws(GraphError) {
+        try DatabaseName.setStandard(value(Settings.databaseName))
+        if value(Settings.elementIDForm) == .neo4j { ElementID.useNeo4jForm() }
+    }
+}
