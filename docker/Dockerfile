@@ -28,14 +28,21 @@ RUN apt-get update \
         ca-certificates libedit2 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata wget zlib1g \
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --no-create-home --home-dir /data --shell /usr/sbin/nologin martlet
-RUN install -d -o martlet -g martlet /import /logs /var/lib/neo4j /data
-RUN ln -s /import /logs /var/lib/neo4j
+# Compose files for Neo4j's image name its user.
+RUN useradd --uid 7474 --user-group --no-create-home --home-dir /var/lib/neo4j --shell /usr/sbin/nologin neo4j
+RUN install -d -o martlet -g martlet /import /var/lib/neo4j
+# A named volume takes the mode of its directory, and the container may run as any user.
+RUN install -d -o martlet -g martlet -m 777 /logs /data /var/lib/neo4j/data
+RUN install -d /startup
+RUN ln -s /import /logs /usr/local/bin /var/lib/neo4j
+RUN ln -s /usr/local/bin/entrypoint /startup/docker-entrypoint.sh
 COPY --from=build /out/martlet /usr/local/bin/martlet
-COPY docker/entrypoint deploy/packaging/neo4j/cypher-shell /usr/local/bin/
+COPY docker/entrypoint docker/neo4j deploy/packaging/neo4j/cypher-shell /usr/local/bin/
+RUN ln -s neo4j /usr/local/bin/neo4j-admin
 
-# Every setting has such a variable: docs/reference/settings.md.
-ENV MARTLET_ORG_NEO4J_SERVER_DATABASE_LOCATION=/data/graph.db
-ENV MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS=0.0.0.0
+# Turns on the image's defaults, which every file and variable overrides: docs/operating/containers.md.
+ENV MARTLET_IMAGE_ROOT=/
+ENV NEO4J_HOME=/var/lib/neo4j
 
 WORKDIR /data
 VOLUME /data

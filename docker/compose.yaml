@@ -14,9 +14,8 @@ name: martlet
 
 x-member: &member
   image: martlet
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
+  # Member 1 builds it. Several services that build one tag get in each other's way.
+  pull_policy: never
   restart: unless-stopped
   # An orderly stop hands mastership over, tells HAProxy, and lets requests finish.
   stop_grace_period: 40s
@@ -38,6 +37,9 @@ x-settings: &settings
 services:
   member1:
     <<: *member
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
     hostname: member1
     environment:
       <<: *settings

@@ -112,6 +112,9 @@ class Pod:
             # As Kubernetes does it: variables that stand above.
             own[entry["name"]] = re.sub(r"\$\((\w+)\)", lambda found: own[found.group(1)], value)
         variables.update(own, MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS="127.0.0.1")
+        # A pod is a process here, without the image's directories.
+        del variables["MARTLET_IMAGE_ROOT"]
+        variables["MARTLET_ORG_NEO4J_SERVER_DATABASE_LOCATION"] = "/data/graph.db"
         for mount in self.container["volumeMounts"]:
             directory = self.nodes.volume(self.name, self.spec, mount["name"])
             variables = {name: re.sub("^" + mount["mountPath"], directory, value) for name, value in variables.items()}

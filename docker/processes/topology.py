@@ -25,6 +25,7 @@ class Service:
     KNOWN = {
         "image",
         "build",
+        "pull_policy",
         "restart",
         "stop_grace_period",
         "hostname",
@@ -68,12 +69,14 @@ class Service:
         image = self.topology.image
         self.environment = {"PATH": os.environ.get("PATH", "/usr/bin:/bin")}
         self.user, self.health = None, None
-        if "build" in self.entry:
-            build = self.entry["build"]
-            context = os.path.normpath(os.path.join(HERE, build["context"]))
-            if context != REPOSITORY or os.path.join(context, build["dockerfile"]) != os.path.join(HERE, "Dockerfile"):
-                raise Problem(f"compose.yaml: {self.name}: build does not lead to docker/Dockerfile")
-            variables = {**image.env, **(self.entry.get("environment") or {})}
+        if self.entry["image"] == self.topology.built_tag():
+            # A directory stands for the image's root, and the service's own address for all of a container's.
+            variables = {
+                **image.env,
+                "MARTLET_IMAGE_ROOT": self.make_root(),
+                "MARTLET_ORG_NEO4J_SERVER_WEBSERVER_ADDRESS": self.address,
+                **(self.entry.get("environment") or {}),
+            }
             for name, value in variables.items():
                 self.environment[name] = os.environ.get(name, "") if value is None else self.localised(value)
             # The entry point needs the image's own root, which IntegrationTests/containers gives it.
@@ -96,6 +99,15 @@ class Service:
                     f"{self.name}: the user {self.user} cannot reach the program or its libraries here: runs as the caller"
                 )
                 self.user = None
+
+    def make_root(self) -> str:
+        """A directory with links to the volumes."""
+        root = f"{self.topology.directory}/roots/{self.name}"
+        for target, source in self.mounts.items():
+            os.makedirs(os.path.dirname(root + target), exist_ok=True)
+            if not os.path.lexists(root + target):
+                os.symlink(os.path.abspath(source), root + target)
+        return root
 
     def prepare_proxy(self):
         program = shutil.which("haproxy") or "/usr/sbin/haproxy"
@@ -207,6 +219,17 @@ class Topology:
             if service.entry.get("hostname", name) != name:
                 raise Problem(f"compose.yaml: {name}: the host name is another one")
             service.prepare()
+
+    def built_tag(self) -> str:
+        """The tag of the image that docker/Dockerfile makes."""
+        builders = [service.entry for service in self.services.values() if "build" in service.entry]
+        if len(builders) != 1:
+            raise Problem(f"compose.yaml: {len(builders)} services build the image; exactly one must")
+        context = os.path.normpath(os.path.join(HERE, builders[0]["build"]["context"]))
+        file = os.path.join(context, builders[0]["build"]["dockerfile"])
+        if context != REPOSITORY or file != os.path.join(HERE, "Dockerfile"):
+            raise Problem("compose.yaml: build does not lead to docker/Dockerfile")
+        return str(builders[0]["image"])
 
     def free_network(self, count):
         """A part of 127/8 where nothing listens: every service has the ports that it would have in a container."""
