@@ -102,7 +102,7 @@ class Service:
 
     def make_root(self) -> str:
         """A directory with links to the volumes."""
-        root = f"{self.topology.directory}/roots/{self.name}"
+        root = f"{self.topology.directory}/{self.name}.root"
         for target, source in self.mounts.items():
             os.makedirs(os.path.dirname(root + target), exist_ok=True)
             if not os.path.lexists(root + target):
