@@ -1,9 +1,10 @@
 """Logging on: the variables of Neo4j's image, the count of wrong passwords, and chains of certificates."""
 
+import signal
 import subprocess
 
 import pytest
-from harness import PROGRAM, Instance, basic
+from harness import PROGRAM, Instance, Members, basic, until
 
 
 def status(server, password):
@@ -19,6 +20,30 @@ def test_neo4j_auth_gives_the_first_password(tmp_path, monkeypatch, variable):
         with server:
             assert [status(server, given) for given in (None, "latersecret", "longsecret")] == [401, 401, 200]
     assert "longsecret" not in server.log()
+
+
+@pytest.mark.parametrize("kind", [Instance, Members])
+def test_a_server_is_available_only_once_its_first_user_exists(tmp_path, monkeypatch, kind):
+    monkeypatch.setenv("NEO4J_AUTH", "neo4j/longsecret")
+    (tmp_path / "secret").write_text("a secret of thirty-two characters")
+    # The first hash takes a while.
+    settings = {"dbms.security.auth_enabled": "true", "martlet.security.password_cost": 16}
+    made = kind(PROGRAM, str(tmp_path), settings | {"martlet.security.secret_file": tmp_path / "secret"})
+    servers = made if kind is Members else [made]
+    try:
+        for server in servers:
+            server.start()
+
+        def logs_in():
+            is_available = servers[0].connect().ask("/hastatus/available")[0] == 200
+            answer = status(servers[0], "longsecret")
+            assert answer in ([200] if is_available else [0, 200, 503])
+            return answer == 200
+
+        until("the user logs in", logs_in)
+    finally:
+        for server in servers:
+            server.end(signal.SIGKILL)
 
 
 def test_settings_come_from_neo4j_variables(tmp_path, monkeypatch):

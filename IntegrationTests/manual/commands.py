@@ -199,6 +199,8 @@ def haproxy(arguments):
 
 def curl(arguments):
     """An answer that is an error is a failure."""
+    if serving() != 0:
+        return 1
     os.execv(state()["curl"], ["curl", "--fail-with-body", *arguments])
 
 

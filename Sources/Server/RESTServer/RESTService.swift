@@ -57,6 +57,8 @@ public final class RESTService: Sendable {
         public var logsAgents = false
         /// What the process uses, for `/metrics`; called on event loops. nil where it is not known.
         public var resourceUsage: @Sendable () -> ResourceUsage? = { nil }
+        /// Whether clients have to log in and there is no user yet. Load balancers are told to send nobody then.
+        package var lacksFirstUser: @Sendable () -> Bool = { false }
         /// Consoles of the web administration that are on.
         public var consoleEngines = ConsoleEngine.allCases
         /// Where the history of this server's activity outlasts a restart; nil: nowhere.
@@ -149,7 +151,8 @@ public final class RESTService: Sendable {
         ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes(database: database).add(to: &table)
         StatusRoutes(
-            database: database, control: control, isDraining: isDraining, asksForLogin: options.authenticator != nil
+            database: database, control: control, isDraining: isDraining, lacksFirstUser: options.lacksFirstUser,
+            asksForLogin: options.authenticator != nil
         ).add(to: &table)
         let page = MetricsPage(
             database: database, openTransactions: openTransactions, isDraining: isDraining,

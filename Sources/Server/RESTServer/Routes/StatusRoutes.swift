@@ -9,6 +9,7 @@ struct StatusRoutes: Sendable {
     let database: Database
     let control: (any ClusterControl)?
     let isDraining: @Sendable () -> Bool
+    let lacksFirstUser: @Sendable () -> Bool
     let asksForLogin: Bool
 
     func add(to table: inout RouteTable) {
@@ -91,7 +92,7 @@ struct StatusRoutes: Sendable {
 
     private var current: (status: DatabaseStatus, readiness: Readiness) {
         let status = database.status
-        return (status, Readiness(status, isDraining: isDraining()))
+        return (status, Readiness(status, isDraining: isDraining() || lacksFirstUser()))
     }
 
     private func master(_ call: Call) -> Answer { yes(current.readiness.isMaster) }
@@ -137,7 +138,7 @@ struct StatusRoutes: Sendable {
     private func health(_ call: Call) -> Answer {
         let (status, readiness) = current
         let isDraining = status.isDraining || isDraining()
-        let isBroken = status.mode == .single && !status.isReadable
+        let isBroken = status.mode == .single && (!status.isReadable || lacksFirstUser())
         var json = JSONWriter(.manual)
         json.beginObject()
         json.key("status")

@@ -151,7 +151,7 @@ public final class Server: Sendable {
             let bolt = try await listenForBolt(database, http, certificate, open.authenticator, open.security.audit)
             parts.withLock { $0?.bolt = bolt }
             if let agentPort = configuration.value(Settings.agentCheckPort) {
-                try await startAgentCheck(HostPort(host: host, port: agentPort), database, http)
+                try await startAgentCheck(HostPort(host: host, port: agentPort), database, http, open.security)
             }
             if joins { try await assembly.httpIsListening(host, port) }
             if let bolt {
@@ -170,6 +170,7 @@ public final class Server: Sendable {
     ) -> RESTService.Options {
         var options = RESTService.Options(configuration, isClustered: assembly.isClustered)
         options.authenticator = authenticator
+        options.lacksFirstUser = security.lacksFirstUser(assembly.pipeline)
         options.rules = security.rules
         options.changeCoordinator = assembly.changeCoordinator
         options.audit = security.audit
@@ -202,11 +203,12 @@ public final class Server: Sendable {
         }
     }
 
-    private func startAgentCheck(_ address: HostPort, _ database: Database, _ http: RESTService)
+    private func startAgentCheck(_ address: HostPort, _ database: Database, _ http: RESTService, _ security: ServerSecurity)
         async throws(GraphError)
     {
+        let lacksFirstUser = security.lacksFirstUser(database.pipeline)
         let check = try await AgentCheck.start(on: address) { [weak database, weak http] in
-            guard let database, let http else { return "down\n" }
+            guard let database, let http, !lacksFirstUser() else { return "down\n" }
             return AgentReport.line(database.status, isDraining: http.isDraining)
         }
         parts.withLock { $0?.agentCheck = check }

@@ -64,12 +64,23 @@ struct ServerSecurity: Sendable {
             limiter: LoginLimiter(
                 failureCountMaximum: configuration.value(Settings.failedLoginMaximum),
                 lockTime: configuration.value(Settings.loginLockTime)),
-            accounts: { () throws(GraphError) in try pipeline.readableStore().accounts },
+            accounts: { () throws(GraphError) in
+                let accounts = try pipeline.readableStore().accounts
+                // Drivers retry this, and it does not count as a wrong password.
+                if accounts.isEmpty { throw GraphError(.unavailable, "the first user is being made: try again") }
+                return accounts
+            },
             improve: { [weak database] login, hash in
                 guard let database else { return }
                 // Another login does it if this one cannot.
                 Task { try? await database.replaceHash(of: login, by: hash) }
             })
+    }
+
+    /// A test of whether nobody can log in yet, although clients have to. It does not wait.
+    func lacksFirstUser(_ pipeline: any CommitPipeline) -> @Sendable () -> Bool {
+        guard configuration.value(Settings.authEnabled) else { return { false } }
+        return { (try? pipeline.readableStore().accounts.isEmpty) ?? false }
     }
 
     func recordStart() {
