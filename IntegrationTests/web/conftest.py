@@ -7,7 +7,7 @@ import urllib.request
 
 import dev_server
 import pytest
-from harness import Members, temporary
+from harness import Instance, Members, temporary
 from playwright.sync_api import expect, sync_playwright
 
 expect.set_options(timeout=15_000)
@@ -66,6 +66,13 @@ def cluster():
     with temporary(Members) as members:
         fill(Sites(members).master)
         yield Sites(members)
+
+
+@pytest.fixture
+def site():
+    """A single server with an empty graph."""
+    with temporary(Instance) as server:
+        yield Site(server.url + "/")
 
 
 def fill(server):

@@ -3,9 +3,7 @@
 import threading
 import urllib.error
 
-import pytest
-from conftest import Site
-from harness import Instance, temporary, until
+from harness import until
 from playwright.sync_api import expect
 
 
@@ -146,12 +144,6 @@ def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
     expect(page.get_by_text("leaves out 234 more")).to_be_visible()
     expect(page.get_by_label("Statement")).to_have_value("RETURN nothing;\nCREATE (:Never)")
     assert cluster.master.query("MATCH (n:Never) RETURN n") == []
-
-
-@pytest.fixture
-def site():
-    with temporary(Instance) as server:
-        yield Site(server.url + "/")
 
 
 def test_sample_graph_schema_and_saved_queries(site, open_page):

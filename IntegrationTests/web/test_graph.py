@@ -137,12 +137,11 @@ def test_the_form_writes_only_what_was_changed(cluster, open_page):
 
 
 @pytest.mark.parametrize("kind", ["FLOAT32", "INTEGER8"])
-def test_an_edited_vector_keeps_its_type(cluster, open_page, kind):
-    server = cluster.master
-    server.query(f"CREATE (:{kind} {{name: '{kind}', v: vector([1, 7], 2, {kind})}})")
-    read = lambda: server.query(f"MATCH (n:{kind}) RETURN valueType(n.v), n.v")[0]
+def test_an_edited_vector_keeps_its_type(site, open_page, kind):
+    site.query(f"CREATE (:{kind} {{name: '{kind}', v: vector([1, 7], 2, {kind})}})")
+    read = lambda: site.query(f"MATCH (n:{kind}) RETURN valueType(n.v), n.v")[0]
     stored_type, _ = read()
-    page = open_page(server, f"#/graph/find/{kind}")
+    page = open_page(site, f"#/graph/find/{kind}")
     page.get_by_role("button", name="Edit").click()
     dialog = page.get_by_role("dialog")
     values = dialog.get_by_label("Value", exact=True)

@@ -203,7 +203,9 @@ public final class Server: Sendable {
         }
     }
 
-    private func startAgentCheck(_ address: HostPort, _ database: Database, _ http: RESTService, _ security: ServerSecurity)
+    private func startAgentCheck(
+        _ address: HostPort, _ database: Database, _ http: RESTService, _ security: ServerSecurity
+    )
         async throws(GraphError)
     {
         let lacksFirstUser = security.lacksFirstUser(database.pipeline)
