@@ -3,9 +3,7 @@
 import threading
 import urllib.error
 
-import pytest
-from conftest import Site
-from harness import Instance, temporary, until
+from harness import until
 from playwright.sync_api import expect
 
 
@@ -148,12 +146,6 @@ def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
     assert cluster.master.query("MATCH (n:Never) RETURN n") == []
 
 
-@pytest.fixture
-def site():
-    with temporary(Instance) as server:
-        yield Site(server.url + "/")
-
-
 def test_sample_graph_schema_and_saved_queries(site, open_page):
     page = open_page(site, "#/graph")
     page.get_by_role("button", name="Create a small sample graph").click()
@@ -168,3 +160,10 @@ def test_sample_graph_schema_and_saved_queries(site, open_page):
     page.get_by_role("button", name="Schema").click()
     for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
         expect(page.get_by_role("img", name="Schema")).to_contain_text(name)
+
+
+def test_a_statement_with_a_password_is_not_saved(site, open_page):
+    page = open_page(site, "#/console")
+    run(page, "CREATE USER ann SET PASSWORD 'opensesame'", "Save")
+    expect(page.get_by_text("It is not saved")).to_be_visible()
+    assert "opensesame" not in page.evaluate("JSON.stringify(localStorage)")

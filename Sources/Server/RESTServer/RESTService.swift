@@ -29,6 +29,8 @@ public final class RESTService: Sendable {
         public var openTransactionCountMaximum = 1000
         /// Whether the API describes itself in WADL, too.
         public var generatesWADL = false
+        /// Whether the Query API gives 400 to every error that is not the server's own, as Neo4j does.
+        package var queryAPIHasNeo4jStatuses = false
         /// The settings of this server, for whoever asks the management; secrets left out.
         public var configuration: [(name: String, description: String, value: String?)] = []
         /// What clients may keep open of paged traversals.
@@ -55,6 +57,8 @@ public final class RESTService: Sendable {
         public var logsAgents = false
         /// What the process uses, for `/metrics`; called on event loops. nil where it is not known.
         public var resourceUsage: @Sendable () -> ResourceUsage? = { nil }
+        /// Whether clients have to log in and there is no user yet. Load balancers are told to send nobody then.
+        package var lacksFirstUser: @Sendable () -> Bool = { false }
         /// Consoles of the web administration that are on.
         public var consoleEngines = ConsoleEngine.allCases
         /// Where the history of this server's activity outlasts a restart; nil: nowhere.
@@ -141,12 +145,14 @@ public final class RESTService: Sendable {
             OpenTransactions.Limits(
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
         TransactionRoutes(database: database, open: openTransactions).add(to: &table)
-        QueryRoutes(database: database, open: openTransactions).add(to: &table)
+        QueryRoutes(database: database, open: openTransactions, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
+            to: &table)
         ExportRoutes(database: database).add(to: &table)
         ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes(database: database).add(to: &table)
         StatusRoutes(
-            database: database, control: control, isDraining: isDraining, asksForLogin: options.authenticator != nil
+            database: database, control: control, isDraining: isDraining, lacksFirstUser: options.lacksFirstUser,
+            asksForLogin: options.authenticator != nil
         ).add(to: &table)
         let page = MetricsPage(
             database: database, openTransactions: openTransactions, isDraining: isDraining,
