@@ -162,6 +162,7 @@ public final class PreparedQuery: Sendable {
             var statistics = QueryStatistics()
             let description = PlanDescription(plan)
             statistics.plan = description
+            statistics.missingParameters = plan.references.parameters.filter { parameters[$0] == nil }
             try onBatch(ResultBatch([.string(description.text)]), transaction)
             return statistics
         }

@@ -45,6 +45,11 @@ extension QueryNotification {
                 self.init(
                     "Procedure.ProcedureWarning", status: "01N62", .warning, "GENERIC",
                     title: "A procedure or function did not do all that it was asked.", text)
+            case .parametersNotProvided(let names):
+                self.init(
+                    "Statement.ParameterNotProvided", status: "01N60", .warning, "GENERIC",
+                    title: "The statement uses a parameter that was not given.",
+                    "It could not run without a value for: \(names.joined(separator: ", ")).")
             case .cartesianProduct:
                 self.init(
                     "Statement.CartesianProduct", status: "03N90", .information, "PERFORMANCE",

@@ -16,6 +16,7 @@ package struct QueryNotification: Sendable {
         case cartesianProduct
         /// What a procedure or function has said while it ran.
         case procedureWarning(String)
+        case parametersNotProvided([String])
 
         /// A statement that writes may introduce such a name itself.
         var isUnknownName: Bool {
@@ -32,7 +33,8 @@ package struct QueryNotification: Sendable {
             case .unknownType(let name): transaction.token(.relationshipType, name) == nil
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
-            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct, .procedureWarning: true
+            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct: true
+            case .procedureWarning, .parametersNotProvided: true
             }
         }
 

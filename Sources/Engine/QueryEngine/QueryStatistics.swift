@@ -19,6 +19,8 @@ public struct QueryStatistics: Sendable, Equatable {
     /// What procedures and functions have told the client while they ran, each text once.
     package private(set) var warnings: [String] = []
     private static let warningCountMaximum = 16
+    /// After EXPLAIN, the parameters without which the query could not have run.
+    var missingParameters: [String] = []
 
     public init() {}
 
@@ -53,6 +55,7 @@ public struct QueryStatistics: Sendable, Equatable {
         var changes = self
         changes.plan = nil
         changes.warnings = []
+        changes.missingParameters = []
         return changes != QueryStatistics()
     }
 }

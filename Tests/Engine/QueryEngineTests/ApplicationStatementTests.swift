@@ -108,4 +108,12 @@ struct ApplicationStatementTests {
         let found = prepared.notifications.map { QueryNotification.Wording($0.subject).code }
         #expect(found == codes.map { "Neo.ClientNotification." + $0 })
     }
+
+    @Test func explainNamesTheParametersThatAreMissing() throws {
+        let query = "EXPLAIN MATCH (p {k: $k}) RETURN $other"
+        let statistics = try graph.run(query, ["other": .null]).statistics
+        #expect(statistics.notifications.map(\.subject) == [.parametersNotProvided(["k"])])
+        #expect(!statistics.containsUpdates)
+        #expect(try graph.run(query, ["k": .null, "other": .null]).statistics.notifications.isEmpty)
+    }
 }
