@@ -84,15 +84,3 @@ extension ServerDescription {
     }
     fileprivate var tags: Value { .strings(zone.isEmpty ? [] : [zone]) }
 }
-
-extension MapValue {
-    /// An entry of a driver's routing context.
-    fileprivate func checkedText(_ key: String) throws(GraphError) -> String? {
-        switch self[key] ?? .null {
-        case .null: return nil
-        case .string(let text): return text.text
-        case let other:
-            throw GraphError(.argumentError, "\(key) in the routing context must be a string, not \(other.kindName)")
-        }
-    }
-}
