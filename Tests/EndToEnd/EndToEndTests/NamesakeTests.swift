@@ -13,7 +13,7 @@ extension EndToEnd {
             let ports = try freePorts(3)
             let own = [
                 "ha.server": "127.0.0.1:\(ports[0])", "online_backup_port": "\(ports[1])",
-                "org.neo4j.server.webserver.port": "\(ports[2])",
+                "org.neo4j.server.webserver.port": "\(ports[2])", "server.bolt.listen_address": "127.0.0.1:0",
             ]
             let fileSystem = POSIXFileSystem()
             try fileSystem.createDirectory(directory)
