@@ -46,7 +46,7 @@ extension GraphDatabase {
     /// A query that writes is committed only after its last row. If it loses against another transaction, it runs
     /// again, and `body` gets all rows again.
     @available(*, noasync, message: "blocks its thread: use the async forEachRow")
-    @discardableResult @_disfavoredOverload
+    @discardableResult
     public func forEachRow(
         of text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
         _ body: (Row) throws -> Void
@@ -61,7 +61,7 @@ extension GraphDatabase {
     }
 
     /// The same on a thread of the database.
-    @discardableResult @_disfavoredOverload
+    @discardableResult
     public func forEachRow(
         of text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
         _ body: @escaping @Sendable (Row) throws -> Void

@@ -50,23 +50,4 @@ extension GraphDatabase {
     ) throws(GraphError) -> QueryResult {
         try query(text.text, parameters, dialect: dialect, in: transaction)
     }
-
-    /// Runs a query that is written as a literal, and calls `body` with each row as soon as it is found.
-    @available(*, noasync, message: "blocks its thread: use the async forEachRow")
-    @discardableResult
-    public func forEachRow(
-        of text: QueryText, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
-        _ body: (Row) throws -> Void
-    ) throws -> QueryStatistics {
-        try forEachRow(of: text.text, parameters, dialect: dialect, body)
-    }
-
-    /// The same on a thread of the database.
-    @discardableResult
-    public func forEachRow(
-        of text: QueryText, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
-        _ body: @escaping @Sendable (Row) throws -> Void
-    ) async throws -> QueryStatistics {
-        try await forEachRow(of: text.text, parameters, dialect: dialect, body)
-    }
 }
