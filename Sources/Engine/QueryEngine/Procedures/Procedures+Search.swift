@@ -14,7 +14,7 @@ extension Procedure {
             gives: ["analyzer": .string, "description": .string, "stopwords": .strings],
             "The analyzers of full-text indexes."
         ) { _, _ in
-            AnalyzerDefinition.all.map { [.string($0.name), .string($0.summary), .strings($0.stopWords)] }
+            Version1Definition.all.map { [.string($0.name), .string($0.summary), .strings($0.stopWords)] }
         },
         Procedure(
             "db.index.fulltext.awaitEventuallyConsistentIndexRefresh", gives: [:],

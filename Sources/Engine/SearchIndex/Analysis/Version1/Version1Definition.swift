@@ -1,5 +1,5 @@
-/// What an analyzer does. The names are Neo4j's. Stored indexes depend on these definitions, so none may change.
-package struct AnalyzerDefinition: Sendable {
+/// What an analyzer of version 1 does. Stored indexes depend on these definitions, so none may change.
+package struct Version1Definition: Sendable {
     enum Tokenizer { case words, cjkBigrams, letters, whitespace, addresses, keyword }
 
     package let name: String
