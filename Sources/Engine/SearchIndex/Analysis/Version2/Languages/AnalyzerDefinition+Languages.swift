@@ -1,0 +1,4 @@
+extension AnalyzerDefinition {
+    /// One for each language but English and Thai.
+    static let languages: [Self] = []
+}
