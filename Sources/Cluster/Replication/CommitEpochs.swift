@@ -12,6 +12,8 @@ public final class CommitEpochs: Sendable {
     /// Masterships in their order; all transactions between two of the same one are of it, too.
     private let spans = Mutex<[Span]>([])
     private static let spanCountMaximum = 16
+    /// The lease under which this member, as master, has last told its clients of commits.
+    private let lease = Mutex<(epoch: Epoch, end: Instant)?>(nil)
 
     public init() {}
 
@@ -25,6 +27,14 @@ public final class CommitEpochs: Sendable {
             spans.append(Span(epoch: epoch, first: transactionID, last: transactionID))
             if spans.count > Self.spanCountMaximum { spans.removeFirst() }
         }
+    }
+
+    func noteLease(of epoch: Epoch, until end: Instant) { lease.withLock { $0 = (epoch, end) } }
+
+    /// The end of that lease, if the transaction was ordered under it. nil when another master has ordered it.
+    package func leaseEnd(for transactionID: TransactionID) -> Instant? {
+        guard let lease = lease.withLock({ $0 }), epoch(of: transactionID) == lease.epoch else { return nil }
+        return lease.end
     }
 
     /// nil when it is not known here.

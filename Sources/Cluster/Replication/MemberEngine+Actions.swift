@@ -28,6 +28,7 @@ extension MemberEngine {
             if core.backlog.appliedThrough != nil { return background.apply(upTo: transactionID, in: store) }
             try store.apply(upTo: transactionID)
         case .acknowledge(let transactionID):
+            if let epoch = core.masterEpoch { epochs.noteLease(of: epoch, until: core.answersUntil(now: now) ?? now) }
             waiters.committed(upTo: transactionID, reply)
         case .compareAndSet(let expected, let register):
             clientStep(now) { client, actions in

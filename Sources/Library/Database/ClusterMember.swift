@@ -334,6 +334,12 @@ public final class ClusterMember: CommitPipeline {
         return !isMaster || end.map { Instant.now < $0 } ?? false
     }
 
+    public func mayAcknowledge(_ transactionID: TransactionID) -> Bool {
+        // Clients are told within a round, and the snapshot follows at its end: it may lack the lease that let them be told.
+        guard let leaseEnd = epochs.leaseEnd(for: transactionID) else { return true }
+        return Instant.now < leaseEnd || mayAcknowledge()
+    }
+
     public func requireLinearizable() throws(GraphError) {
         let snapshot = snapshot.withLock { $0 }
         guard let leaseEnd = snapshot.leaseEnd, Instant.now < leaseEnd else {

@@ -49,6 +49,8 @@ public protocol CommitPipeline: Sendable {
     /// Whether a client may still be told of a commit: a master that was stopped in between and woke up deposed must
     /// not speak for an epoch that is over.
     func mayAcknowledge() -> Bool
+    /// The same for one commit. What another master has ordered does not depend on this member's lease.
+    func mayAcknowledge(_ transactionID: TransactionID) -> Bool
     /// Under which mastership a commit was ordered that this pipeline has acknowledged lately; nil when that is not
     /// known, or means nothing here.
     func epoch(of transactionID: TransactionID) -> Epoch?
@@ -64,6 +66,8 @@ extension CommitPipeline {
     public func makeLockAuthority(
         whileBlocked: @escaping @Sendable (() -> Void) -> Void
     ) -> (any LockAuthority)? { nil }
+
+    public func mayAcknowledge(_ transactionID: TransactionID) -> Bool { mayAcknowledge() }
 
     public func epoch(of transactionID: TransactionID) -> Epoch? { nil }
 

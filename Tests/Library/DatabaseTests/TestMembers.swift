@@ -46,6 +46,8 @@ final class TestMembers: Sendable {
             var receivers: [String: Receiver] = [:]
             var members: [String: Member] = [:]
             var cut: Set<String> = []
+            /// Whether a frame for an address gets lost.
+            var loses: (@Sendable (String) -> Bool)?
             /// Who waits for the next frame, whichever it is.
             var waiting: [CheckedContinuation<Void, Never>] = []
         }
@@ -64,7 +66,7 @@ final class TestMembers: Sendable {
         func send(_ frame: [UInt8], from source: String, to address: String) {
             let (receiver, waiting) = state.withLock { state -> (Receiver?, [CheckedContinuation<Void, Never>]) in
                 defer { state.waiting = [] }
-                let isCut = state.cut.contains(source) || state.cut.contains(address)
+                let isCut = state.cut.contains(source) || state.cut.contains(address) || state.loses?(address) == true
                 return (isCut ? nil : state.receivers[address], state.waiting)
             }
             receiver?.receive(frame)
@@ -74,6 +76,7 @@ final class TestMembers: Sendable {
             await withCheckedContinuation { continuation in state.withLock { $0.waiting.append(continuation) } }
         }
         func cut(_ address: String) { _ = state.withLock { $0.cut.insert(address) } }
+        func lose(_ rule: (@Sendable (String) -> Bool)?) { state.withLock { $0.loses = rule } }
         func clear() {
             let waiting = state.withLock { state in
                 defer { state = State() }
@@ -161,6 +164,14 @@ final class TestMembers: Sendable {
 
     /// What a member says, and what is said to it, gets lost from now on.
     func cut(_ member: Member) { exchange.cut(member.address) }
+
+    /// What is said to a member gets lost whenever a condition holds.
+    func deafen(_ member: Member, while holds: @escaping @Sendable () -> Bool) {
+        let address = member.address
+        exchange.lose { $0 == address && holds() }
+    }
+
+    func endDeafness() { exchange.lose(nil) }
 
     /// Breaks the connections of a member for a moment.
     func breakConnections(of member: Member) {

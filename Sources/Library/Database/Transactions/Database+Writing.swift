@@ -90,7 +90,7 @@ extension Database {
     /// Why a client must not be told of a commit any more; nil when it may. Front ends that have work left after a
     /// commit ask again before they answer.
     public func refusalToAcknowledge(_ transactionID: TransactionID) -> GraphError? {
-        if pipeline.mayAcknowledge() { return nil }
+        if pipeline.mayAcknowledge(transactionID) { return nil }
         return GraphError(
             .outcomeUnknown,
             "\(transactionID) was ordered, but this member may have lost the mastership before it could answer")

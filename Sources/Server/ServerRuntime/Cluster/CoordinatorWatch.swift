@@ -197,6 +197,7 @@ struct WatchedMember: MemberDecorator {
         member.waitForMaster(timeout: timeout, done: done)
     }
     func mayAcknowledge() -> Bool { member.mayAcknowledge() }
+    func mayAcknowledge(_ transactionID: TransactionID) -> Bool { member.mayAcknowledge(transactionID) }
     func epoch(of transactionID: TransactionID) -> Epoch? { member.epoch(of: transactionID) }
     func requireLinearizable() throws(GraphError) { try member.requireLinearizable() }
     func close() async { await member.close() }
