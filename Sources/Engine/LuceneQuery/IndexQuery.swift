@@ -75,9 +75,15 @@ public indirect enum IndexQuery: Sendable {
     package static let regularExpressionSlop = -2
 
     /// Parses the syntax of Lucene 9. Terms that name no key get an empty one.
-    package static func parseFullText(_ text: String) throws(GraphError) -> IndexQuery {
+    ///
+    /// - Parameter hasTerms: whether the analyzer makes a term of some text. With it, neighbouring words form one text, and
+    ///   operators pass over stop words, as in Lucene. nil reads each word by itself, as 0.3.0 did.
+    package static func parseFullText(_ text: String, hasTerms: ((String) -> Bool)? = nil) throws(GraphError)
+        -> IndexQuery
+    {
         var parser = QueryParser(text, key: "", defaultOperator: .or)
         parser.isLucene9 = true
+        parser.hasTerms = hasTerms
         return try parser.parse()
     }
 }

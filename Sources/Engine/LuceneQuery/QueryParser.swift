@@ -12,6 +12,8 @@ struct QueryParser {
     private var position = 0
     private var depth = 0
     var isLucene9 = false
+    /// See ``IndexQuery/parseFullText(_:hasTerms:)``.
+    var hasTerms: ((String) -> Bool)?
     private static let depthMaximum = 100
 
     init(_ text: String, key: String?, defaultOperator: IndexQuery.Operator) {
@@ -41,6 +43,10 @@ struct QueryParser {
         scalar == " " || scalar == "\t" || scalar == "\n" || scalar == "\r" || scalar == "\u{3000}"
     }
 
+    private static func endsWord(_ scalar: Unicode.Scalar) -> Bool {
+        isBlank(scalar) || "!():^[]\"{}~".unicodeScalars.contains(scalar)
+    }
+
     private mutating func skipBlanks() {
         while let scalar = next, Self.isBlank(scalar) { position += 1 }
     }
@@ -63,11 +69,6 @@ struct QueryParser {
 
     // MARK: Clauses
 
-    /// The operator in front of a clause.
-    private enum Conjunction {
-        case none, and, or
-    }
-
     /// Parses clauses up to the end of the text or to a closing parenthesis.
     private mutating func combination(_ key: String?) throws(GraphError) -> IndexQuery {
         depth += 1
@@ -75,64 +76,78 @@ struct QueryParser {
         guard depth <= Self.depthMaximum else {
             throw fail("parentheses are nested deeper than \(Self.depthMaximum)")
         }
-        var clauses: [IndexQuery.Clause] = []
+        var clauses = ClauseList(defaultOperator: defaultOperator, hasTerms: hasTerms)
         while true {
             skipBlanks()
             if next == nil || next == ")" { break }
-            var conjunction = Conjunction.none
+            if let key, let words = try neighbouringWords() {
+                clauses.add(words, key: key)
+                continue
+            }
             let start = position
-            if accept(word: "AND") || accept(word: "&&") {
-                conjunction = .and
-            } else if accept(word: "OR") || accept(word: "||") {
-                conjunction = .or
-            }
-            if clauses.isEmpty && conjunction != .none { throw fail("AND and OR stand between two terms", at: start) }
+            let conjunction = conjunction()
+            if clauses.isEmpty && conjunction != nil { throw fail("AND and OR stand between two terms", at: start) }
             skipBlanks()
-            let isExcluded: Bool
-            let isRequired: Bool
-            if isAtBareOperator {
-                (isRequired, isExcluded) = (false, false)
-            } else if accept("+") {
-                (isRequired, isExcluded) = (true, false)
-            } else if accept("-") || accept("!") || accept(word: "NOT") {
-                (isRequired, isExcluded) = (false, true)
-            } else {
-                (isRequired, isExcluded) = (false, false)
-            }
+            let sign = sign()
             skipBlanks()
             if next == nil || next == ")" { throw fail("a term has to follow here") }
-            add(try clause(key), conjunction, isRequired: isRequired, isExcluded: isExcluded, to: &clauses)
+            clauses.add(try clause(key), after: conjunction, sign: sign)
         }
         if clauses.isEmpty { throw fail("a term is missing, as in key:value") }
-        if clauses.count == 1, clauses[0].role != .excluded { return clauses[0].query }
-        return .combined(clauses)
+        return clauses.query
+    }
+
+    private mutating func conjunction() -> IndexQuery.Operator? {
+        if accept(word: "AND") || accept(word: "&&") { return .and }
+        if accept(word: "OR") || accept(word: "||") { return .or }
+        return nil
+    }
+
+    /// The role that `+`, `-`, `!` or `NOT` asks for.
+    private mutating func sign() -> IndexQuery.Role? {
+        if isAtBareOperator { return nil }
+        if accept("+") { return .required }
+        if accept("-") || accept("!") || accept(word: "NOT") { return .excluded }
+        return nil
+    }
+
+    /// Takes two or more plain words in a row. The analyzer gets them together, so that `keyword` finds `New York`.
+    private mutating func neighbouringWords() throws(GraphError) -> [String]? {
+        guard hasTerms != nil else { return nil }
+        let start = position
+        var words: [String] = []
+        while let word = try plainWord() { words.append(word) }
+        if words.count > 1 { return words }
+        position = start
+        return nil
+    }
+
+    /// Takes a word without wildcards that no operator, key, boost or similarity concerns, and the blanks behind it.
+    private mutating func plainWord() throws(GraphError) -> String? {
+        let start = position
+        var end = start
+        defer { position = end }
+        guard let first = next, !"+-!():^[]\"{}~".unicodeScalars.contains(first), regularExpressionEnd == nil,
+            conjunction() == nil, sign() == nil
+        else { return nil }
+        let word = try self.word()
+        skipBlanks()
+        let behind = position
+        if word.hasWildcards || next == ":" || next == "~" || next == "^" || isAtLoneStar { return nil }
+        if conjunction() != nil { return nil }
+        end = behind
+        return word.text
+    }
+
+    private var isAtLoneStar: Bool {
+        guard next == "*" else { return false }
+        return position + 1 == scalars.count || Self.endsWord(scalars[position + 1])
     }
 
     /// Whether a sign stands alone, as in `a - b`. It is a term then.
     private var isAtBareOperator: Bool {
         isLucene9 && position + 1 < scalars.count && "+-!".unicodeScalars.contains(scalars[position])
             && Self.isBlank(scalars[position + 1])
-    }
-
-    /// Appends a clause. Its conjunction also decides the role of the clause before it.
-    private func add(
-        _ query: IndexQuery, _ conjunction: Conjunction, isRequired: Bool, isExcluded: Bool,
-        to clauses: inout [IndexQuery.Clause]
-    ) {
-        func set(last role: IndexQuery.Role) {
-            guard let last = clauses.last, last.role != .excluded else { return }
-            clauses[clauses.count - 1] = .init(role, last.query)
-        }
-        if conjunction == .and { set(last: .required) }
-        let role: IndexQuery.Role
-        switch defaultOperator {
-        case .or:
-            role = isExcluded ? .excluded : isRequired || conjunction == .and ? .required : .optional
-        case .and:
-            if conjunction == .or { set(last: .optional) }
-            role = isExcluded ? .excluded : isRequired || conjunction != .or ? .required : .optional
-        }
-        clauses.append(.init(role, query))
     }
 
     private mutating func clause(_ key: String?) throws(GraphError) -> IndexQuery {
@@ -184,12 +199,11 @@ struct QueryParser {
             let key = try require(key, start)
             let phrase = try quoted()
             var slop = 0
+            skipBlanksBeforeSuffix()
             if accept("~") { slop = Int(min(try number() ?? 0, 1_000_000)) }
             return try boosted(.matching(key: key, .text(phrase, slop: slop)))
         }
-        if isLucene9, opening == "/",
-            let end = (position + 1..<scalars.count).first(where: { scalars[$0] == "/" && scalars[$0 - 1] != "\\" })
-        {
+        if let end = regularExpressionEnd {
             let pattern = String(String.UnicodeScalarView(scalars[position + 1..<end]))
             position = end + 1
             return try boosted(
@@ -198,6 +212,15 @@ struct QueryParser {
         return try condition(key, try word(), start)
     }
 
+    /// The place of the closing slash, if a regular expression begins here.
+    private var regularExpressionEnd: Int? {
+        guard isLucene9, next == "/" else { return nil }
+        return (position + 1..<scalars.count).first { scalars[$0] == "/" && scalars[$0 - 1] != "\\" }
+    }
+
+    /// In Lucene 9, blanks may stand before `~` and `^`.
+    private mutating func skipBlanksBeforeSuffix() { if isLucene9 { skipBlanks() } }
+
     private mutating func condition(_ key: String?, _ word: Word, _ start: Int) throws(GraphError) -> IndexQuery {
         let key = try require(key, start)
         var boost: Double?
@@ -205,9 +228,12 @@ struct QueryParser {
         if word.hasWildcards { condition = .wildcard(WildcardPattern(word.units)) }
         // Boost and similarity may come in either order.
         for _ in 0..<2 {
+            skipBlanksBeforeSuffix()
             if accept("~") {
                 let place = position
                 let number = try number() ?? (isLucene9 ? 2 : FuzzyTerm.defaultSimilarity)
+                // Lucene 9 lets the wildcards win.
+                if isLucene9, word.hasWildcards { continue }
                 guard !word.hasWildcards else { throw fail("a term with wildcards cannot be fuzzy", at: place - 1) }
                 guard let fuzzy = FuzzyTerm(word.text, number) else {
                     throw fail("after ~ stands a similarity from 0 to 1, or a whole number of edits", at: place)
@@ -222,7 +248,8 @@ struct QueryParser {
     }
 
     private mutating func boosted(_ query: IndexQuery) throws(GraphError) -> IndexQuery {
-        next == "^" ? .boosted(query, by: try boostFactor()) : query
+        skipBlanksBeforeSuffix()
+        return next == "^" ? .boosted(query, by: try boostFactor()) : query
     }
 
     private mutating func boostFactor() throws(GraphError) -> Double {
@@ -340,7 +367,8 @@ struct QueryParser {
         var word = Word()
         if isAtBareOperator, accept("!") { return word }
         while let scalar = next {
-            if Self.isBlank(scalar) || "!():^[]\"{}~".unicodeScalars.contains(scalar) { break }
+            if Self.endsWord(scalar) { break }
+            if hasTerms != nil, position > start, regularExpressionEnd != nil { break }
             position += 1
             switch scalar {
             case "\\": word.units.append(.scalar(try escaped()))
