@@ -36,7 +36,7 @@ public class Oracle {
             case "keyword" -> new KeywordAnalyzer();
             case "whitespace" -> new WhitespaceAnalyzer();
             case "unicode_whitespace" -> new UnicodeWhitespaceAnalyzer();
-            case "url_or_email", "url", "email" -> new UAX29URLEmailAnalyzer(ENGLISH);
+            case "url_or_email", "url", "email" -> new UAX29URLEmailAnalyzer();
             default -> language(name);
         };
     }
@@ -59,9 +59,13 @@ public class Oracle {
         @Override
         protected TokenStreamComponents createComponents(String field) {
             Tokenizer words = new StandardTokenizer();
-            TokenStream kept = new org.apache.lucene.analysis.StopFilter(
-                new org.apache.lucene.analysis.LowerCaseFilter(words), stopwords);
-            return new TokenStreamComponents(words, new ASCIIFoldingFilter(kept));
+            TokenStream folded = new org.apache.lucene.analysis.LowerCaseFilter(new ASCIIFoldingFilter(words));
+            return new TokenStreamComponents(words, new org.apache.lucene.analysis.StopFilter(folded, stopwords));
+        }
+
+        @Override
+        protected TokenStream normalize(String field, TokenStream whole) {
+            return new org.apache.lucene.analysis.LowerCaseFilter(whole);
         }
     }
 
