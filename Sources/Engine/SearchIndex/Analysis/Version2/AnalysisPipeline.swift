@@ -15,42 +15,65 @@ protocol TokenFilter {
 
 /// Carries out an ``AnalyzerDefinition``.
 final class AnalysisPipeline: Analysis {
+    /// Takes a token through the filters. As a struct it spares each step a check for exclusive access.
+    private struct FilterChain {
+        let filters: [any TokenFilter]
+        private var word = Word()
+        private(set) var term: [UInt8] = []
+
+        init(_ filters: [any TokenFilter]) { self.filters = filters }
+
+        /// Returns false when a filter drops the token.
+        mutating func makeTerm(of token: ArraySlice<Unicode.Scalar>) -> Bool {
+            word.removeAll(keepingCapacity: true)
+            word.append(contentsOf: token)
+            for index in filters.indices where !filters[index].apply(to: &word) { return false }
+            term.replace(withUTF8Of: word)
+            return true
+        }
+    }
+
     private let definition: AnalyzerDefinition
     private var tokenizer: any Tokenizer
-    private let filters: [any TokenFilter]
+    private var chain: FilterChain
     private var text: [Unicode.Scalar] = []
-    private var word = Word()
-    private var term: [UInt8] = []
 
     /// nil when there is none of this name, or the system lacks its stemmer.
     init?(named name: String) {
         guard let known = AnalyzerDefinition.all.first(where: { $0.name == name }) else { return nil }
         definition = known
         tokenizer = known.tokenizer()
-        filters = known.filters(known.stopList)
-        if filters.contains(where: { ($0 as? SnowballFilter)?.isAvailable == false }) { return nil }
+        chain = FilterChain(known.filters(known.stopList))
+        if chain.filters.contains(where: { ($0 as? SnowballFilter)?.isAvailable == false }) { return nil }
     }
 
-    var usesSnowball: Bool { filters.contains { $0 is SnowballFilter } }
+    var usesSnowball: Bool { chain.filters.contains { $0 is SnowballFilter } }
     var usesNormalForms: Bool { false }
 
     func forEachTerm(in string: String, position: inout Int, _ body: ([UInt8], Int) -> Void) {
-        text.removeAll(keepingCapacity: true)
-        text.append(contentsOf: string.unicodeScalars)
-        tokenizer.forEachToken(in: text) { token in
-            defer { position += 1 }
-            word.removeAll(keepingCapacity: true)
-            word.append(contentsOf: token)
-            for filter in filters where !filter.apply(to: &word) { return }
-            term.replace(withUTF8Of: word)
-            body(term, position)
-        }
+        text.replace(withScalarsOf: string)
+        forEachTerm(through: &chain, position: &position, body)
     }
 
     func normalized(_ string: String) -> String {
         var whole = Word(string.unicodeScalars)
         for filter in definition.normalizers() { _ = filter.apply(to: &whole) }
         return String(String.UnicodeScalarView(whole))
+    }
+
+    private func forEachTerm(through chain: inout FilterChain, position: inout Int, _ body: ([UInt8], Int) -> Void) {
+        tokenizer.forEachToken(in: text) { token in
+            if chain.makeTerm(of: token) { body(chain.term, position) }
+            position += 1
+        }
+    }
+}
+
+extension [Unicode.Scalar] {
+    /// Keeps the capacity. Unlike `append(contentsOf:)` it does not count the characters first.
+    fileprivate mutating func replace(withScalarsOf string: String) {
+        removeAll(keepingCapacity: true)
+        for scalar in string.unicodeScalars { append(scalar) }
     }
 }
 
