@@ -3,8 +3,8 @@ enum TokenLimit {
     /// In UTF-16 code units.
     static let unitCount = 255
 
-    /// The end of the longest stretch from `start` that is within the limit.
-    static func end(from start: Int, in text: [Unicode.Scalar]) -> Int {
+    /// The end of the longest stretch from `start` that has at most `unitCount` code units.
+    static func end(from start: Int, in text: [Unicode.Scalar], unitCount: Int = unitCount) -> Int {
         var end = start
         var remaining = unitCount
         while end < text.count, UTF16.width(text[end]) <= remaining {
