@@ -3,8 +3,8 @@ struct StopList: TokenFilter, Sendable {
     static let none = StopList("")
     static let english = StopList(
         """
-        a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to
-        was will with
+        a an and are as at be but by for if in into is it no not of on or such that the their then there these they this
+        to was will with
         """)
 
     let words: [String]

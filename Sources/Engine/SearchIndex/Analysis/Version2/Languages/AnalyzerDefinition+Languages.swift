@@ -92,8 +92,8 @@ extension AnalyzerDefinition {
 
     private static let arabic = Self(
         name: "arabic", summary: "Light Arabic stems, without vowel marks and stop words.", stopList: .arabic,
-        filters: { [LowercaseFilter(), DecimalDigitFilter(), $0, Substitutions.arabic, ArabicStemmer()] },
-        normalizers: { [LowercaseFilter(), DecimalDigitFilter(), Substitutions.arabic] })
+        filters: { [LowercaseFilter(), DigitFoldingFilter(), $0, Substitutions.arabic, ArabicStemmer()] },
+        normalizers: { [LowercaseFilter(), DigitFoldingFilter(), Substitutions.arabic] })
     private static let persian = Self(
         name: "persian", summary: "Persian words in one spelling, without stop words.", stopList: .persian,
         tokenizer: { PersianTokenizer() },
@@ -130,14 +130,14 @@ extension AnalyzerDefinition {
     }
 
     private static func persianSpelling() -> [any TokenFilter] {
-        [LowercaseFilter(), DecimalDigitFilter(), Substitutions.arabic, Substitutions.persian]
+        [LowercaseFilter(), DigitFoldingFilter(), Substitutions.arabic, Substitutions.persian]
     }
 
     private static func soraniSpelling() -> [any TokenFilter] {
-        [SoraniSpellingFilter(), LowercaseFilter(), DecimalDigitFilter()]
+        [SoraniSpellingFilter(), LowercaseFilter(), DigitFoldingFilter()]
     }
 
     private static func indicSpelling() -> [any TokenFilter] {
-        [LowercaseFilter(), DecimalDigitFilter(), Substitutions.indic]
+        [LowercaseFilter(), DigitFoldingFilter(), Substitutions.indic]
     }
 }
