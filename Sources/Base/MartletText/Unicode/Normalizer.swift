@@ -13,6 +13,9 @@ package enum Normalizer {
         var composes: Bool { self == .nfc || self == .nfkc }
     }
 
+    /// That of the system's tables.
+    package static var unicodeVersion: String { String(cString: utf8proc_unicode_version()) }
+
     package static func normalize(_ text: String, _ form: Form) -> String {
         // ASCII is normal in every form. So is Latin-1 in NFC, but that is not worth a test.
         if text.utf8.allSatisfy({ $0 < 0x80 }) { return text }

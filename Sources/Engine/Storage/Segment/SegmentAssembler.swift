@@ -9,6 +9,8 @@ struct SegmentAssembler {
     let transactionID: TransactionID
     /// Set by whoever adds a section that format 2 lacks.
     var needsFormat3 = false
+    /// See ``SegmentFile/analyzerFingerprint``.
+    var analyzerFingerprint: UInt32 = 0
     private var isDelta = false
     private var sections: [(tag: UInt32, width: Int, bytes: [UInt8])] = []
 
@@ -79,7 +81,7 @@ struct SegmentAssembler {
         writer.write(UInt64(offset))
         writer.write(transactionID.rawValue)
         writer.write(UInt32(0))
-        writer.write(UInt32(0))
+        writer.write(analyzerFingerprint)
         writer.write(raw: table.bytes)
         writer.patch(CRC32C.checksum(writer.bytes), at: 40)
         return (writer.bytes, offsets, offset)

@@ -17,7 +17,7 @@ internal import Synchronization
 /// | 0 | magic `MSEG`, `UInt16` format version, `UInt8` kind, `UInt8` 1 for a delta |
 /// | 8 | `UInt64` first id, `UInt32` number of slots, `UInt32` number of sections |
 /// | 24 | `UInt64` length of the file, `UInt64` transaction id of the checkpoint |
-/// | 40 | `UInt32` CRC-32C of the header (with this field 0) and the section table, `UInt32` 0 |
+/// | 40 | `UInt32` CRC-32C of the header (with this field 0) and the section table, `UInt32` analyzer |
 /// | 48 | per section: `UInt32` tag, `UInt32` element width, `UInt64` offset and length, `UInt32` CRC-32C, `UInt32` 0 |
 final class SegmentFile: Sendable {
     enum Kind: UInt8, Sendable {
@@ -57,6 +57,8 @@ final class SegmentFile: Sendable {
     let slotCount: Int
     /// Whether it holds only changes to older files of its range.
     let isDelta: Bool
+    /// That of the analyzer in a file of a full-text index, otherwise 0. Earlier releases write 0 and ignore it.
+    let analyzerFingerprint: UInt32
     let sections: [Section]
     private let sectionsByTag: [UInt32: Int]
     private let mapped: MappedFile
@@ -107,6 +109,7 @@ final class SegmentFile: Sendable {
             let byteCount: UInt64 = try reader.read()
             _ = try reader.read(UInt64.self)
             let crc: UInt32 = try reader.read()
+            analyzerFingerprint = try reader.read()
             guard byteCount == UInt64(fileByteCount) else {
                 throw MalformedBytes(
                     offset: 24, detail: "the header says \(byteCount) bytes, the file has \(fileByteCount)")
