@@ -26,6 +26,8 @@ package enum SchemaVariant: Sendable, Equatable {
 
     package var isFullText: Bool { if case .fullText = self { true } else { false } }
 
+    package var fullTextOptions: FullTextOptions? { if case .fullText(let options) = self { options } else { nil } }
+
     /// Whether it ranks entities. Such an index has no ordered entries, and the planner does not use it.
     package var isSearch: Bool { if case .vector = self { true } else { isFullText } }
 

@@ -1,6 +1,18 @@
+/// Which definitions of the analyzers, and which reading of queries, a full-text index has. An index keeps its version.
+package enum AnalyzerVersion: UInt8, Sendable {
+    /// Those of 0.3.0.
+    case one = 1
+    /// Like Lucene's.
+    case two = 2
+
+    package static let newest = two
+}
+
 /// The `indexConfig` of a full-text index.
 package struct FullTextOptions: Sendable, Equatable {
     package var analyzer = "standard-no-stop-words"
+    /// No setting: a new index gets the newest that all members know.
+    package var analyzerVersion = AnalyzerVersion.newest
     /// Only kept for programs that read it back: every index is transactional.
     private var isEventuallyConsistent = false
 

@@ -11,6 +11,7 @@ extension LogContent {
         case .users: 3
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
+        case .analyzerVersions: 6
         }
     }
 }
@@ -63,6 +64,7 @@ extension MemberCore {
                 switch content {
                 case .users: (.usersUnsupported, "users cannot be made or changed")
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
+                case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "this kind of index or constraint cannot be created")
                 }
             return GraphError(
@@ -77,6 +79,14 @@ extension MemberCore {
 }
 
 extension MemberEngine {
+    /// Tells the store whether every member agrees to the newest analyzers.
+    func noteAnalyzerVersions() {
+        guard let store, let register = core.register else { return }
+        let version = LogContent.analyzerVersions.protocolVersion
+        store.isHeldToFirstAnalyzers =
+            register.clusterVersion < version && register.members.contains { $0.protocolVersion < version }
+    }
+
     /// Lets checkpoints write format 3 once every member reads it. A master asks for that when its store has grown.
     func negotiateSegmentFormat(_ now: Instant) {
         guard let store, let register = core.register else { return }

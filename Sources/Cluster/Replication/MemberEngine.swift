@@ -263,6 +263,7 @@ public final class MemberEngine {
 
     /// Sends what the events so far gave reason to. Call after each event or batch of events.
     public func flush(now: Instant) {
+        noteAnalyzerVersions()
         background.drain(now)
         step(.flush, now)
         // What waits to be sent is not committed before it was: this disk takes it at the same time as the others'.

@@ -5,8 +5,8 @@ internal import Storage
 
 // Frame: `UInt8` protocol version, `UInt32` member id of the sender, `UInt8` tag, fields. Little-endian.
 extension ReplicationMessage {
-    /// Versions 3 to 5 only add to what a store may hold. See ``LogContent``.
-    public static let protocolVersion: UInt8 = 5
+    /// Versions 3 to 6 only add to what a store may hold. See ``LogContent``.
+    public static let protocolVersion: UInt8 = 6
     /// The oldest version that is still spoken.
     public static let oldestProtocolVersion: UInt8 = 1
 

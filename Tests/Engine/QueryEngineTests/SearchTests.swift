@@ -139,7 +139,7 @@ import Testing
         let pieces: [Substring] =
             #"fox quick " " ( ) ~ ^ 0 99999999999999999999 * ? / \ : text [ TO } - ! + AND 中 é ’ l'"#.split(
                 separator: " ") + [" ", " "]
-        for analyzer in Version1Definition.all {
+        for analyzer in AnalyzerDefinition.all {
             for _ in 0..<100 {
                 let query = (0...Int.random(in: 0...6, using: &random)).compactMap { _ in
                     pieces.randomElement(using: &random)

@@ -139,6 +139,12 @@ private struct SchemaChanges {
         try frame.transaction.create(
             kind, target == .label(target.name) ? .node : .relationship, target.name, keys, name, variant: variant,
             otherTokenNames: otherTargets)
+        guard let created = find(kind, target, keys), created.variant.fullTextOptions?.analyzerVersion == .one else {
+            return
+        }
+        frame.warn(
+            "index `\(created.name)` gets an analyzer of version 1, which finds other things than Lucene's: not every member agrees to version 6 of the protocol. Set ha.protocol_version=6 on all members, then drop the index and create it again"
+        )
     }
 
     /// Drops an index or a constraint; of a key both rules.

@@ -14,7 +14,21 @@ extension Procedure {
             gives: ["analyzer": .string, "description": .string, "stopwords": .strings],
             "The analyzers of full-text indexes."
         ) { _, _ in
-            Version1Definition.all.map { [.string($0.name), .string($0.summary), .strings($0.stopWords)] }
+            AnalyzerDefinition.all.map { [.string($0.name), .string($0.summary), .strings($0.stopWords)] }
+        },
+        Procedure(
+            "martlet.fulltext.analyzers",
+            gives: ["index": .string, "analyzer": .string, "version": .integer, "isNewest": .boolean],
+            "The analyzer of each full-text index. To get the newest version, drop the index and create it again."
+        ) { frame, _ in
+            frame.transaction.schemaRules.compactMap { rule in
+                guard let options = rule.variant.fullTextOptions else { return nil }
+                let version = options.analyzerVersion
+                return [
+                    .string(rule.name), .string(options.analyzer), .integer(Int64(version.rawValue)),
+                    .boolean(version == .newest),
+                ]
+            }
         },
         Procedure(
             "db.index.fulltext.awaitEventuallyConsistentIndexRefresh", gives: [:],

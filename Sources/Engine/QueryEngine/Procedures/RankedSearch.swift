@@ -73,10 +73,17 @@ struct RankedSearch {
         guard case .fullText(let options) = rule.variant else {
             preconditionFailure("the initialiser has checked the kind")
         }
-        let (transaction, analyzer) = (frame.transaction, try TextAnalyzer(named: name ?? options.analyzer))
-        let (stack, fields) = (
-            try transaction.searchIndex(rule, check: frame.check), rule.keys.map { transaction.name(.propertyKey, $0) }
-        )
+        let transaction = frame.transaction
+        let name = name ?? options.analyzer
+        let version = TextAnalyzer.exists(name, in: options.analyzerVersion) ? options.analyzerVersion : .newest
+        let analyzer = try TextAnalyzer(named: name, version: version)
+        let stack = try transaction.searchIndex(rule, check: frame.check)
+        let fields = rule.keys.map { transaction.name(.propertyKey, $0) }
+        if transaction.isOutdated(rule) {
+            frame.warn(
+                "index `\(rule.name)` was built with another stemmer or Unicode version than this member has, and may miss hits until it is rebuilt. db.awaitIndexes() waits for that"
+            )
+        }
         do throws(GraphError) {
             return try TextSearch(query, on: stack, fields: fields, analyzer: analyzer, interruptible: frame)
         } catch {

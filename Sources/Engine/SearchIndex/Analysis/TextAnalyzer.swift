@@ -3,21 +3,52 @@ package import GraphModel
 /// An analyzer by its name and version. One thread at a time may use it.
 package struct TextAnalyzer {
     private let analysis: any Analysis
+    package let version: AnalyzerVersion
 
-    package init(named name: String) throws(GraphError) {
-        guard let analysis = Version1Analyzer(named: name) else {
-            throw GraphError(
-                .argumentError,
-                "No such full-text analyzer: '\(name)'. db.index.fulltext.listAvailableAnalyzers() lists them")
+    /// Throws `.argumentError` when there is none.
+    package init(named name: String, version: AnalyzerVersion = .newest) throws(GraphError) {
+        let found: (any Analysis)? =
+            switch version {
+            case .one: Version1Analyzer(named: name)
+            case .two: AnalysisPipeline(named: name)
+            }
+        guard let found else {
+            let problem =
+                Self.exists(name, in: version)
+                ? "The full-text analyzer '\(name)' needs a stemmer that this system's libstemmer lacks: install Snowball 2.2 or later"
+                : "No such full-text analyzer: '\(name)'. db.index.fulltext.listAvailableAnalyzers() lists them"
+            throw GraphError(.argumentError, problem)
         }
-        self.analysis = analysis
+        analysis = found
+        self.version = version
     }
+
+    /// That of an index.
+    package init(_ options: FullTextOptions) throws(GraphError) {
+        try self.init(named: options.analyzer, version: options.analyzerVersion)
+    }
+
+    package static func exists(_ name: String, in version: AnalyzerVersion) -> Bool {
+        switch version {
+        case .one: Version1Definition.all.contains { $0.name == name }
+        case .two: AnalyzerDefinition.all.contains { $0.name == name }
+        }
+    }
+
+    package var fingerprint: AnalyzerFingerprint { AnalyzerFingerprint(of: analysis) }
 
     /// Calls `body` with each term as UTF-8, and with its position. A stop word leaves a gap.
     package func forEachTerm(in string: String, position: inout Int, _ body: ([UInt8], Int) -> Void) {
         analysis.forEachTerm(in: string, position: &position, body)
     }
 
+    func hasTerms(in string: String) -> Bool {
+        var position = 0
+        var isFound = false
+        forEachTerm(in: string, position: &position) { _, _ in isFound = true }
+        return isFound
+    }
+
     /// For patterns and bounds, which are neither split nor stemmed.
-    func normalized(_ string: String) -> String { analysis.normalized(string) }
+    package func normalized(_ string: String) -> String { analysis.normalized(string) }
 }

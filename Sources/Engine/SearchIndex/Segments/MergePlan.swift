@@ -30,6 +30,12 @@ package struct MergePlan {
         return nil
     }
 
+    /// Builds one segment anew from the values of its entities.
+    package init(rebuilding segment: Int, of stack: SegmentStack) {
+        range = segment..<segment + 1
+        self.stack = stack
+    }
+
     var parts: [LivePart] { stack.parts.filter { range.contains($0.segment) } }
 
     /// The entities of the new segment, in order.

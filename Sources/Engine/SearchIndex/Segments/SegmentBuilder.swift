@@ -10,7 +10,7 @@ package final class SegmentBuilder {
         switch variant {
         case .vector(let options): content = VectorBuilder(options)
         case .fullText(let options):
-            content = TextBuilder(try TextAnalyzer(named: options.analyzer), fieldCount: fieldCount)
+            content = TextBuilder(try TextAnalyzer(options), fieldCount: fieldCount)
         default: preconditionFailure("\(variant) is no search index")
         }
     }

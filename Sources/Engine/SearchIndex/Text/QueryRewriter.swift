@@ -61,6 +61,9 @@ struct QueryRewriter {
         -> WeightedQuery?
     {
         switch condition {
+        case .text(let source, IndexQuery.regularExpressionSlop) where analyzer.version != .one:
+            var pattern = try TermPattern(analyzer.normalized(source))
+            return try constant(field, boost) { term throws(GraphError) in try pattern.matches(term) }
         case .text(let source, IndexQuery.regularExpressionSlop):
             let (pattern, interruptible) = (try RegularExpression(analyzer.normalized(source)), interruptible)
             return try constant(field, boost) { term throws(GraphError) in

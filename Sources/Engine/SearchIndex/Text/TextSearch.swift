@@ -15,7 +15,9 @@ package struct TextSearch {
     ) throws(GraphError) {
         parts = stack.parts
         var rewriter = QueryRewriter(stack, fields, analyzer, interruptible)
-        query = try rewriter.rewrite(string == "*" ? .everything : IndexQuery.parseFullText(string), boost: 1)
+        let hasTerms = analyzer.version == .one ? nil : analyzer.hasTerms
+        let parsed = string == "*" ? .everything : try IndexQuery.parseFullText(string, hasTerms: hasTerms)
+        query = try rewriter.rewrite(parsed, boost: 1)
     }
 
     /// The best first.

@@ -11,13 +11,15 @@ internal import Security
 struct Manifest: Sendable {
     static let fileName = "manifest"
     static let magic: [UInt8] = Array("MMAN".utf8)
-    static let formatVersion: UInt16 = 7
+    static let formatVersion: UInt16 = 8
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
-    /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3.
+    /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3,
+    /// version 7 no versions of analyzers.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
+        if schema.hasAnalyzerVersions { return 8 }
         if hasFormat3 || schema.hasVariants { return 7 }
         if schema.capture != ChangeCapture() { return 6 }
         return schema.accounts.isEmpty ? (requests.isEmpty ? 3 : 4) : 5

@@ -1,5 +1,6 @@
 internal import GraphModel
 internal import Security
+internal import Synchronization
 
 /// What a program must know to read a log entry or a write set. Each case includes those before it.
 package enum LogContent: Comparable, Sendable {
@@ -11,6 +12,8 @@ package enum LogContent: Comparable, Sendable {
     case schemaVariants
     /// No entry needs it, but a copy of the store does.
     case segmentFormat3
+    /// Full-text indexes whose analyzer is not of version 1.
+    case analyzerVersions
 }
 
 extension Command {
@@ -18,6 +21,7 @@ extension Command {
         switch self {
         case .setAccount, .dropAccount: .users
         case .setCaptureMode, .noteChanges: .capturedChanges
+        case .createSchemaRule(let rule) where rule.variant.storedAnalyzerVersion != nil: .analyzerVersions
         case .createSchemaRule(let rule) where rule.variant != .plain: .schemaVariants
         case .createNode(_, _, let properties), .createRelationship(_, _, _, _, let properties):
             properties.contains { $0.value.coordinateType != nil } ? .schemaVariants : .graph
@@ -31,8 +35,15 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
+        if state.view.schema.schema.hasAnalyzerVersions { return .analyzerVersions }
         if state.view.base.manifest.hasFormat3 { return .segmentFormat3 }
         if state.view.schema.schema.hasVariants { return .schemaVariants }
         return state.capture.isOn ? .capturedChanges : accounts.isEmpty ? .graph : .users
+    }
+
+    /// Whether a member is known that cannot read ``LogContent/analyzerVersions``. New full-text indexes get version 1 then.
+    package var isHeldToFirstAnalyzers: Bool {
+        get { clusterLacksAnalyzerVersions.load(ordering: .relaxed) }
+        set { clusterLacksAnalyzerVersions.store(newValue, ordering: .relaxed) }
     }
 }

@@ -25,7 +25,9 @@ final class Populations: Sendable {
 }
 
 extension Store {
-    package func populatedShare(of index: SchemaRuleID) -> Double { populations[index] }
+    package func populatedShare(of index: SchemaRuleID) -> Double {
+        state.view.schema.search[index]?.run?.currentShare ?? populations[index]
+    }
 
     /// Whether an index on this member waits to be populated.
     public var isPopulationDue: Bool {

@@ -66,6 +66,7 @@ struct Schema: Sendable, Equatable {
     func rule(covering new: SchemaRule) -> SchemaRule? { rules.first { $0.covers(new) && $0.state != .failed } }
 
     var hasVariants: Bool { rules.contains { $0.variant != .plain } }
+    var hasAnalyzerVersions: Bool { rules.contains { $0.variant.storedAnalyzerVersion != nil } }
 
     var hasConstraints: Bool { rules.contains { $0.kind != .index } }
 

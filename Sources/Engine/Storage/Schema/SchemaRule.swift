@@ -117,13 +117,15 @@ public struct SchemaRule: Sendable, Equatable {
             writer.write(UInt8(6))
             writer.write(type.rawValue)
         case .fullText, .vector:
-            writer.write(UInt8(7))
+            let version = variant.storedAnalyzerVersion
+            writer.write(UInt8(version == nil ? 7 : 8))
             writer.write(string: variant.indexType)
             writer.write(UInt8(variant.config.count))
             for (key, value) in variant.config {
                 writer.write(string: key)
                 ValueCodec.encode(value, into: &writer)
             }
+            if let version { writer.write(version.rawValue) }
         }
     }
 
@@ -158,7 +160,9 @@ public struct SchemaRule: Sendable, Equatable {
         case 4: (kind, variant) = (.index, .text)
         case 5: (kind, variant) = (.index, .point)
         case 6: (kind, variant) = (.existence, .propertyType(PropertyType(rawValue: try reader.read())))
-        case 7: (kind, variant) = (.index, try SchemaVariant(search: &reader))
+        case let number where number == 7 || number == 8:
+            kind = .index
+            variant = try SchemaVariant(search: &reader, hasAnalyzerVersion: number == 8)
         case let number:
             guard let plain = Kind(rawValue: number) else {
                 throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no kind of a schema rule")
@@ -184,7 +188,13 @@ public struct SchemaRule: Sendable, Equatable {
 extension SchemaVariant {
     var keyCountMaximum: Int { isFullText ? 256 : SchemaRule.keyCountMaximum }
 
-    fileprivate init(search reader: inout ByteReader) throws(MalformedBytes) {
+    /// nil for version 1, which is stored as 0.3.0 reads it.
+    var storedAnalyzerVersion: AnalyzerVersion? {
+        guard let version = fullTextOptions?.analyzerVersion, version != .one else { return nil }
+        return version
+    }
+
+    fileprivate init(search reader: inout ByteReader, hasAnalyzerVersion: Bool) throws(MalformedBytes) {
         let type = try reader.readString()
         var config: [(key: String, value: Value)] = []
         for _ in 0..<(try reader.read(UInt8.self)) {
@@ -193,5 +203,12 @@ extension SchemaVariant {
         do throws(GraphError) { try self.init(indexType: type, config: config) } catch {
             throw MalformedBytes(offset: reader.offset, detail: error.message)
         }
+        let number: UInt8 = hasAnalyzerVersion ? try reader.read() : AnalyzerVersion.one.rawValue
+        guard let version = AnalyzerVersion(rawValue: number) else {
+            throw MalformedBytes(offset: reader.offset - 1, detail: "\(number) is no version of the analyzers")
+        }
+        guard var options = fullTextOptions else { return }
+        options.analyzerVersion = version
+        self = .fullText(options)
     }
 }

@@ -85,7 +85,7 @@ extension Transaction {
         _ givenName: String?, variant: SchemaVariant = .plain, otherTokenNames: [String] = []
     ) throws(GraphError) {
         try requireWritable()
-        if case .fullText(let options) = variant { _ = try TextAnalyzer(named: options.analyzer) }
+        let variant = try variant.fullTextOptions.map(fullTextVariant) ?? variant
         guard (1...variant.keyCountMaximum).contains(keyNames.count) else {
             throw GraphError(
                 .argumentError,
@@ -125,6 +125,16 @@ extension Transaction {
         try schema.apply(command)
         writes?.schema = schema
         try record(command)
+    }
+
+    /// Gives a new full-text index an analyzer that every member has. If version 1 lacks it, the commit says what to do.
+    private func fullTextVariant(_ wanted: FullTextOptions) throws(GraphError) -> SchemaVariant {
+        var options = wanted
+        if store?.isHeldToFirstAnalyzers == true, TextAnalyzer.exists(options.analyzer, in: .one) {
+            options.analyzerVersion = .one
+        }
+        _ = try TextAnalyzer(options)
+        return .fullText(options)
     }
 
     /// Different rules may have the same generated name, as those on `(a, b)` and on `a_b` do. Later ones get a number.

@@ -81,7 +81,13 @@ extension Store {
         try install { () throws(GraphError) in try SearchBuild(self, rule).populate(isCancelled) }
     }
 
-    /// Merges files of search indexes and builds their graphs until nothing is due. Call it on a background thread.
+    /// The names of the full-text indexes with terms of another stemmer or Unicode version than this process has.
+    package var outdatedSearchIndexes: [String] {
+        state.view.schema.search.all.filter { $0.run?.isOutdated == true }.map(\.rule.name)
+    }
+
+    /// Merges files of search indexes, builds their graphs, and analyzes the text of files with another fingerprint again,
+    /// until nothing is due. Call it on a background thread.
     package func mergeSearchIndexes(isCancelled: () -> Bool = { false }) throws(GraphError) {
         try searchMerges.running.withLock { _ throws(GraphError) in
             func due() -> [SchemaRule] {
@@ -97,7 +103,9 @@ extension Store {
     private func mergeOnce(_ rule: SchemaRule, _ isCancelled: () -> Bool) throws(GraphError) {
         let base = state.view.base
         guard let run = base.searchRuns[rule.id] else { return }
-        guard let plan = MergePlan(try run.stack(damage), byteCountMaximum: searchBuildByteCount) else {
+        let stack = try run.stack(damage)
+        let rebuild = run.files.firstIndex { $0.terms != .current }.map { MergePlan(rebuilding: $0, of: stack) }
+        guard let plan = rebuild ?? MergePlan(stack, byteCountMaximum: searchBuildByteCount) else {
             return run.isSettled.store(true, ordering: .relaxed)
         }
         try damage.verify(run.files[plan.range].map(\.file))

@@ -14,13 +14,31 @@ final class SearchFile: Sendable {
         }
     }
 
+    /// How its terms relate to those that the index's analyzer gives in this process.
+    enum Terms {
+        case current
+        /// The file has no fingerprint.
+        case unknown
+        case outdated
+    }
+
     private static let sliceByteCount = 2 << 20
 
     let file: SegmentFile
+    let terms: Terms
     private let rule: SchemaRule
     private let verified = Mutex<SearchSegment?>(nil)
 
-    init(_ file: SegmentFile, _ rule: SchemaRule) { (self.file, self.rule) = (file, rule) }
+    init(_ file: SegmentFile, _ rule: SchemaRule) {
+        self.file = file
+        self.rule = rule
+        let stored = AnalyzerFingerprint(rawValue: file.analyzerFingerprint)
+        if let current = rule.analyzerFingerprint, stored != current {
+            terms = stored == nil ? .unknown : .outdated
+        } else {
+            terms = .current
+        }
+    }
 
     /// Writes and syncs a segment in slices, so that it is not in memory twice and the log does not wait long for the disk.
     convenience init(writing segment: SearchSegment, _ rule: SchemaRule, to store: Store) throws(GraphError) {
@@ -31,6 +49,7 @@ final class SearchFile: Sendable {
             kind: .search, firstID: UInt64(rule.id.rawValue), slotCount: segment.entityCount,
             transactionID: manifest.position.transactionID)
         assembler.needsFormat3 = true
+        assembler.analyzerFingerprint = rule.analyzerFingerprint?.rawValue ?? 0
         let layout = assembler.layout(
             segment.sections.enumerated().map { (UInt32($0), 1, $1.bytes.count, CRC32C.checksum($1.bytes)) },
             alignment: 64)
@@ -78,5 +97,12 @@ final class SearchFile: Sendable {
         guard let segment else { preconditionFailure("the verification has thrown") }
         verified.withLock { $0 = segment }
         return segment
+    }
+}
+
+extension SchemaRule {
+    /// nil for a vector index, and where the system lacks the stemmer: nothing could be analyzed again there.
+    fileprivate var analyzerFingerprint: AnalyzerFingerprint? {
+        variant.fullTextOptions.flatMap { try? TextAnalyzer($0).fingerprint }
     }
 }

@@ -13,6 +13,16 @@ final class SearchRun: Sendable {
 
     init(_ files: [SearchFile]) { self.files = files }
 
+    /// Whether searches may miss entities until files are analyzed again.
+    var isOutdated: Bool { files.contains { $0.terms == .outdated } }
+
+    /// The share of its bytes that need not be analyzed again.
+    var currentShare: Double {
+        let total = files.reduce(0) { $0 + $1.file.byteCount }
+        let current = files.reduce(0) { $0 + ($1.terms == .current ? $1.file.byteCount : 0) }
+        return Double(current) / Double(max(total, 1))
+    }
+
     /// Maps the files of every search index. Those that `previous` has mapped are shared with it.
     static func open(_ manifest: Manifest, directory: String, _ fileSystem: any FileSystem, reusing previous: Base?)
         throws(GraphError) -> [SchemaRuleID: SearchRun]

@@ -19,8 +19,11 @@ extension Transaction {
     }
 
     package func isPopulated(_ rule: SchemaRule) -> Bool {
-        view.schema.search[rule.id]?.run != nil || view.schema.index(rule.id)?.isComplete == true
+        view.schema.search[rule.id]?.run?.isOutdated == false || view.schema.index(rule.id)?.isComplete == true
     }
+
+    /// Whether a full-text index has terms of another stemmer or Unicode version than this process has.
+    package func isOutdated(_ rule: SchemaRule) -> Bool { view.schema.search[rule.id]?.run?.isOutdated == true }
 
     /// A search index with the snapshot and the writes so far. Later writes do not change the result.
     ///

@@ -14,11 +14,11 @@ package import GraphModel
 /// - from version 3 on: `UInt64` epoch of the snapshot
 /// - from version 6 on: `UInt32` number of named nodes, their ids
 ///
-/// A write set has the oldest version that can hold it, because older masters refuse later ones: 7 for schema
-/// variants, 6 for captured
-/// changes, 5 for users, 4 for a request, and 3 for all others.
+/// A write set has the oldest version that can hold it, because older masters refuse later ones: 8 for
+/// versions of analyzers, 7 for schema variants, 6 for captured changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 7
+    static let formatVersion: UInt8 = 8
+    private static let formatVersionWithVariants: UInt8 = 7
     private static let formatVersionWithChanges: UInt8 = 6
     private static let formatVersionWithUsers: UInt8 = 5
     private static let formatVersionWithRequest: UInt8 = 4
@@ -77,10 +77,7 @@ package struct WriteSet: Sendable {
         var writer = ByteWriter(reservingByteCount: 64 + commands.count * 48 + (changeNote?.approximateByteCount ?? 0))
         let content = commands.reduce(changeNote?.content ?? .graph) { max($0, $1.content) }
         if content > .graph {
-            writer.write(
-                content == .users
-                    ? Self.formatVersionWithUsers
-                    : content == .capturedChanges ? Self.formatVersionWithChanges : Self.formatVersion)
+            writer.write(Self.formatVersion(for: content))
             writer.write(string: requestID?.text ?? "")
         } else if let requestID {
             writer.write(Self.formatVersionWithRequest)
@@ -129,10 +126,21 @@ package struct WriteSet: Sendable {
         return writer.bytes
     }
 
+    private static func formatVersion(for content: LogContent) -> UInt8 {
+        switch content {
+        case .graph: formatVersionWithoutRequest
+        case .users: formatVersionWithUsers
+        case .capturedChanges: formatVersionWithChanges
+        case .schemaVariants, .segmentFormat3: formatVersionWithVariants
+        case .analyzerVersions: formatVersion
+        }
+    }
+
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
         switch bytes.first {
-        case formatVersion: .schemaVariants
+        case formatVersion: .analyzerVersions
+        case formatVersionWithVariants: .schemaVariants
         case formatVersionWithChanges: .capturedChanges
         case formatVersionWithUsers: .users
         default: .graph

@@ -1,17 +1,15 @@
 /// What an analyzer of version 1 does. Stored indexes depend on these definitions, so none may change.
-package struct Version1Definition: Sendable {
+struct Version1Definition: Sendable {
     enum Tokenizer { case words, cjkBigrams, letters, whitespace, addresses, keyword }
 
-    package let name: String
-    package let summary: String
+    let name: String
+    let summary: String
     var tokenizer = Tokenizer.words
     var lowercases = true
     var dropsStopWords = false
     var foldsAccents = false
     /// Snowball's name of the algorithm.
     var stemmer: String?
-
-    package var stopWords: [String] { dropsStopWords ? Self.englishStopWords : [] }
 
     static let englishStopWords = """
         a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to \
@@ -23,7 +21,7 @@ package struct Version1Definition: Sendable {
         lithuanian nepali norwegian portuguese romanian russian serbian spanish swedish tamil turkish
         """.split(separator: " ").map(String.init)
 
-    package static let all: [Self] = [
+    static let all: [Self] = [
         [
             Self(name: "standard-no-stop-words", summary: "Words in lower case. The default."),
             Self(
