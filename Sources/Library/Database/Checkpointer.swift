@@ -18,14 +18,16 @@ final class Checkpointer: Sendable {
     /// 16 MB a second.
     private static let scrubNanosecondsPerByte: UInt64 = 62
 
-    /// `currentStore` gives the store to look after, nil while there is none.
-    func start(_ currentStore: @escaping @Sendable () -> Store?) {
+    /// - Parameters:
+    ///   - note: gets lines for the operator.
+    ///   - currentStore: gives the store to look after, nil while there is none.
+    func start(note: @escaping @Sendable (String) -> Void, _ currentStore: @escaping @Sendable () -> Store?) {
         lockThread.start {
             currentStore()?.locks.expireWaits()
             return Self.interval
         }
         thread.start { [self] in currentStore().map(checkpointIfDue) ?? Self.interval }
-        mergeThread.start { [self] in currentStore().map(mergeSearchIndexes) ?? Self.interval }
+        mergeThread.start { [self] in currentStore().map { mergeSearchIndexes($0, note) } ?? Self.interval }
         scrubThread.start { [self] in currentStore().flatMap(scrubNext) ?? 10 * Self.interval }
     }
 
@@ -45,13 +47,21 @@ final class Checkpointer: Sendable {
         return store.isSaturated ? 1_000_000 : Self.interval
     }
 
-    private func mergeSearchIndexes(_ store: Store) -> UInt64 {
+    private func mergeSearchIndexes(_ store: Store, _ note: (String) -> Void) -> UInt64 {
         guard store.failure == nil, store.foundDamage == nil, !store.options.isReadOnly else {
             return Self.intervalAfterFailure
         }
         lowerThreadPriority()
+        let outdated = store.outdatedSearchIndexes
+        for name in outdated {
+            note("rebuilds the full-text index \"\(name)\": it was built with another stemmer or Unicode version")
+        }
         do throws(GraphError) { try store.mergeSearchIndexes { isStopping.load(ordering: .relaxed) } } catch {
+            if !outdated.isEmpty { note("cannot rebuild full-text indexes now, and will try again: \(error.message)") }
             return Self.intervalAfterFailure
+        }
+        for name in outdated where !store.outdatedSearchIndexes.contains(name) {
+            note("has rebuilt the full-text index \"\(name)\"")
         }
         return 5 * Self.interval
     }

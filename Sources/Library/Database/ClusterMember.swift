@@ -160,7 +160,7 @@ public final class ClusterMember: CommitPipeline {
             confined.host.bulkWorkers.close()
         }
         thread.withLock { $0 = started }
-        checkpointer.start { [weak self] in self?.openStore.withLock { $0 } }
+        checkpointer.start(note: { [note] in note(.warning, $0) }) { [weak self] in self?.openStore.withLock { $0 } }
         remover.start { [directory] in
             // What cannot be removed now is tried again, and does no harm meanwhile.
             ((try? directory.removeSome()) ?? false) ? 50_000_000 : 1_000_000_000

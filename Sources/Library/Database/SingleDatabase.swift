@@ -15,11 +15,14 @@ public final class SingleDatabase: CommitPipeline {
     /// Whether a commit would have to wait for the validation of a large one.
     var isBusy: Bool { largeCommitCount.load(ordering: .relaxed) > 0 }
 
-    public init(_ store: Store) throws(GraphError) {
+    public convenience init(_ store: Store) throws(GraphError) { try self.init(store, note: { _ in }) }
+
+    /// - Parameter note: gets lines for the operator about work in the background.
+    package init(_ store: Store, note: @escaping @Sendable (String) -> Void) throws(GraphError) {
         self.store = store
         committer = try LocalCommitter(store)
         checkpointer = Checkpointer()
-        checkpointer.start { store }
+        checkpointer.start(note: note) { store }
         schemaKeeper.start({ store }, mayCommit: { !store.options.isReadOnly }) { [committer] in committer.commit($0) }
     }
 

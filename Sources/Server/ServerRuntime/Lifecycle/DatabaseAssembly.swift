@@ -57,7 +57,8 @@ public enum DatabaseFactories {
         var options = Store.Options(configuration)
         options.isReadOnly = configuration.value(Settings.readOnly)
         let store = try openStore(configuration, options, logger)
-        return try await withBackups(try SingleDatabase(store), configuration, logger)
+        let database = try SingleDatabase(store) { logger.warning($0) }
+        return try await withBackups(database, configuration, logger)
     }
 
     /// Adds the backup service to a database that stands alone. After a throw the database is closed.
