@@ -110,7 +110,7 @@ var targets: [Target] = [
     module(
         "Engine/SearchIndex",
         ["GraphModel", "FileSystem", "MartletText", "LuceneQuery", "CDistance", "CMartlet", "CStemmer"],
-        exclude: ["DESIGN.md"]),
+        exclude: ["DESIGN.md", "NOTICE"]),
     module(
         "Engine/Storage",
         ["GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "CMartlet", "CWords", "SearchIndex"],
@@ -238,6 +238,9 @@ targets += [
             "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport", "CDistance",
             "SearchIndex",
         ], optimized: true),
+    tests(
+        "Engine/SearchIndexTests", ["GraphModel", "FileSystem", "SearchIndex", "TestSupport"],
+        exclude: ["Lucene", "Samples"]),
     tests("Engine/SecurityTests", ["GraphModel", "Security"]),
     tests(
         "Engine/StorageTests",

@@ -12,7 +12,10 @@ import java.util.*;
 import org.apache.lucene.analysis.*;
 import org.apache.lucene.analysis.core.*;
 import org.apache.lucene.analysis.en.EnglishAnalyzer;
+import org.apache.lucene.analysis.fi.FinnishAnalyzer;
+import org.apache.lucene.analysis.fr.FrenchAnalyzer;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
+import org.apache.lucene.analysis.nl.DutchAnalyzer;
 import org.apache.lucene.analysis.standard.*;
 import org.apache.lucene.analysis.tokenattributes.*;
 
@@ -37,8 +40,20 @@ public class Oracle {
             case "whitespace" -> new WhitespaceAnalyzer();
             case "unicode_whitespace" -> new UnicodeWhitespaceAnalyzer();
             case "url_or_email", "url", "email" -> new UAX29URLEmailAnalyzer();
+            // Lucene 9, which Neo4j 5 has, corrected these two stop lists.
+            case "french" -> new FrenchAnalyzer(
+                changed(FrenchAnalyzer.getDefaultStopSet(), "as aura auras avions est fût sommes son été étés", ""));
+            case "finnish" -> new FinnishAnalyzer(
+                changed(FinnishAnalyzer.getDefaultStopSet(), "tuotä tallä", "tuota tällä"));
             default -> language(name);
         };
+    }
+
+    static CharArraySet changed(CharArraySet original, String removed, String added) {
+        Set<String> words = new HashSet<>(List.of(added.split(" ")));
+        for (Object word : original) words.add(new String((char[]) word));
+        words.removeAll(List.of(removed.split(" ")));
+        return new CharArraySet(words, false);
     }
 
     static Analyzer language(String name) throws Exception {
@@ -90,8 +105,16 @@ public class Oracle {
     }
 
     static List<String> stopWords(Analyzer analyzer) {
-        if (!(analyzer instanceof StopwordAnalyzerBase base)) return List.of();
-        return base.getStopwordSet().stream().map(word -> hex(new String((char[]) word))).sorted().toList();
+        CharArraySet words = CharArraySet.EMPTY_SET;
+        if (analyzer instanceof StopwordAnalyzerBase base) words = base.getStopwordSet();
+        if (analyzer instanceof DutchAnalyzer) words = DutchAnalyzer.getDefaultStopSet();
+        // Lucene loads the comments and the empty lines of some lists as words.
+        return words.stream()
+            .map(word -> new String((char[]) word))
+            .filter(word -> !word.isEmpty() && !word.startsWith("#"))
+            .map(Oracle::hex)
+            .sorted()
+            .toList();
     }
 
     public static void main(String[] arguments) throws Exception {
