@@ -15,7 +15,21 @@ from faults.client import Broken, Unreachable
 from faults.cluster import NotInTime
 from harness import PROGRAM
 
-from . import accounts, balanced, bolt, bucket, exports, interfaces, large, library, record, selftest, stores, upgrade
+from . import (
+    accounts,
+    analyzers,
+    balanced,
+    bolt,
+    bucket,
+    exports,
+    interfaces,
+    large,
+    library,
+    record,
+    selftest,
+    stores,
+    upgrade,
+)
 from .common import HERE, ROOT, Failed, LeftOut, Release
 
 CHECKS = {
@@ -53,6 +67,9 @@ def _checks(release):
     for (start, end), check in OF_FILES.items():
         for file in release.files(start, end):
             found[file[: -len(end)].replace("-", " ")] = functools.partial(check, file=file)
+    # Releases with a large store have full-text indexes.
+    if release.files(large.STORE, ".tar.xz"):
+        found["upgrade of analyzers"] = analyzers.upgrade
     return found
 
 
