@@ -15,11 +15,12 @@ public func makeSmallStore(nodeRangeBits: UInt8 = 6) throws(GraphError) -> Store
 }
 
 extension CompactionPolicy {
-    /// Gives even tiny ranges deltas, tiers and typed columns.
+    /// Gives even tiny ranges deltas, tiers, typed columns and spilled strings.
     package static var forTinyRanges: CompactionPolicy {
         var policy = CompactionPolicy()
         (policy.storeByteCountMinimum, policy.rangeByteCountMinimum) = (0, 0)
         (policy.sizeRatio, policy.fileCountMaximum, policy.columnByteCountPerChange) = (0.7, 4, 8)
+        policy.heldByteCountMaximum = 200
         return policy
     }
 }

@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 
 /// A delta of nodes has changed values and changed runs. If a node was created, deleted or relabelled, it has all labels.
@@ -41,7 +42,9 @@ struct NodeMerge: RangeMerge {
 
     private func oldLabels(_ slot: Int) -> [TokenID]? { old?.exists(slot) == true ? old?.labels(slot) : nil }
 
-    func write(into assembler: inout SegmentAssembler, kept: NodeSegment?, merged: [NodeSegment]) -> Int {
+    func write(
+        into assembler: inout SegmentAssembler, for target: SegmentTarget, kept: NodeSegment?, merged: [NodeSegment]
+    ) throws(FileError) -> Int {
         let count = assembler.slotCount
         let hasLabels = kept == nil || !labels.isEmpty || merged.contains { $0.file.has(NodeSegment.Tag.labelSets) }
         let labelSets = hasLabels ? labelSets(count: count) : nil
@@ -51,7 +54,8 @@ struct NodeMerge: RangeMerge {
         }
         assembler.add(onlyTypes: directions.map(\.runs.onlyType))
         labelSets?.addSets(to: &assembler)
-        var superseded = properties.write(into: &assembler, kept: kept?.columns, merged: merged.map(\.columns), context)
+        var superseded = try properties.write(
+            into: &assembler, for: target, kept: kept?.columns, merged: merged.map(\.columns), context)
         labelSets?.addSlots(to: &assembler)
         if hasLabels, let kept { superseded += 2 * kept.slotCount }
         for (isIncoming, slots, runs) in directions where !slots.isEmpty {

@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 
 /// What the frozen overlays change about the properties of one range, by key. Merges that with the range's columns.
@@ -37,10 +38,15 @@ struct PropertyChanges {
     /// - Parameters:
     ///   - kept: the columns that the file will lie on; nil for a full file.
     ///   - merged: those of the deltas above them, which the file replaces.
-    func write(into assembler: inout SegmentAssembler, kept: ColumnSet?, merged: [ColumnSet], _ context: MergeContext)
-        -> Int
+    func write(
+        into assembler: inout SegmentAssembler, for target: SegmentTarget, kept: ColumnSet?, merged: [ColumnSet],
+        _ context: MergeContext
+    )
+        throws(FileError) -> Int
     {
-        var builder = ColumnSetBuilder(expectedCount: kept == nil ? assembler.slotCount : 0)
+        var builder = ColumnSetBuilder(
+            expectedCount: kept == nil ? assembler.slotCount : 0, for: target,
+            heldByteCountMaximum: context.policy.heldByteCountMaximum)
         builder.allowsFormat3 = context.allowsFormat3
         let keptDepth = kept?.depth ?? -1
         var replaced = Set(merged.flatMap(\.replacedKeys))
@@ -66,7 +72,7 @@ struct PropertyChanges {
             }
         }
         if kept != nil { assembler.add(ColumnSet.replacedKeysTag, words: replaced.sorted()) }
-        builder.finish(into: &assembler)
+        try builder.finish(into: &assembler)
         return superseded
     }
 

@@ -27,13 +27,16 @@ protocol RangeMerge {
     /// - Parameters:
     ///   - kept: what the file will lie on; nil for a full file.
     ///   - merged: the layers above that, which the file replaces.
-    func write(into assembler: inout SegmentAssembler, kept: Stored?, merged: [Stored]) -> Int
+    func write(into assembler: inout SegmentAssembler, for target: SegmentTarget, kept: Stored?, merged: [Stored])
+        throws(FileError) -> Int
 }
 
 extension RangeMerge {
     /// The next file of a range, nil if the range has become empty, and the files that stay below it.
-    static func nextFile(_ ids: ArraySlice<UInt64>, firstID: UInt64, to old: Stored?, _ context: MergeContext)
-        throws(FileError) -> (kept: [SegmentFile], bytes: [UInt8]?)
+    static func nextFile(
+        _ ids: ArraySlice<UInt64>, firstID: UInt64, to old: Stored?, for target: SegmentTarget, _ context: MergeContext
+    )
+        throws(FileError) -> (kept: [SegmentFile], next: SegmentAssembler?)
     {
         let (layers, base) = (old?.layers ?? [], context.view.base)
         let (files, sizes) = (layers.map(\.file), layers.map(\.file.byteCount))
@@ -46,26 +49,27 @@ extension RangeMerge {
             let merge = Self(ids, firstID: firstID, to: old, context)
             let slotCount = merge.slotCount
             if slotCount == 0 { return ([], nil) }
-            func make(keeping count: Int) -> (bytes: [UInt8], superseded: Int) {
+            func make(keeping count: Int) throws(FileError) -> (file: SegmentAssembler, superseded: Int) {
                 var assembler = SegmentAssembler(
                     kind: kind, firstID: firstID, slotCount: max(slotCount, count > 0 ? old?.file.slotCount ?? 0 : 0),
                     transactionID: context.transaction)
-                let superseded = merge.write(
-                    into: &assembler, kept: layers[..<count].last, merged: Array(layers[count...]))
+                let superseded = try merge.write(
+                    into: &assembler, for: target, kept: layers[..<count].last, merged: Array(layers[count...]))
                 if count > 0 { assembler.markAsDelta(superseding: superseded) }
-                return (assembler.assemble(), superseded)
+                return (assembler, superseded)
             }
             var count = 0
             if let old, context.allowsFormat3, sizes.reduce(0, +) >= context.policy.rangeByteCountMinimum {
-                let delta = make(keeping: layers.count)
+                let delta = try make(keeping: layers.count)
                 count = context.policy.keptFileCount(
-                    sizes: sizes, deltaSize: delta.bytes.count,
+                    sizes: sizes, deltaSize: delta.file.byteCount,
                     garbage: addSaturating(old.garbageByteCount, delta.superseded))
-                if count == layers.count { return (files, delta.bytes) }
+                if count == layers.count { return (files, delta.file) }
             }
-            return (
-                Array(files[..<count]), try base.damage.verifying(Array(files[count...])) { make(keeping: count).bytes }
-            )
+            let next = try base.damage.verifying(Array(files[count...])) { () throws(FileError) in
+                try make(keeping: count).file
+            }
+            return (Array(files[..<count]), next)
         }
     }
 }

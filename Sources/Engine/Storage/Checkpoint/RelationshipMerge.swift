@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 
 /// A delta of relationships has changed values. After a deletion it has all types, and after a creation all nodes too.
@@ -33,10 +34,13 @@ struct RelationshipMerge: RangeMerge {
 
     var slotCount: Int { occupancy.slotCount(after: old) }
 
-    func write(into assembler: inout SegmentAssembler, kept: RelationshipSegment?, merged: [RelationshipSegment]) -> Int
-    {
+    func write(
+        into assembler: inout SegmentAssembler, for target: SegmentTarget, kept: RelationshipSegment?,
+        merged: [RelationshipSegment]
+    ) throws(FileError) -> Int {
         let count = assembler.slotCount
-        var superseded = properties.write(into: &assembler, kept: kept?.columns, merged: merged.map(\.columns), context)
+        var superseded = try properties.write(
+            into: &assembler, for: target, kept: kept?.columns, merged: merged.map(\.columns), context)
         guard occupancy.hasChanged || merged.contains(where: { $0.file.has(Tag.types) }) else { return superseded }
         var types = numbers(old?.types, count: count) { UInt64($0.type) + 1 }
         for slot in occupancy.deleted where slot < count { types[slot] = 0 }

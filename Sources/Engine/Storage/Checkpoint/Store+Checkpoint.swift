@@ -173,15 +173,13 @@ extension Store {
         for range in 0..<max(UInt64(segments.count), rest.last.map { $0 >> bits + 1 } ?? 0) {
             let (ids, old) = (rest.prefix { $0 >> bits == range }, range < segments.count ? segments[Int(range)] : nil)
             rest.removeFirst(ids.count)
-            let (kept, bytes) =
+            let target = SegmentTarget(Merge.kind, range: range, generation: generation, in: directory, fileSystem)
+            let (kept, next) =
                 ids.isEmpty
-                ? (old?.files ?? [], nil) : try Merge.nextFile(ids, firstID: range << bits, to: old, context)
+                ? (old?.files ?? [], nil)
+                : try Merge.nextFile(ids, firstID: range << bits, to: old, for: target, context)
             references += kept.map { .init(range: range, name: $0.name, byteCount: UInt64($0.byteCount)) }
-            guard let bytes else { continue }
-            let name = Manifest.segmentName(Merge.kind, range: range, generation: generation)
-            try Self.writeNewFile(
-                directory + "/" + name, bytes, fileSystem, sliceByteCount: Self.checkpointSliceByteCount)
-            references.append(.init(range: range, name: name, content: bytes))
+            if let next { references.append(try target.write(next, syncByteCount: Self.checkpointSliceByteCount)) }
         }
         return references
     }

@@ -254,14 +254,6 @@ struct Manifest: Sendable {
     static func isSegmentName(_ name: String) -> Bool { name.hasSuffix(".seg") && !name.contains("/") }
 }
 
-extension Manifest.SegmentReference {
-    init(range: UInt64, name: String, content: [UInt8]) {
-        self.init(
-            range: range, name: name, byteCount: UInt64(content.count), isFormat3: content[SegmentFile.magic.count] == 3
-        )
-    }
-}
-
 extension Store {
     /// The versions of stores that this program opens; it writes the newest.
     package static var formatVersions: ClosedRange<UInt16> { Manifest.oldestFormatVersion...Manifest.formatVersion }

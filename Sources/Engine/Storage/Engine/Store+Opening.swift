@@ -140,36 +140,15 @@ extension Store {
         if options.defersReferenceNode {
             (manifest.schema, manifest.nextNodeID) = (.reservingReferenceNode, 1)
         } else if options.createsReferenceNode {
-            var builder = NodeSegmentBuilder(firstID: 0, expectedCount: 1)
+            let target = SegmentTarget(.nodes, range: 0, generation: 0, in: directory, fileSystem)
+            var builder = NodeSegmentBuilder(firstID: 0, expectedCount: 1, for: target)
             builder.addEntity(labels: [], properties: [])
             builder.endNode()
-            let bytes = builder.finish(transactionID: .zero)
-            let name = Manifest.segmentName(.nodes, range: 0, generation: 0)
-            try writeNewFile(directory + "/" + name, bytes, fileSystem)
-            manifest.nodeSegments = [.init(range: 0, name: name, byteCount: UInt64(bytes.count))]
+            manifest.nodeSegments = [try builder.write(transactionID: .zero)]
             manifest.counts.nodes = 1
             manifest.nextNodeID = 1
         }
         _ = try LogFile.create(in: directory, fileSystem, storeID: storeID, before: .zero)
         try fileSystem.replace(directory + "/" + Manifest.fileName, with: manifest.encode())
-    }
-
-    /// Writes and syncs a file. Its name is durable once the directory is synced.
-    ///
-    /// - Parameter sliceByteCount: syncs after each slice of this many bytes. A disk that gets much data at once makes
-    ///   the next sync of the log wait for all of it.
-    static func writeNewFile(
-        _ path: String, _ bytes: [UInt8], _ fileSystem: any FileSystem, sliceByteCount: Int = .max
-    ) throws(FileError) {
-        let file = try fileSystem.open(path, .createEmpty)
-        defer { file.close() }
-        var offset = 0
-        while bytes.count - offset > sliceByteCount {
-            try file.write(Array(bytes[offset..<offset + sliceByteCount]), at: UInt64(offset))
-            try file.sync()
-            offset += sliceByteCount
-        }
-        try file.write(offset == 0 ? bytes : Array(bytes[offset...]), at: UInt64(offset))
-        try file.sync()
     }
 }

@@ -8,7 +8,8 @@ extension BulkImporter {
         let nodeCount: Int
         let outgoing: AdjacencyPartition
         let incoming: AdjacencyPartition
-        let parts: [ImportedRows.Part]
+        /// For each range.
+        let parts: [[ImportedRows.Part]]
     }
 
     /// State that the workers share.
@@ -43,7 +44,9 @@ extension BulkImporter {
             rangeBits: Int(options.nodeRangeBits), shape: partitions.shape, partitionCount: partitions.count,
             rowFile: rows.file, adjacencyFile: partitions.file)
         // An entry takes 12 bytes when sorted and 16 in the builder of a segment, and then some in the segment's bytes.
-        let needed = partitions.entryCountMaximum * 48 + 1
+        let adjacencyByteCount = partitions.entryCountMaximum * 48
+        // The arrays of strings and lists may have twice the room that they need.
+        let needed = adjacencyByteCount + 2 * ColumnSetBuilder.heldByteCountMaximum
         let workerCount = max(1, min(processorCount(), options.memoryByteCountMaximum / 4 / needed))
         let state = Monitor(State(partitions: partitions, rows: rows, workerCount: workerCount))
         partitions = AdjacencyPartitions(
@@ -83,7 +86,7 @@ extension BulkImporter {
                 let count = min(1 << Int(plan.shape.nodeBits), plan.nodeCount - first)
                 let (outgoing, incoming) = state.partitions.take(index)
                 let ranges = first >> plan.rangeBits...(first + count - 1) >> plan.rangeBits
-                var parts: [ImportedRows.Part] = []
+                var parts: [[ImportedRows.Part]] = []
                 for range in ranges { parts.append(state.rows.take(range)) }
                 return Work(firstNode: first, nodeCount: count, outgoing: outgoing, incoming: incoming, parts: parts)
             }
@@ -113,26 +116,26 @@ extension BulkImporter {
         let outgoing = try SortedAdjacency(work.outgoing, nodeCount: nodeCount, plan.shape, plan.adjacencyFile)
         let incoming = try SortedAdjacency(work.incoming, nodeCount: nodeCount, plan.shape, plan.adjacencyFile)
         let rangeLength = 1 << plan.rangeBits
-        for (index, part) in parts.enumerated() {
+        for (index, rangeParts) in parts.enumerated() {
             let first = index * rangeLength
             let count = min(rangeLength, nodeCount - first)
-            var builder = NodeSegmentBuilder(firstID: UInt64(firstNode + first), expectedCount: count)
+            let range = UInt64((firstNode + first) >> plan.rangeBits)
+            let target = SegmentTarget(.nodes, range: range, generation: 1, in: plan.directory, plan.fileSystem)
+            var builder = NodeSegmentBuilder(firstID: UInt64(firstNode + first), expectedCount: count, for: target)
             builder.outgoing.reserve(entryCount: outgoing.starts[first + count] - outgoing.starts[first])
             builder.incoming.reserve(entryCount: incoming.starts[first + count] - incoming.starts[first])
-            let rows = try ImportedRows.bytes(part, plan.rowFile)
-            do throws(MalformedBytes) {
-                try ImportedRows.add(rows, labelSets: plan.labelSets, to: &builder) { slot, builder in
-                    outgoing.add(first + slot, to: &builder.outgoing)
-                    incoming.add(first + slot, to: &builder.incoming)
+            for part in rangeParts {
+                let rows = try ImportedRows.bytes(part, plan.rowFile)
+                do throws(MalformedBytes) {
+                    try ImportedRows.add(rows, labelSets: plan.labelSets, to: &builder) { slot, builder in
+                        outgoing.add(first + slot, to: &builder.outgoing)
+                        incoming.add(first + slot, to: &builder.incoming)
+                    }
+                } catch {
+                    throw FileError(.io, operation: "read", path: plan.rowFile.path, detail: error.description)
                 }
-            } catch {
-                throw FileError(.io, operation: "read", path: plan.rowFile.path, detail: error.description)
             }
-            let bytes = builder.finish(transactionID: TransactionID(1))
-            let range = UInt64((firstNode + first) >> plan.rangeBits)
-            let name = Manifest.segmentName(.nodes, range: range, generation: 1)
-            try Store.writeNewFile(plan.directory + "/" + name, bytes, plan.fileSystem)
-            done(count, .init(range: range, name: name, content: bytes))
+            done(count, try builder.write(transactionID: TransactionID(1)))
         }
     }
 }

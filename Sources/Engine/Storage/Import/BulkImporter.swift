@@ -46,8 +46,8 @@ public final class BulkImporter {
         /// wrong with the whole file. Inputs with fewer than ten rows fail only when all rows are bad. Rows that
         /// repeat an id do not count here.
         public var badRowShareMaximum = 0.1
-        /// How much memory the process may use for the import, in bytes; at least 128 MiB are sensible. A single range
-        /// of nodes with its adjacency, a range of relationships or a row can need more than that by itself.
+        /// How much memory the process may use for the import, in bytes; at least 128 MiB are sensible. The adjacency
+        /// of a single range of nodes, or a single row, can need more than that by itself.
         public var memoryByteCountMaximum = 1 << 30
         /// The part of the memory for ids, nodes and adjacency, which grow with the graph. The rest, about 112 MiB, is
         /// for batches of rows and for segments that are being built.

@@ -2,7 +2,7 @@ internal import FileSystem
 internal import GraphModel
 
 /// Holds the labels and properties of imported nodes until their adjacency is known. The nodes are encoded range by
-/// range, in memory or in a temporary file.
+/// range, in parts of bounded size, which are in memory or in a temporary file.
 ///
 /// A node consists of a `UInt32` with the number of its label set, a `UInt32` count of properties, and for each
 /// property a `UInt32` key and a value as in ``ValueCodec``. An id without a node has the label set `UInt32.max`.
@@ -11,7 +11,12 @@ struct ImportedRows: Sendable {
         case memory([UInt8])
         case spilled(SpillFile.Part)
     }
-    private(set) var parts: [Part] = []
+    /// A part ends with the node that takes it beyond this size.
+    private static let partByteCountMaximum = 4 << 20
+
+    /// The parts of each range that is complete, and of the one that is being filled.
+    private var ranges: [[Part]] = []
+    private var openParts: [Part] = []
     private(set) var heldByteCount = 0
     private var open = ByteWriter()
     private var openCount = 0
@@ -30,37 +35,39 @@ struct ImportedRows: Sendable {
         open.write(UInt32(propertyCount))
         open.write(raw: properties.bytes)
         openCount += 1
-        if openCount == rangeLength { try finish() }
+        if openCount == rangeLength { return try finish() }
+        if open.byteCount >= Self.partByteCountMaximum { try endPart() }
     }
 
     mutating func addAbsent() throws(FileError) { try add(labelSet: .max, propertyCount: 0, ByteWriter()) }
 
-    /// Ends the range that is being filled. It stays in memory or goes to the file.
+    /// Ends the range that is being filled.
     mutating func finish() throws(FileError) {
         if openCount == 0 { return }
-        if heldByteCount + open.byteCount <= heldByteCountMaximum {
-            parts.append(.memory(open.bytes))
-            heldByteCount += open.byteCount
-            open = ByteWriter(reservingByteCount: open.byteCount)
-        } else {
-            var outcome: Result<SpillFile.Part, FileError>?
-            open.bytes.withUnsafeBytes { bytes in
-                do throws(FileError) { outcome = .success(try file.append(bytes)) } catch { outcome = .failure(error) }
-            }
-            if let outcome { parts.append(.spilled(try outcome.get())) }
-            open.removeAll()
-        }
+        try endPart()
+        ranges.append(exchange(&openParts, with: []))
         openCount = 0
     }
 
-    /// Returns the nodes of a range and forgets them, so that their memory is freed after use.
-    mutating func take(_ range: Int) -> Part {
-        defer { parts[range] = .memory([]) }
-        return parts[range]
+    /// The part stays in memory or goes to the file.
+    private mutating func endPart() throws(FileError) {
+        if open.byteCount == 0 { return }
+        if heldByteCount + open.bytes.capacity <= heldByteCountMaximum {
+            openParts.append(.memory(open.bytes))
+            heldByteCount += open.bytes.capacity
+            open = ByteWriter(reservingByteCount: open.byteCount)
+        } else {
+            let part = try open.bytes.withRawBytes { bytes throws(FileError) in try file.append(bytes) }
+            openParts.append(.spilled(part))
+            open.removeAll()
+        }
     }
 
+    /// Returns the nodes of a range and forgets them, so that their memory is freed after use.
+    mutating func take(_ range: Int) -> [Part] { exchange(&ranges[range], with: []) }
+
     mutating func remove() throws(FileError) {
-        parts = []
+        ranges = []
         try file.remove()
     }
 
@@ -69,14 +76,8 @@ struct ImportedRows: Sendable {
         switch part {
         case .memory(let bytes): return bytes
         case .spilled(let place):
-            var failure: FileError?
-            let bytes = [UInt8](unsafeUninitializedCapacity: place.byteCount) { buffer, count in
-                do throws(FileError) {
-                    try file.read(place, into: UnsafeMutableRawBufferPointer(buffer))
-                    count = place.byteCount
-                } catch { failure = error }
-            }
-            if let failure { throw failure }
+            var bytes: [UInt8] = []
+            try file.read(place, into: &bytes)
             return bytes
         }
     }

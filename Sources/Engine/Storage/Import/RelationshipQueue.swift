@@ -5,6 +5,9 @@ internal import GraphModel
 struct RelationshipQueue {
     private struct Chunk {
         static var capacity: Int { 4096 }
+        /// A chunk also ends when its properties have this size.
+        static var propertyByteCountMaximum: Int { 4 << 20 }
+        var propertyByteCount = 0
         var links: [(type: TokenID, start: UInt32, end: UInt32, propertyEnd: UInt32)] = []
         var properties: [Property] = []
 
@@ -34,16 +37,21 @@ struct RelationshipQueue {
         throws(GraphError)
     {
         properties.reverse()
-        while let property = properties.popLast() { open.properties.append(property) }
+        while let property = properties.popLast() {
+            open.propertyByteCount += 8 + property.value.byteCount
+            open.properties.append(property)
+        }
         open.links.append((type, start, end, UInt32(open.properties.count)))
-        if open.links.count == Chunk.capacity { try closeChunk() }
+        if open.links.count == Chunk.capacity || open.propertyByteCount >= Chunk.propertyByteCountMaximum {
+            try closeChunk()
+        }
     }
 
     private mutating func closeChunk() throws(GraphError) {
         let full = exchange(&open, with: Chunk())
         open.links.reserveCapacity(Chunk.capacity)
         open.properties.reserveCapacity(full.properties.count)
-        freeByteCount -= full.properties.reduce(16 * Chunk.capacity) { $0 + 8 + $1.value.byteCount }
+        freeByteCount -= 16 * Chunk.capacity + full.propertyByteCount
         if freeByteCount >= 0 { return held.append(full) }
         try full.forEach { type, start, end, properties throws(GraphError) in
             for word in [type, start, end, UInt32(properties.count)] { spool.writer.write(word) }

@@ -61,7 +61,8 @@ struct RelationshipStage {
 
     private mutating func beginRange() throws(FileError) {
         try endRange()
-        builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength)
+        let target = writer.target(range: UInt64(count / rangeLength))
+        builder = RelationshipSegmentBuilder(firstID: UInt64(count), expectedCount: rangeLength, for: target)
     }
 
     mutating func endType(_ next: TokenID, _ counts: inout Counts) {
@@ -75,7 +76,7 @@ struct RelationshipStage {
     mutating func endRange() throws(FileError) {
         guard let full = builder else { return }
         builder = nil
-        try writer.add(full, range: UInt64((count - 1) / rangeLength))
+        try writer.add(full)
     }
 }
 
@@ -83,40 +84,40 @@ struct RelationshipStage {
 /// importer waits.
 final class RelationshipSegmentWriter: Sendable {
     private struct State {
-        var waiting: (builder: RelationshipSegmentBuilder, range: UInt64)?
+        var waiting: RelationshipSegmentBuilder?
         var references: [Manifest.SegmentReference] = []
         var failure: FileError?
         var isEnding = false
         var hasEnded = false
     }
     private enum Work {
-        case write(RelationshipSegmentBuilder, UInt64)
+        case write(RelationshipSegmentBuilder)
         case end
     }
+    private let directory: String
+    private let fileSystem: any FileSystem
     private let state: Monitor<State>
     private let thread: DedicatedThread
 
     init(_ directory: String, _ fileSystem: any FileSystem) {
+        self.directory = directory
+        self.fileSystem = fileSystem
         let state = Monitor(State())
         self.state = state
         thread = DedicatedThread(name: "import-write") {
             while true {
                 let work: Work? = state.wait { state -> Work? in
-                    if let (builder, range) = state.waiting {
+                    if let builder = state.waiting {
                         state.waiting = nil
-                        return .write(builder, range)
+                        return .write(builder)
                     }
                     return state.isEnding ? .end : nil
                 }
                 state.signal()
-                guard case .write(let builder, let range) = work else { break }
-                let bytes = builder.finish(transactionID: TransactionID(1))
-                let name = Manifest.segmentName(.relationships, range: range, generation: 1)
+                guard case .write(let builder) = work else { break }
                 do throws(FileError) {
-                    try Store.writeNewFile(directory + "/" + name, bytes, fileSystem)
-                    state.withLock {
-                        $0.references.append(.init(range: range, name: name, content: bytes))
-                    }
+                    let reference = try builder.write(transactionID: TransactionID(1))
+                    state.withLock { $0.references.append(reference) }
                 } catch {
                     state.withLock { $0.failure = error }
                 }
@@ -124,11 +125,15 @@ final class RelationshipSegmentWriter: Sendable {
         }
     }
 
-    func add(_ builder: RelationshipSegmentBuilder, range: UInt64) throws(FileError) {
+    func target(range: UInt64) -> SegmentTarget {
+        SegmentTarget(.relationships, range: range, generation: 1, in: directory, fileSystem)
+    }
+
+    func add(_ builder: RelationshipSegmentBuilder) throws(FileError) {
         let failure: FileError?? = state.wait { state -> FileError?? in
             if let failure = state.failure { return .some(failure) }
             if state.waiting != nil { return nil }
-            state.waiting = (builder, range)
+            state.waiting = builder
             return .some(nil)
         }
         state.signal()

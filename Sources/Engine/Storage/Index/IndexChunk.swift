@@ -248,8 +248,8 @@ struct IndexChunkBuilder {
         ids.append(id)
     }
 
-    /// The bytes of the chunk. The builder is empty afterwards, for the next chunk.
-    mutating func finish(_ rule: SchemaRuleID, transactionID: TransactionID) -> [UInt8] {
+    /// The sections of the chunk. The builder is empty afterwards, for the next chunk.
+    mutating func finish(_ rule: SchemaRuleID, transactionID: TransactionID) -> SegmentAssembler {
         var assembler = SegmentAssembler(
             kind: .index, firstID: UInt64(rule.rawValue), slotCount: ids.count, transactionID: transactionID)
         let length = keyStarts[1]
@@ -279,7 +279,7 @@ struct IndexChunkBuilder {
         }
         assembler.add(IndexChunk.Tag.directory, words: directory)
         self = IndexChunkBuilder()
-        return assembler.assemble()
+        return assembler
     }
 
     private func keysWithIDs(_ idByteCount: Int) -> [UInt8] {

@@ -169,12 +169,12 @@ struct IndexChunkWriter {
 
     private mutating func flush() throws(FileError) {
         guard builder.entryCount > 0 else { return }
-        let bytes = builder.finish(rule, transactionID: transactionID)
+        let chunk = builder.finish(rule, transactionID: transactionID)
         let name = "index.\(rule.rawValue).\(number).\(self.name).seg"
         number += 1
-        try Store.writeNewFile(
-            store.directory + "/" + name, bytes, store.fileSystem, sliceByteCount: Store.checkpointSliceByteCount)
-        written.append((name, UInt64(bytes.count)))
+        try chunk.write(
+            to: store.directory + "/" + name, store.fileSystem, syncByteCount: Store.checkpointSliceByteCount)
+        written.append((name, UInt64(chunk.byteCount)))
         limit = target
     }
 

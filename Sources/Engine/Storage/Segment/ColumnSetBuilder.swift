@@ -2,7 +2,13 @@ internal import FileSystem
 internal import GraphModel
 
 /// Collects properties, in the order of slots, and writes them as a ``ColumnSet``.
+///
+/// It holds a word for each value. The bytes of strings and lists go to a temporary file when they exceed a fixed size, so
+/// its memory does not depend on how large the values are.
 struct ColumnSetBuilder {
+    /// How many bytes of strings and lists a builder holds by default.
+    static let heldByteCountMaximum = 8 << 20
+
     /// The values of one kind that a property has. They must come in the order of slots.
     struct Column {
         fileprivate let key: TokenID
@@ -10,7 +16,7 @@ struct ColumnSetBuilder {
         /// Empty while every slot so far has a value.
         private var listedSlots: [UInt64] = []
         fileprivate var numbers: [UInt64] = []
-        fileprivate var blob: [UInt8] = []
+        fileprivate var blob = Blob()
         /// For each time, where its zone is in the blob.
         fileprivate var zones: [UInt64] = []
         private var knownZones: [StoredZone: UInt64] = [:]
@@ -43,7 +49,7 @@ struct ColumnSetBuilder {
         @inline(__always)
         mutating func add(slot: Int, bytes: some Collection<UInt8>) {
             add(slot: slot, word: UInt64(blob.count))
-            blob.append(contentsOf: bytes)
+            blob.tail.append(contentsOf: bytes)
         }
 
         @inline(__always)
@@ -69,13 +75,14 @@ struct ColumnSetBuilder {
             if let offset = knownZones[zone] { return zones.append(offset) }
             knownZones[zone] = UInt64(blob.count)
             zones.append(UInt64(blob.count))
-            blob += zone.bytes
+            blob.tail += zone.bytes
         }
 
         private mutating func add(slot: Int, floats: [Value]) {
-            let (size, start) = (kind == .floatList ? 8 : 4, blob.count)
+            let size = kind == .floatList ? 8 : 4
+            let start = blob.tail.count
             add(slot: slot, bytes: repeatElement(0, count: floats.count * size))
-            blob.withUnsafeMutableBytes { bytes in
+            blob.tail.withUnsafeMutableBytes { bytes in
                 for case (let index, .float(let float)) in floats.enumerated() {
                     if size == 8 {
                         bytes.storeBytes(of: float, toByteOffset: start + index * 8, as: Double.self)
@@ -99,14 +106,42 @@ struct ColumnSetBuilder {
     /// Whether it may write typed columns and block checksums.
     var allowsFormat3 = true
 
-    /// - Parameter expectedCount: how many slots there will probably be.
-    init(expectedCount: Int) { self.expectedCount = expectedCount }
+    private var spillFile: SpillFile
+    private let heldByteCountMaximum: Int
+    private var heldByteCount = 0
+    /// ``finish(into:)`` throws it, so that adding a value need not throw.
+    private var spillFailure: FileError?
+
+    /// - Parameters:
+    ///   - expectedCount: how many slots there will probably be.
+    ///   - target: the segment file that is being built. The temporary file is made beside it.
+    init(expectedCount: Int, for target: SegmentTarget, heldByteCountMaximum: Int = Self.heldByteCountMaximum) {
+        self.expectedCount = expectedCount
+        self.heldByteCountMaximum = heldByteCountMaximum
+        spillFile = target.makeSpillFile()
+    }
 
     /// Lets `body` add any number of values of one kind to a property.
     @inline(__always)
     mutating func fill(_ key: TokenID, _ kind: ColumnKind, _ body: (inout Column) -> Void) {
         if expected == builders.count { expected = 0 }
-        body(&builders[index(key, kind)])
+        change(index(key, kind), body)
+    }
+
+    @inline(__always)
+    private mutating func change(_ index: Int, _ body: (inout Column) -> Void) {
+        let before = builders[index].blob.tail.count
+        body(&builders[index])
+        heldByteCount += builders[index].blob.tail.count - before
+        if heldByteCount > heldByteCountMaximum { spill() }
+    }
+
+    @inline(never)
+    private mutating func spill() {
+        heldByteCount = 0
+        for index in builders.indices {
+            do throws(FileError) { try builders[index].blob.spill(to: &spillFile) } catch { spillFailure = error }
+        }
     }
 
     mutating func add(slot: Int, _ properties: [Property]) {
@@ -116,17 +151,18 @@ struct ColumnSetBuilder {
 
     @inline(__always)
     mutating func add(slot: Int, _ key: TokenID, _ value: Value) {
-        let index = self.index(key, ColumnKind(value, allowsFormat3: allowsFormat3))
-        builders[index].add(slot: slot, value)
+        change(index(key, ColumnKind(value, allowsFormat3: allowsFormat3))) { $0.add(slot: slot, value) }
     }
 
     /// Copies a value of an older file, mostly without decoding it.
     mutating func add(slot: Int, from column: borrowing ColumnSet.Column, at place: Int) {
         switch column.kind {
         case .string, .repeatedString:
-            builders[index(column.key, .string)].add(slot: slot, bytes: column.text(at: place))
+            let text = column.text(at: place)
+            change(index(column.key, .string)) { $0.add(slot: slot, bytes: text) }
         case .floatList, .narrowFloatList:
-            builders[index(column.key, column.kind)].add(slot: slot, bytes: column.slice(column.values, place))
+            let floats = column.slice(column.values, place)
+            change(index(column.key, column.kind)) { $0.add(slot: slot, bytes: floats) }
         // An encoded value of format 2 may get a typed column.
         case .encoded, .time, .dateTime: add(slot: slot, column.key, column.value(at: place))
         case .boolean, .integer, .float, .date, .localTime, .localDateTime, .tombstone:
@@ -160,7 +196,8 @@ struct ColumnSetBuilder {
         return index
     }
 
-    func finish(into assembler: inout SegmentAssembler) {
+    func finish(into assembler: inout SegmentAssembler) throws(FileError) {
+        if let spillFailure { throw spillFailure }
         let slotCount = assembler.slotCount
         var directory = ByteWriter()
         let ordered = builders.filter { !$0.numbers.isEmpty }.sorted {
@@ -169,45 +206,43 @@ struct ColumnSetBuilder {
         directory.write(UInt32(ordered.count))
         // The directory comes first. It is read when the segment is opened, and is then often part of the file's first
         // bytes, which are read anyway.
-        var sections: [(UInt32, [UInt8])] = []
+        var columns: [(tag: UInt32, sections: [[UInt8]], blob: BlobSection)] = []
         for (index, builder) in ordered.enumerated() {
             let isDense = builder.numbers.count * 2 >= slotCount
             let tag = ColumnSet.firstColumnTag + UInt32(index) * ColumnSet.sectionsPerColumn
             if builder.kind.needsFormat3 { assembler.needsFormat3 = true }
-            let repeated =
-                builder.kind == .string ? builder.blob.withUnsafeBytes { Repeated(builder.numbers, $0) } : nil
+            let repeated = builder.kind == .string ? try RepeatedStrings(builder.numbers, builder.blob, spillFile) : nil
+            var sections: [[UInt8]] = []
             let numbers = repeated?.numbers ?? builder.numbers
             let end = repeated == nil && builder.kind.hasOffsets ? UInt64(builder.blob.count) : nil
             if numbers.count == slotCount {
                 let last = slotCount % 8 == 0 ? [] : [UInt8.max >> (8 - slotCount % 8)]
-                sections.append((tag, [UInt8](repeating: .max, count: slotCount / 8) + last))
-                sections.append((tag + 1, BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers)))
+                sections.append([UInt8](repeating: .max, count: slotCount / 8) + last)
+                sections.append(BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers))
             } else if isDense {
-                sections.append((tag, Self.presence(builder.slots, slotCount)))
+                sections.append(Self.presence(builder.slots, slotCount))
                 let spread = Self.spread(numbers, builder.slots, slotCount, end: end)
-                sections.append((tag + 1, BlockIntegers.encode(spread)))
+                sections.append(BlockIntegers.encode(spread))
             } else {
-                sections.append((tag, BlockIntegers.encode(builder.slots)))
-                sections.append((tag + 1, BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers)))
+                sections.append(BlockIntegers.encode(builder.slots))
+                sections.append(BlockIntegers.encode(end.map { numbers + [$0] } ?? numbers))
             }
             let zones =
                 isDense && builder.kind.hasZones
                 ? Self.spread(builder.zones, builder.slots, slotCount, end: nil) : builder.zones
-            sections.append((tag + 2, BlockIntegers.encode(repeated?.starts ?? zones)))
-            sections.append((tag + 3, repeated?.blob ?? builder.blob))
+            sections.append(BlockIntegers.encode(repeated?.starts ?? zones))
+            let blob = BlobSection(blob: builder.blob, file: spillFile, selection: repeated?.firstOccurrences)
+            columns.append((tag, sections, blob))
             directory.write(builder.key)
             directory.write((repeated == nil ? builder.kind : .repeatedString).rawValue)
             directory.write(isDense)
             directory.write(UInt32(isDense ? slotCount : builder.numbers.count))
-            directory.write(UInt32(repeated.map { $0.starts.count - 1 } ?? 0))
+            directory.write(UInt32(repeated?.firstOccurrences.count ?? 0))
         }
         assembler.add(ColumnSet.directoryTag, directory.bytes)
-        for (tag, bytes) in sections {
-            if allowsFormat3, LazySection.isLazy(tag: tag, byteCount: bytes.count) {
-                assembler.add(tag + LazySection.checksumTagOffset, words: LazySection.checksums(of: bytes))
-                assembler.needsFormat3 = true
-            }
-            assembler.add(tag, bytes)
+        for (firstTag, sections, blob) in columns {
+            for (tag, bytes) in zip(firstTag..., sections) { assembler.add(tag, bytes) }
+            try assembler.add(firstTag + UInt32(sections.count), blob: blob, allowsFormat3: allowsFormat3)
         }
     }
 
@@ -228,44 +263,5 @@ struct ColumnSetBuilder {
         while result.count < slotCount { result.append(end ?? numbers.last ?? 0) }
         if let end { result.append(end) }
         return result
-    }
-}
-
-/// A column of strings in which each different string is stored once. It is made only when at most a quarter of the
-/// strings are different.
-private struct Repeated {
-    private(set) var numbers: [UInt64] = []
-    private(set) var starts: [UInt64] = []
-    private(set) var blob: [UInt8] = []
-
-    /// An array would hash its bytes one by one.
-    private struct Text: Hashable {
-        let bytes: UnsafeRawBufferPointer
-
-        func hash(into hasher: inout Hasher) { hasher.combine(bytes: bytes) }
-        static func == (a: Text, b: Text) -> Bool { a.bytes.count == b.bytes.count && a.bytes.elementsEqual(b.bytes) }
-    }
-
-    init?(_ begins: [UInt64], _ bytes: UnsafeRawBufferPointer) {
-        guard begins.count >= 16 else { return nil }
-        var known: [Text: UInt64] = [:]
-        numbers.reserveCapacity(begins.count)
-        for (index, begin) in begins.enumerated() {
-            let end = index + 1 < begins.count ? begins[index + 1] : UInt64(bytes.count)
-            let text = Text(bytes: UnsafeRawBufferPointer(rebasing: bytes[Int(begin)..<Int(end)]))
-            if let number = known[text] {
-                numbers.append(number)
-                continue
-            }
-            // Gives up early. In most columns of names the strings turn out to be different after a few hundred rows.
-            if known.count > min(512 + index / 4, begins.count / 4) { return nil }
-            let number = UInt64(known.count)
-            known[text] = number
-            numbers.append(number)
-            starts.append(UInt64(blob.count))
-            blob.append(contentsOf: text.bytes)
-        }
-        guard known.count * 4 <= begins.count else { return nil }
-        starts.append(UInt64(blob.count))
     }
 }

@@ -22,10 +22,22 @@ final class LazySection: @unchecked Sendable {
             && (tag - ColumnSet.firstColumnTag) % ColumnSet.sectionsPerColumn == 3
     }
 
-    static func checksums(of bytes: [UInt8]) -> [UInt32] {
-        bytes.withUnsafeBytes { bytes in
-            stride(from: 0, to: bytes.count, by: 1 << blockShift).map {
-                CRC32C.checksum(UnsafeRawBufferPointer(rebasing: bytes[$0...].prefix(1 << blockShift)))
+    /// The block checksums of a blob that comes in pieces.
+    struct Checksums {
+        private(set) var words: [UInt32] = []
+        private var freeByteCount = 0
+
+        mutating func add(_ piece: UnsafeRawBufferPointer) {
+            var rest = piece[...]
+            while !rest.isEmpty {
+                if freeByteCount == 0 {
+                    words.append(0)
+                    freeByteCount = 1 << blockShift
+                }
+                let part = UnsafeRawBufferPointer(rebasing: rest.prefix(freeByteCount))
+                words[words.count - 1] = CRC32C.checksum(part, continuing: words[words.count - 1])
+                freeByteCount -= part.count
+                rest = rest.dropFirst(part.count)
             }
         }
     }

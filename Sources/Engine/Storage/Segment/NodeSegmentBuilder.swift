@@ -4,6 +4,7 @@ internal import GraphModel
 /// Builds a segment of nodes, slot by slot in ascending order. Slots behind the last node are not stored.
 struct NodeSegmentBuilder {
     private let firstID: UInt64
+    private let target: SegmentTarget
     private var labelSets = LabelSetBuilder()
     /// The relationships of the nodes added so far. The caller adds them here, and then calls ``endNode()``.
     var outgoing: AdjacencyBuilder
@@ -13,9 +14,10 @@ struct NodeSegmentBuilder {
     /// numbers have 16 bits.
     static let rangeBitsMaximum: UInt8 = 15
 
-    init(firstID: UInt64, expectedCount: Int) {
+    init(firstID: UInt64, expectedCount: Int, for target: SegmentTarget) {
         self.firstID = firstID
-        columns = ColumnSetBuilder(expectedCount: expectedCount)
+        self.target = target
+        columns = ColumnSetBuilder(expectedCount: expectedCount, for: target)
         outgoing = AdjacencyBuilder(slotCount: expectedCount)
         incoming = AdjacencyBuilder(slotCount: expectedCount)
     }
@@ -40,17 +42,17 @@ struct NodeSegmentBuilder {
         labelSets.add(labels)
     }
 
-    /// The bytes of the segment's file.
-    consuming func finish(transactionID: TransactionID) -> [UInt8] {
+    /// Writes and syncs the segment's file.
+    consuming func write(transactionID: TransactionID) throws(FileError) -> Manifest.SegmentReference {
         var assembler = SegmentAssembler(
             kind: .nodes, firstID: firstID, slotCount: labelSets.slotCount, transactionID: transactionID)
         assembler.add(onlyTypes: [outgoing.onlyType, incoming.onlyType])
         labelSets.addSets(to: &assembler)
-        columns.finish(into: &assembler)
+        try columns.finish(into: &assembler)
         labelSets.addSlots(to: &assembler)
         outgoing.finish(into: &assembler, isIncoming: false)
         incoming.finish(into: &assembler, isIncoming: true)
-        return assembler.assemble()
+        return try target.write(assembler)
     }
 }
 

@@ -91,14 +91,16 @@ final class RelationshipSegment: Segment, @unchecked Sendable {
 /// stored.
 struct RelationshipSegmentBuilder {
     private let firstID: UInt64
+    private let target: SegmentTarget
     private var types: ContiguousArray<UInt64> = []
     private var starts: ContiguousArray<UInt64> = []
     private var ends: ContiguousArray<UInt64> = []
     var columns: ColumnSetBuilder
 
-    init(firstID: UInt64, expectedCount: Int) {
+    init(firstID: UInt64, expectedCount: Int, for target: SegmentTarget) {
         self.firstID = firstID
-        columns = ColumnSetBuilder(expectedCount: expectedCount)
+        self.target = target
+        columns = ColumnSetBuilder(expectedCount: expectedCount, for: target)
         types.reserveCapacity(expectedCount)
         starts.reserveCapacity(expectedCount)
         ends.reserveCapacity(expectedCount)
@@ -128,13 +130,14 @@ struct RelationshipSegmentBuilder {
         self.ends.append(widening: ends)
     }
 
-    consuming func finish(transactionID: TransactionID) -> [UInt8] {
+    /// Writes and syncs the segment's file.
+    consuming func write(transactionID: TransactionID) throws(FileError) -> Manifest.SegmentReference {
         var assembler = SegmentAssembler(
             kind: .relationships, firstID: firstID, slotCount: types.count, transactionID: transactionID)
-        columns.finish(into: &assembler)
+        try columns.finish(into: &assembler)
         assembler.add(RelationshipSegment.Tag.types, blocks: types)
         assembler.add(RelationshipSegment.Tag.starts, blocks: starts)
         assembler.add(RelationshipSegment.Tag.ends, blocks: ends)
-        return assembler.assemble()
+        return try target.write(assembler)
     }
 }

@@ -1,8 +1,29 @@
 internal import FileSystem
 internal import GraphModel
 
-/// Builds the bytes of a segment file from its sections.
+/// Writes a segment file from its sections. Blobs, which may be of any size, pass through in chunks.
 struct SegmentAssembler {
+    private enum Content {
+        case bytes([UInt8])
+        case blob(BlobSection, crc: UInt32)
+
+        var byteCount: Int {
+            switch self {
+            case .bytes(let bytes): bytes.count
+            case .blob(let section, _): section.byteCount
+            }
+        }
+
+        var crc: UInt32 {
+            switch self {
+            case .bytes(let bytes): CRC32C.checksum(bytes)
+            case .blob(_, let crc): crc
+            }
+        }
+    }
+
+    private static let alignment = 8
+
     let kind: SegmentFile.Kind
     let firstID: UInt64
     let slotCount: Int
@@ -12,7 +33,7 @@ struct SegmentAssembler {
     /// See ``SegmentFile/analyzerFingerprint``.
     var analyzerFingerprint: UInt32 = 0
     private var isDelta = false
-    private var sections: [(tag: UInt32, width: Int, bytes: [UInt8])] = []
+    private var sections: [(tag: UInt32, width: Int, content: Content)] = []
 
     init(kind: SegmentFile.Kind, firstID: UInt64, slotCount: Int, transactionID: TransactionID) {
         self.kind = kind
@@ -21,7 +42,23 @@ struct SegmentAssembler {
         self.transactionID = transactionID
     }
 
-    mutating func add(_ tag: UInt32, width: Int = 1, _ bytes: [UInt8]) { sections.append((tag, width, bytes)) }
+    mutating func add(_ tag: UInt32, width: Int = 1, _ bytes: [UInt8]) { sections.append((tag, width, .bytes(bytes))) }
+
+    /// - Parameter allowsFormat3: whether a large one may get block checksums.
+    mutating func add(_ tag: UInt32, blob: BlobSection, allowsFormat3: Bool) throws(FileError) {
+        let isLazy = allowsFormat3 && LazySection.isLazy(tag: tag, byteCount: blob.byteCount)
+        var crc: UInt32 = 0
+        var blocks = LazySection.Checksums()
+        try blob.forEachPiece { piece in
+            crc = CRC32C.checksum(piece, continuing: crc)
+            if isLazy { blocks.add(piece) }
+        }
+        if isLazy {
+            add(tag + LazySection.checksumTagOffset, words: blocks.words)
+            needsFormat3 = true
+        }
+        sections.append((tag, 1, .blob(blob, crc: crc)))
+    }
 
     mutating func add(_ tag: UInt32, blocks values: some RandomAccessCollection<UInt64>) {
         add(tag, BlockIntegers.encode(values))
@@ -36,20 +73,34 @@ struct SegmentAssembler {
         (isDelta, needsFormat3) = (true, true)
         var writer = ByteWriter()
         writer.write(UInt64(byteCount))
-        sections.insert((SegmentFile.supersededTag, 8, writer.bytes), at: 0)
+        sections.insert((SegmentFile.supersededTag, 8, .bytes(writer.bytes)), at: 0)
     }
 
-    func assemble() -> [UInt8] {
-        let (head, offsets, byteCount) = layout(
-            sections.map { ($0.tag, $0.width, $0.bytes.count, CRC32C.checksum($0.bytes)) }, alignment: 8)
-        var bytes = head
-        bytes.reserveCapacity(byteCount)
+    /// The length of the file.
+    var byteCount: Int {
+        layout(sections.map { ($0.tag, $0.width, $0.content.byteCount, 0) }, alignment: Self.alignment).byteCount
+    }
+
+    /// Writes and syncs the file. Its name is durable once the directory is synced.
+    ///
+    /// - Parameter syncByteCount: see ``SlicedWriter``.
+    func write(to path: String, _ fileSystem: any FileSystem, syncByteCount: Int? = nil) throws(FileError) {
+        let table = sections.map { ($0.tag, $0.width, $0.content.byteCount, $0.content.crc) }
+        let (head, offsets, byteCount) = layout(table, alignment: Self.alignment)
+        let file = try fileSystem.open(path, .createEmpty)
+        defer { file.close() }
+        var writer = SlicedWriter(file, syncByteCount: syncByteCount)
+        try writer.append(head)
         for (section, offset) in zip(sections, offsets) {
-            bytes += repeatElement(0, count: offset - bytes.count)
-            bytes += section.bytes
+            try writer.pad(to: offset)
+            switch section.content {
+            case .bytes(let bytes): try writer.append(bytes)
+            case .blob(let blob, _): try blob.forEachPiece { piece throws(FileError) in try writer.append(piece) }
+            }
+            invariant(writer.byteCount == offset + section.content.byteCount, "a section has the length in its table")
         }
-        bytes += repeatElement(0, count: byteCount - bytes.count)
-        return bytes
+        try writer.pad(to: byteCount)
+        try writer.finish()
     }
 
     /// The header with the table of some sections, where each begins, and the length of the file.
