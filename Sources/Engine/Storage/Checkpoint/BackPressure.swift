@@ -12,6 +12,7 @@ final class BackPressure: Sendable {
 
     private let limit: Int
     private let size = Atomic(0)
+    private let searchBacklog = Atomic(0)
     private let checkpointing = Monitor(false)
     private let reservation = MemoryReservation(.unmergedChanges)
 
@@ -26,7 +27,16 @@ final class BackPressure: Sendable {
         }
     }
 
-    var isSaturated: Bool { byteCount >= limit }
+    /// Stored values that the changes bring into search indexes. They take no memory yet, but are work for a checkpoint.
+    var searchBacklogByteCount: Int {
+        get { searchBacklog.load(ordering: .relaxed) }
+        set { searchBacklog.store(newValue, ordering: .relaxed) }
+    }
+
+    /// All that the next checkpoint has to work through.
+    var backlogByteCount: Int { byteCount + searchBacklogByteCount }
+
+    var isSaturated: Bool { backlogByteCount >= limit }
 
     var isCheckpointing: Bool {
         get { checkpointing.withLock { $0 } }

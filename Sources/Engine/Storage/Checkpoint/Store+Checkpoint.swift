@@ -7,7 +7,7 @@ extension Store {
     static let checkpointSliceByteCount = 128 << 10
 
     /// Whether the overlay has grown enough for the next checkpoint.
-    public var isCheckpointDue: Bool { !options.isReadOnly && overlayByteCount >= options.checkpointByteCount }
+    public var isCheckpointDue: Bool { !options.isReadOnly && backlogByteCount >= options.checkpointByteCount }
 
     /// Whether checkpoints may begin to write format 3. A member's store needs the word of the cluster.
     package var allowsFormat3: Bool {

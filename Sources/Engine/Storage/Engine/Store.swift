@@ -243,6 +243,8 @@ public final class Store: Sendable {
     }
     /// Memory of the overlays, in bytes: changes that no checkpoint has merged yet.
     public var overlayByteCount: Int { backPressure.byteCount }
+    /// The same with the stored values that these changes bring into search indexes.
+    package var backlogByteCount: Int { backPressure.backlogByteCount }
     /// Whether writers have to wait for a checkpoint.
     package var isSaturated: Bool { backPressure.isSaturated }
 
@@ -251,7 +253,7 @@ public final class Store: Sendable {
     /// to ``Options/commitDelayMaximum``.
     public var commitDelayNanoseconds: UInt64 {
         let start = 2 * options.checkpointByteCount
-        let excess = overlayByteCount - start
+        let excess = backlogByteCount - start
         guard excess > 0, start > 0 else { return 0 }
         let part = min(1, Double(excess) / Double(start))
         return UInt64(part * part * Double(options.commitDelayMaximum.rawValue) * 1e6)
@@ -262,6 +264,7 @@ public final class Store: Sendable {
     func measureOverlay() {
         let view = state.view
         backPressure.byteCount = view.layers.reduce(view.schema.manualOverlayByteCount) { $0 + $1.byteCount }
+        backPressure.searchBacklogByteCount = view.schema.search.backlogByteCount
     }
     /// How often the log has been synced.
     public var logSyncCount: UInt64 { log.syncCount }

@@ -74,7 +74,8 @@ private struct SearchBuild {
 }
 
 extension Store {
-    fileprivate var searchBuildByteCount: Int { min(options.searchBuildByteCount, MemoryBudget.process.limit / 4) }
+    /// The memory for building one segment.
+    var searchBuildByteCount: Int { min(options.searchBuildByteCount, MemoryBudget.process.limit / 4) }
 
     func populate(search rule: SchemaRule, _ isCancelled: () -> Bool) throws(GraphError) {
         defer { populations.remove(rule.id) }

@@ -11,7 +11,7 @@ struct BuiltSearchFiles {
     var transaction: UInt64 = 0
 }
 
-/// What a checkpoint does for search indexes: each gets one more file, with the entities that have changed.
+/// What a checkpoint does for search indexes: each gets more files, with the entities that have changed.
 struct SearchCheckpoint {
     private(set) var references: [Manifest.IndexRunReference] = []
     /// The files that the old base lacks.
@@ -28,13 +28,7 @@ struct SearchCheckpoint {
             let read = Transaction(reading: frozen)
             let ids = index.changedIDs(
                 index.changeCount(through: own?.transaction ?? 0)..<index.changeCount(through: read.at))
-            if !ids.isEmpty,
-                case let segment = try read.segment(of: ids, index.rule, over: run.stack(store.damage), check: {}),
-                !segment.isEmpty
-            {
-                files.append(try SearchFile(writing: segment, index.rule, to: store))
-                newFiles += files.suffix(1).map(\.file)
-            }
+            if !ids.isEmpty { files += try write(ids, index.rule, over: run, read, to: store) }
             references.append(
                 .init(
                     rule: index.rule.id,
@@ -42,5 +36,24 @@ struct SearchCheckpoint {
                         .init(range: UInt64($0), name: $1.file.name, byteCount: UInt64($1.file.byteCount))
                     }))
         }
+    }
+
+    /// Holds one segment of bounded size at a time, however much text the entities have.
+    private mutating func write(
+        _ ids: [UInt64], _ rule: SchemaRule, over run: SearchRun, _ read: Transaction, to store: Store
+    ) throws(GraphError) -> [SearchFile] {
+        let memory = MemoryReservation(.unmergedChanges)
+        // A merge may run beside it, with the whole amount.
+        let byteCountMaximum = max(1, store.searchBuildByteCount / 4)
+        var files: [SearchFile] = []
+        try read.forEachSegment(
+            of: ids, rule, over: run.stack(store.damage), byteCountMaximum: byteCountMaximum,
+            progress: { memory.force(to: $0) }
+        ) { segment throws(GraphError) in
+            let written = try SearchFile(writing: segment, rule, to: store)
+            files.append(written)
+            newFiles.append(written.file)
+        }
+        return files
     }
 }

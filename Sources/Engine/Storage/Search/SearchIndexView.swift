@@ -6,22 +6,33 @@ internal import Synchronization
 ///
 /// Applying a commit only notes ids here. Their values are indexed by the next search or checkpoint.
 final class SearchIndexView: Sendable {
-    private typealias Change = (id: UInt64, transaction: UInt64)
+    private typealias Change = (id: UInt64, transaction: UInt64, storedByteCount: Int)
 
     let rule: SchemaRule
     /// nil until it is populated.
     let run: SearchRun?
     /// In the order of the log.
     private let changes: Mutex<[Change]>
+    /// The sum over the changes.
+    private let storedByteCount: Atomic<Int>
     let recent = Mutex(RecentSegments())
 
     /// - Parameter older: a view whose changes after a transaction the run lacks.
     init(_ rule: SchemaRule, run: SearchRun?, continuing older: (view: SearchIndexView, after: UInt64)? = nil) {
         (self.rule, self.run) = (rule, run)
-        changes = Mutex(older.map { view, last in view.changes.withLock { $0.filter { $0.transaction > last } } } ?? [])
+        let later = older.map { view, last in view.changes.withLock { $0.filter { $0.transaction > last } } } ?? []
+        changes = Mutex(later)
+        storedByteCount = Atomic(later.reduce(0) { $0 + $1.storedByteCount })
     }
 
-    func record(_ id: UInt64, _ transaction: UInt64) { changes.withLock { $0.append((id, transaction)) } }
+    /// How many bytes the next checkpoint has to read from the base for this index, roughly.
+    var backlogByteCount: Int { run == nil ? 0 : storedByteCount.load(ordering: .relaxed) }
+
+    /// - Parameter storedByteCount: the size of the entity's values that must be indexed although they have not changed.
+    func record(_ id: UInt64, _ transaction: UInt64, storedByteCount: Int) {
+        changes.withLock { $0.append((id, transaction, storedByteCount)) }
+        self.storedByteCount.add(storedByteCount, ordering: .relaxed)
+    }
 
     func changeCount(through transaction: UInt64) -> Int {
         changes.withLock { changes in changes.indices.lowerBound { changes[$0].transaction <= transaction } }
@@ -33,6 +44,15 @@ final class SearchIndexView: Sendable {
     }
 }
 
+/// Segments that a search has built, with their share of the memory budget.
+struct HeldSegments {
+    /// The memory for building one of them.
+    static let buildByteCount = 16 << 20
+
+    let segments: [SearchSegment]
+    let memory: MemoryReservation
+}
+
 /// Segments in memory for a growing sequence of changes, by the logarithmic method (Bentley and Saxe, 1980). Each covers over
 /// twice as many changes as the next, so there are few, and a change is indexed logarithmically often.
 struct RecentSegments: Sendable {
@@ -42,16 +62,15 @@ struct RecentSegments: Sendable {
 
     /// The index after so many changes. It forgets later ones.
     mutating func stack(
-        after count: Int, over base: SegmentStack, build: (Range<Int>, SegmentStack) throws(GraphError) -> SearchSegment
+        after count: Int, over base: SegmentStack, build: (Range<Int>, SegmentStack) throws(GraphError) -> HeldSegments
     ) throws(GraphError) -> SegmentStack {
         while changeCount > count { levels.removeLast() }
         if changeCount == count { return levels.last?.stack ?? base }
         while let last = levels.last, last.changes.count <= 2 * (count - changeCount) { levels.removeLast() }
         var stack = levels.last?.stack ?? base
-        let (segment, memory) = (try build(changeCount..<count, stack), MemoryReservation(.caches))
-        memory.force(to: segment.byteCount)
-        stack.push(segment)
-        levels.append((changeCount..<count, stack, memory))
+        let held = try build(changeCount..<count, stack)
+        for segment in held.segments { stack.push(segment) }
+        levels.append((changeCount..<count, stack, held.memory))
         return stack
     }
 }
@@ -82,10 +101,24 @@ struct SearchIndexes: Sendable {
         view.forEachToken(of: command, change, at: transaction) { token in
             for index in byToken[SchemaToken(change.entity, token).rawValue] ?? []
             where change.concerns(change.entity, token, index.rule.keys) {
-                index.record(change.id, transaction)
+                let stored =
+                    Self.bringsStoredValues(command, into: index.rule)
+                    ? view.base.averageByteCount(around: change.id, change.entity) : 0
+                index.record(change.id, transaction, storedByteCount: stored)
             }
         }
     }
+
+    /// Whether an index must read values for a command that does not carry them.
+    private static func bringsStoredValues(_ command: Command, into rule: SchemaRule) -> Bool {
+        switch command {
+        case .addLabel: true
+        case .setNodeProperty, .setRelationshipProperty: rule.keys.count > 1
+        default: false
+        }
+    }
+
+    var backlogByteCount: Int { all.reduce(0) { $0 + $1.backlogByteCount } }
 
     /// The same indexes after a checkpoint.
     func rebased(on base: Base, _ schema: Schema) -> SearchIndexes {
@@ -95,5 +128,20 @@ struct SearchIndexes: Sendable {
             return SearchIndexView(
                 rule, run: run, continuing: self[rule.id].map { ($0, base.manifest.position.transactionID.rawValue) })
         }
+    }
+}
+
+extension Base {
+    /// The stored size of an entity, by the average of its range. It reads no page of the files.
+    fileprivate func averageByteCount(around id: UInt64, _ entity: SchemaRule.EntityKind) -> Int {
+        entity == .node
+            ? Self.averageByteCount(range: id >> manifest.nodeRangeBits, of: nodeSegments)
+            : Self.averageByteCount(range: id >> manifest.relationshipRangeBits, of: relationshipSegments)
+    }
+
+    private static func averageByteCount(range: UInt64, of segments: [(some Segment)?]) -> Int {
+        guard range < segments.count, let newest = segments[Int(range)] else { return 0 }
+        let byteCount = sequence(first: newest, next: \.below).reduce(0) { $0 + $1.file.byteCount }
+        return byteCount / max(1, newest.file.slotCount)
     }
 }

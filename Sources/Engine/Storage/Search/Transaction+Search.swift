@@ -43,7 +43,8 @@ extension Transaction {
             for token in rule.tokens {
                 forEachChange(since: commands.lowerBound, rule.entity, token, rule.keys) { ids.append($0) }
             }
-            return try segment(of: ids.sortedWithoutDuplicates(), rule, over: below, check: check)
+            return try heldSegments(
+                of: ids.sortedWithoutDuplicates(), rule, over: below, for: .transactions, check: check)
         }
         try requireIntact()
         return stack
@@ -63,7 +64,8 @@ extension Transaction {
             : try index.recent.withLock { shared throws(GraphError) in
                 var segments = shared
                 let stack = try segments.stack(after: count, over: stored) { changes, below throws(GraphError) in
-                    try snapshot.segment(of: index.changedIDs(changes), rule, over: below, check: check)
+                    try snapshot.heldSegments(
+                        of: index.changedIDs(changes), rule, over: below, for: .caches, check: check)
                 }
                 // An old snapshot leaves the newer segments to the others.
                 if count > shared.changeCount { shared = segments }
@@ -81,12 +83,9 @@ extension Transaction {
                 "index \"\(rule.name)\" is still being populated on this member: try again, or call db.awaitIndex first"
             )
         }
-        let (builder, memory) = (try rule.segmentBuilder(), MemoryReservation(.queries))
-        _ = try add(entities(rule.entity, withAnyOf: rule.tokens)[...], rule, to: builder) { _ throws(GraphError) in
-            try memory.resize(to: builder.byteCount)
-            try check()
-        }
-        return OwnSearch(committed: SegmentStack([builder.finish()]), memory: memory)
+        let ids = entities(rule.entity, withAnyOf: rule.tokens)
+        let held = try heldSegments(of: ids, rule, over: SegmentStack(), for: .queries, check: check)
+        return OwnSearch(committed: SegmentStack(held.segments), memory: held.memory)
     }
 
     /// The ids of the entities with one of some labels or types, in order.
@@ -102,13 +101,44 @@ extension Transaction {
         return Array(ids).sortedWithoutDuplicates()
     }
 
-    /// A segment with the present state of some entities.
-    func segment(of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, check: CancellationCheck)
-        throws(GraphError) -> SearchSegment
-    {
-        let builder = try rule.segmentBuilder()
-        _ = try add(ids[...], rule, to: builder, over: below) { _ throws(GraphError) in try check() }
-        return builder.finish()
+    /// Calls `body` with segments that have the present state of some entities, each of bounded size and none empty.
+    ///
+    /// They name different entities, so none supersedes another, and all may be built over the same older ones.
+    ///
+    /// - Parameter progress: now and then gets the memory of the segment that is being built.
+    func forEachSegment(
+        of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, byteCountMaximum: Int,
+        progress: (Int) throws(GraphError) -> Void, _ body: (SearchSegment) throws(GraphError) -> Void
+    ) throws(GraphError) {
+        var rest = ids[...]
+        while !rest.isEmpty {
+            let builder = try rule.segmentBuilder()
+            rest = try add(rest, rule, to: builder, over: below, byteCountMaximum: byteCountMaximum) {
+                _ throws(GraphError) in try progress(builder.byteCount)
+            }
+            let segment = builder.finish()
+            if !segment.isEmpty { try body(segment) }
+        }
+    }
+
+    /// The same for a search, which keeps the segments in memory. Throws `.memoryBudget` when there is no room.
+    private func heldSegments(
+        of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, for use: MemoryBudget.Use,
+        check: CancellationCheck
+    ) throws(GraphError) -> HeldSegments {
+        let memory = MemoryReservation(use)
+        var segments: [SearchSegment] = []
+        var heldByteCount = 0
+        try forEachSegment(of: ids, rule, over: below, byteCountMaximum: HeldSegments.buildByteCount) {
+            buildByteCount throws(GraphError) in
+            try memory.resize(to: heldByteCount + buildByteCount)
+            try check()
+        } _: { segment throws(GraphError) in
+            heldByteCount += segment.byteCount
+            try memory.resize(to: heldByteCount)
+            segments.append(segment)
+        }
+        return HeldSegments(segments: segments, memory: memory)
     }
 
     /// Indexes entities until the builder is full, and returns the others. One that has left the index gets a tombstone.
@@ -121,8 +151,12 @@ extension Transaction {
     ) throws(GraphError) -> ArraySlice<UInt64> {
         let tokens = rule.tokens
         var (values, rest) = (rule.keys.map { _ in Value.null }, ids)
+        var reportedByteCount = 0
         while builder.byteCount < byteCountMaximum, let id = rest.popFirst() {
-            if rest.count % 256 == 0 { try progress(rest.startIndex) }
+            if rest.count % 256 == 0 || builder.byteCount - reportedByteCount >= MemoryReservation.granule {
+                reportedByteCount = builder.byteCount
+                try progress(rest.startIndex)
+            }
             let belongs =
                 rule.entity == .node
                 ? tokens.contains { hasLabel($0, NodeID(id)) }

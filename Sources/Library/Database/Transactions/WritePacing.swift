@@ -36,7 +36,7 @@ struct WritePacing {
         if monotonicNanoseconds() < deadline { return Self.pollNanoseconds }
         throw GraphError(
             .overloaded,
-            "\(store.overlayByteCount) bytes of changes wait for a checkpoint: nothing was applied. Try again later, and check the free space of \(store.directory)"
+            "\(store.backlogByteCount) bytes of changes wait for a checkpoint: nothing was applied. Try again later, and check the free space of \(store.directory)"
         )
     }
 }
