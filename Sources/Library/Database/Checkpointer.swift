@@ -11,12 +11,17 @@ final class Checkpointer: Sendable {
     private let scrubThread = PeriodicThread(name: "martlet-scrub")
     private let mergeThread = PeriodicThread(name: "martlet-search")
     private let isStopping = Atomic(false)
+    private let checkpoints = BackgroundJob("checkpoints")
+    private let merges = BackgroundJob("merges of search indexes")
     private let schedule = Mutex(CheckpointSchedule())
     private let scrub = Mutex<(pass: Scrubber?, endedAt: UInt64)>((nil, monotonicNanoseconds()))
     private static let interval: UInt64 = 100_000_000
     private static let intervalAfterFailure: UInt64 = 5_000_000_000
     /// 16 MB a second.
     private static let scrubNanosecondsPerByte: UInt64 = 62
+
+    /// nil while the work in the background succeeds.
+    var problem: String? { checkpoints.problem ?? merges.problem }
 
     /// - Parameters:
     ///   - note: gets lines for the operator.
@@ -26,22 +31,23 @@ final class Checkpointer: Sendable {
             currentStore()?.locks.expireWaits()
             return Self.interval
         }
-        thread.start { [self] in currentStore().map(checkpointIfDue) ?? Self.interval }
+        thread.start { [self] in currentStore().map { checkpointIfDue($0, note) } ?? Self.interval }
         mergeThread.start { [self] in currentStore().map { mergeSearchIndexes($0, note) } ?? Self.interval }
         scrubThread.start { [self] in currentStore().flatMap(scrubNext) ?? 10 * Self.interval }
     }
 
     /// Returns the pause. A checkpoint that fails is tried again; the log still has everything.
-    private func checkpointIfDue(_ store: Store) -> UInt64 {
+    private func checkpointIfDue(_ store: Store, _ note: (String) -> Void) -> UInt64 {
         guard store.failure == nil, !store.options.isReadOnly else { return Self.interval }
         let isScheduled = schedule.withLock {
             $0.isDue(
                 applied: store.applied.transactionID, checkpointed: store.checkpointed.transactionID,
-                byteCount: store.overlayByteCount, interval: store.options.checkpointInterval,
+                byteCount: store.backlogByteCount, interval: store.options.checkpointInterval,
                 now: monotonicNanoseconds() / 1_000_000)
         }
-        guard isScheduled || store.isCheckpointDue else { return Self.interval }
-        do throws(GraphError) { try store.checkpoint() } catch { return Self.intervalAfterFailure }
+        guard isScheduled || store.isCheckpointDue || checkpoints.problem != nil else { return Self.interval }
+        do throws(GraphError) { try store.checkpoint() } catch { return checkpoints.failed(error, note) }
+        checkpoints.succeeded(note)
         // Freed overlays stay in the heap for the next ones, unless none is coming.
         if store.applied == store.checkpointed { returnFreeMemory() }
         return store.isSaturated ? 1_000_000 : Self.interval
@@ -53,13 +59,13 @@ final class Checkpointer: Sendable {
         }
         lowerThreadPriority()
         let outdated = store.outdatedSearchIndexes
-        for name in outdated {
+        for name in outdated where merges.problem == nil {
             note("rebuilds the full-text index \"\(name)\": it was built with another stemmer or Unicode version")
         }
         do throws(GraphError) { try store.mergeSearchIndexes { isStopping.load(ordering: .relaxed) } } catch {
-            if !outdated.isEmpty { note("cannot rebuild full-text indexes now, and will try again: \(error.message)") }
-            return Self.intervalAfterFailure
+            return merges.failed(error, note)
         }
+        merges.succeeded(note)
         for name in outdated where !store.outdatedSearchIndexes.contains(name) {
             note("has rebuilt the full-text index \"\(name)\"")
         }

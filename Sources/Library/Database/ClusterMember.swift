@@ -65,7 +65,7 @@ public final class ClusterMember: CommitPipeline {
     private let network: any FrameNetwork
     private let copier: any StoreCopier
     private let thread = Mutex<DedicatedThread?>(nil)
-    private let checkpointer = Checkpointer()
+    let checkpointer = Checkpointer()
     private let stateSyncer = PeriodicThread(name: "martlet-state")
     private let remover = PeriodicThread(name: "martlet-remove")
     private let schemaKeeper = SchemaKeeper()

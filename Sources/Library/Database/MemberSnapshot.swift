@@ -201,6 +201,7 @@ extension ClusterMember {
             (entry.zone, entry.priority, entry.isDrained) = (profile.zone, Int(profile.priority), profile.isDrained)
             return entry
         }
+        if let problem = checkpointer.problem { status.problem = problem }
         if status.masterID == nil, status.lag > configuration.replication.leaseTime {
             status.problem = "this member hears no master: its data may be stale, and writes wait"
         }

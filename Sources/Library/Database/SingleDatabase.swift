@@ -70,7 +70,8 @@ public final class SingleDatabase: CommitPipeline {
         status.last = store.last
         status.applied = store.applied
         status.problem =
-            failure?.message ?? (store.options.isReadOnly ? "the store is open read-only (read_only=true)" : nil)
+            failure?.message
+            ?? (store.options.isReadOnly ? "the store is open read-only (read_only=true)" : checkpointer.problem)
         return status
     }
 
