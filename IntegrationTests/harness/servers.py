@@ -76,6 +76,8 @@ class Instance:
 
     # The process's variables; None for those of this process.
     environment = None
+    # A command that runs the program in its own process, such as prlimit.
+    launcher = ()
 
     def __init__(self, program, directory, settings=(), password=None):
         os.makedirs(directory, exist_ok=True)
@@ -104,7 +106,7 @@ class Instance:
     def start(self):
         with open(f"{self.directory}/console.log", "a") as log:
             self.ready_count = self.log().count("ready http")
-            words = [self.program, "server", "console", "--config", self.file]
+            words = [*self.launcher, self.program, "server", "console", "--config", self.file]
             self.process = subprocess.Popen(words, stdout=log, stderr=log, env=self.environment)
         return self
 
