@@ -79,12 +79,12 @@ extension MemberCore {
 }
 
 extension MemberEngine {
-    /// Tells the store whether every member agrees to the newest analyzers.
+    /// Tells the store whether every member agrees to the newest analyzers. Without the register, only the master's
+    /// messages can show that.
     func noteAnalyzerVersions() {
-        guard let store, let register = core.register else { return }
         let version = LogContent.analyzerVersions.protocolVersion
-        store.isHeldToFirstAnalyzers =
-            register.clusterVersion < version && register.members.contains { $0.protocolVersion < version }
+        let allAgree = core.register?.members.allSatisfy { $0.protocolVersion >= version } ?? false
+        store?.isHeldToFirstAnalyzers = core.clusterVersion < version && !allAgree
     }
 
     /// Lets checkpoints write format 3 once every member reads it. A master asks for that when its store has grown.

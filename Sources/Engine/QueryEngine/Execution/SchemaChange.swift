@@ -143,7 +143,7 @@ private struct SchemaChanges {
             return
         }
         frame.warn(
-            "index `\(created.name)` gets an analyzer of version 1, which finds other things than Lucene's: not every member agrees to version 6 of the protocol. Set ha.protocol_version=6 on all members, then drop the index and create it again"
+            "index `\(created.name)` gets an analyzer of version 1, which finds other things than Lucene's: not every member is known to agree to version 6 of the protocol. Set ha.protocol_version=6 on all members, then drop the index and create it again"
         )
     }
 

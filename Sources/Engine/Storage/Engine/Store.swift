@@ -120,7 +120,7 @@ public final class Store: Sendable {
     let applying = Mutex<Void>(())
     let backPressure: BackPressure
     let clusterReadsFormat3 = Atomic(false)
-    let clusterLacksAnalyzerVersions = Atomic(false)
+    let mayLackAnalyzerVersions: Atomic<Bool>
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
     /// wait while other entries are applied.
     let unapplied: BriefMutex<ReleasingQueue<LogRecord>>
@@ -179,6 +179,7 @@ public final class Store: Sendable {
         self.directory = directory
         self.fileSystem = fileSystem
         self.options = options
+        mayLackAnalyzerVersions = Atomic(options.isClustered)
         self.log = log
         self.lock = Mutex(lock)
         self.recoveryNote = recoveryNote

@@ -41,9 +41,9 @@ extension Store {
         return state.capture.isOn ? .capturedChanges : accounts.isEmpty ? .graph : .users
     }
 
-    /// Whether a member is known that cannot read ``LogContent/analyzerVersions``. New full-text indexes get version 1 then.
+    /// Whether there may be a member that cannot read ``LogContent/analyzerVersions``. New full-text indexes get version 1 then.
     package var isHeldToFirstAnalyzers: Bool {
-        get { clusterLacksAnalyzerVersions.load(ordering: .relaxed) }
-        set { clusterLacksAnalyzerVersions.store(newValue, ordering: .relaxed) }
+        get { mayLackAnalyzerVersions.load(ordering: .relaxed) }
+        set { mayLackAnalyzerVersions.store(newValue, ordering: .relaxed) }
     }
 }
