@@ -1,5 +1,6 @@
 """Work that cannot be refused stays within a limit on the process's memory, with default settings."""
 
+import glob
 import json
 import os
 import random
@@ -8,7 +9,9 @@ import subprocess
 
 from harness import PROGRAM, Instance, until
 
-LIMIT = ("prlimit", f"--data={500 << 20}", "--core=0")
+# The limit counts the stacks of threads, and their number grows with the processors.
+TWO_PROCESSORS = ",".join(map(str, sorted(os.sched_getaffinity(0))[:2]))
+LIMIT = ("taskset", "--cpu-list", TWO_PROCESSORS, "prlimit", f"--data={600 << 20}", "--core=0")
 LARGE_TEXT = "x" * 40_000
 
 
@@ -48,14 +51,14 @@ def test_a_range_that_is_larger_than_the_limit_is_compacted(tmp_path):
     with server:
         client = server.connect()
         create = "UNWIND range($first, $first + 199) AS k CREATE (:Doc {k: k, text: toString(k) + $body})"
-        for first in range(10_000, 24_000, 200):
+        for first in range(10_000, 26_000, 200):
             client.rows(create, first=first, body=LARGE_TEXT)
         client.rows("CALL db.checkpoint()")
         client.rows("MATCH (n:Doc) WHERE n.k % 5 < 2 DELETE n")
         client.rows("CALL db.checkpoint()")
         assert client.rows("MATCH (n:Doc {k: 23999}) RETURN n.text") == [["23999" + LARGE_TEXT]]
-    (segment,) = (name for name in os.listdir(server.store) if name.endswith(".seg"))
-    assert os.path.getsize(f"{server.store}/{segment}") // len(LARGE_TEXT) in range(8400, 8410)
+    stored = sum(map(os.path.getsize, glob.glob(server.store + "/*.seg")))
+    assert stored // len(LARGE_TEXT) in range(9600, 9610)
     subprocess.run([PROGRAM, "check", server.store], check=True, capture_output=True)
 
 
@@ -69,8 +72,8 @@ def test_an_import_of_large_values_keeps_to_its_memory(tmp_path):
     words = ["--into", "store", "--nodes", "nodes.csv", "--relationships", "links.csv", "--max-memory", "128M"]
     done = subprocess.run([*LIMIT, PROGRAM, "import", *words], cwd=tmp_path, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
-    peak = re.search(r"peak memory +([\d,]+) bytes", done.stdout + done.stderr)
-    assert int(peak[1].replace(",", "")) < 1.25 * (128 << 20)
+    peak = re.search(r"peak memory +([\d ]+) bytes", done.stdout + done.stderr)
+    assert int(peak[1].replace(" ", "")) < 1.25 * (128 << 20)
     subprocess.run([PROGRAM, "check", "store"], cwd=tmp_path, check=True, capture_output=True)
 
 

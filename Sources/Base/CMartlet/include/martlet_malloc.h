@@ -12,4 +12,7 @@ static inline void martlet_reuse_large_blocks(void) {
     mallopt(M_TRIM_THRESHOLD, 32 << 20);
 }
 
+/// Gives each block of 1 MiB or more a mapping of its own, which ends when the block is freed.
+static inline void martlet_unmap_large_blocks(void) { mallopt(M_MMAP_THRESHOLD, 1 << 20); }
+
 #endif

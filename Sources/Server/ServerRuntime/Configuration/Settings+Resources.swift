@@ -37,6 +37,9 @@ extension Configuration {
         return configured > 0 ? Int(clamping: configured) : MemoryLimits.current / 2
     }
 
+    /// Whether the few hundred MiB of freed memory that the C library may keep could end the process.
+    package var hasLittleMemory: Bool { memoryBudget <= 512 << 20 }
+
     /// nil when spilling is turned off.
     func openSpillDirectory() throws(GraphError) -> SpillDirectory? {
         guard value(Settings.spillLimit) > 0 else { return nil }
