@@ -11,10 +11,13 @@ struct QueryParser {
     private let defaultOperator: IndexQuery.Operator
     private var position = 0
     private var depth = 0
+    private var clauseCount = 0
     var isLucene9 = false
     /// See ``IndexQuery/parseFullText(_:hasTerms:)``.
     var hasTerms: ((String) -> Bool)?
     private static let depthMaximum = 100
+    /// For full text. It is far above the limit on terms, since stop words do not count there.
+    private static let clauseCountMaximum = 100_000
 
     init(_ text: String, key: String?, defaultOperator: IndexQuery.Operator) {
         self.text = text
@@ -80,6 +83,7 @@ struct QueryParser {
         while true {
             skipBlanks()
             if next == nil || next == ")" { break }
+            try countClause()
             if let key, let words = try neighbouringWords() {
                 clauses.add(words, key: key)
                 continue
@@ -95,6 +99,12 @@ struct QueryParser {
         }
         if clauses.isEmpty { throw fail("a term is missing, as in key:value") }
         return clauses.query
+    }
+
+    private mutating func countClause() throws(GraphError) {
+        clauseCount += 1
+        guard isLucene9, clauseCount > Self.clauseCountMaximum else { return }
+        throw GraphError(.argumentError, "the query has more than \(Self.clauseCountMaximum) words: shorten it")
     }
 
     private mutating func conjunction() -> IndexQuery.Operator? {
@@ -116,7 +126,10 @@ struct QueryParser {
         guard hasTerms != nil else { return nil }
         let start = position
         var words: [String] = []
-        while let word = try plainWord() { words.append(word) }
+        while let word = try plainWord() {
+            if !words.isEmpty { try countClause() }
+            words.append(word)
+        }
         if words.count > 1 { return words }
         position = start
         return nil

@@ -1,3 +1,5 @@
+package import GraphModel
+
 /// A term with wildcards: `*` stands for any number of characters, `?` for exactly one. Compares code units.
 public struct WildcardPattern: Sendable {
     public enum Unit: Sendable {
@@ -14,6 +16,7 @@ public struct WildcardPattern: Sendable {
     private let pattern: [UInt16]
     private static let one: UInt16 = 256
     private static let many: UInt16 = 257
+    private static let repeatedByteCountBetweenChecks = 1 << 16
 
     public init(_ units: [Unit]) {
         var pattern: [UInt16] = []
@@ -71,12 +74,29 @@ public struct WildcardPattern: Sendable {
 
     public func matches(_ text: String) -> Bool {
         var text = text
-        return text.withUTF8 { matches($0) }
+        return text.withUTF8 { matches($0, while: { true }) }
+    }
+
+    /// The same for a text and a pattern that may be long.
+    package func matches(_ text: String, _ interruptible: any Interruptible) throws(GraphError) -> Bool {
+        var text = text
+        var interruption: GraphError?
+        let isMatch = text.withUTF8 { bytes in
+            matches(bytes) {
+                do throws(GraphError) { try interruptible.check() } catch { interruption = error }
+                return interruption == nil
+            }
+        }
+        if let interruption { throw interruption }
+        return isMatch
     }
 
     /// Matches greedily. After a mismatch only the last `*` is tried again, one byte further on: O(pattern × text) at
     /// worst.
-    private func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    ///
+    /// - Parameter goesOn: is asked now and then. With false the result is false.
+    private func matches(_ text: UnsafeBufferPointer<UInt8>, while goesOn: () -> Bool) -> Bool {
+        var repeatedByteCount = 0
         var place = 0
         var index = 0
         var retry: (index: Int, place: Int)?
@@ -101,6 +121,11 @@ public struct WildcardPattern: Sendable {
                 }
             }
             guard let (next, start) = retry else { return false }
+            repeatedByteCount += place - start
+            if repeatedByteCount > Self.repeatedByteCountBetweenChecks {
+                guard goesOn() else { return false }
+                repeatedByteCount = 0
+            }
             retry = (next, start + 1)
             index = next
             place = start + 1

@@ -1,51 +1,135 @@
 /// Matches documents in which terms stand at given offsets from each other, or at most `slop` moves away from that.
+///
+/// Each word of the phrase has one position of its term chosen. That position less the word's offset is where the phrase would
+/// start, and the window reaches from the least start to the greatest. Then, as for the smallest range over sorted lists:
+///
+/// 1. If the window is at most `slop` wide, it counts: the less, the wider it is.
+/// 2. The leftmost word takes its next position, since only that can make the window narrower.
+/// 3. Words of one term take its positions in their order, so the next of them gives way if it has that position, and so on.
+///
+/// Starts only grow. So the greatest is a running maximum, and a start in the heap is never above the true one: the top is
+/// the leftmost word as soon as it is up to date.
 final class PhraseScorer: Scorer {
+    private struct Word {
+        /// Its place in `terms`.
+        let term: Int
+        let offset: Int
+        /// How many earlier words have the same term.
+        let repetition: Int
+        /// The next word with the same term.
+        var follower: Int?
+        /// Which of the term's positions is chosen.
+        var choice = 0
+    }
+
+    /// Ordered by start, then by word.
+    private typealias HeapEntry = (start: Int, word: Int)
+
+    /// Each once, so that its positions are read once.
     private let terms: [TermScorer]
-    private let offsets: [Int]
+    private var words: [Word] = []
     private let slop: Int
     private let ranking: BM25
-    /// For each term, which of its positions is in the window.
-    private var chosen: [Int]
+    private let meter: WorkMeter
+    private var heap: [HeapEntry] = []
+    private var greatestStart = 0
     private var frequency: Float = 0
 
-    init(_ terms: [TermScorer], offsets: [Int], slop: Int, _ ranking: BM25) {
-        (self.terms, self.offsets, self.slop, self.ranking, chosen) = (terms, offsets, slop, ranking, offsets)
+    /// - Parameter postings: those of each word's term.
+    init(
+        _ part: TextPart, _ postings: [Range<Int>], offsets: [Int], slop: Int, field: Int, _ ranking: BM25,
+        _ meter: WorkMeter
+    ) {
+        var terms: [TermScorer] = []
+        var lastWords: [Range<Int>: Int] = [:]
+        for (own, offset) in zip(postings, offsets) {
+            if let earlier = lastWords.updateValue(words.count, forKey: own) {
+                words[earlier].follower = words.count
+                words.append(Word(term: words[earlier].term, offset: offset, repetition: words[earlier].repetition + 1))
+            } else {
+                words.append(Word(term: terms.count, offset: offset, repetition: 0))
+                terms.append(TermScorer(part, own, field: field, ranking))
+            }
+        }
+        self.terms = terms
+        self.slop = slop
+        self.ranking = ranking
+        self.meter = meter
     }
 
     override func firstMatch(from target: Int) -> Int {
         var next = terms.firstCommon(from: target)
-        while next < Self.end, !matchPositions() { next = terms.firstCommon(from: next + 1) }
+        while next < Self.end, !matchPositions() {
+            guard meter.admits(steps: words.count) else { return Self.end }
+            next = terms.firstCommon(from: next + 1)
+        }
         return next
     }
 
     override func score() -> Double { Double(ranking.score(frequency: frequency, norm: terms[0].norm)) }
     override func bound(before end: Int) -> Double { document < end ? Double(ranking.weight) : 0 }
 
-    /// The smallest range over sorted lists: only moving the leftmost term can make the window narrower. A term that is repeated
-    /// takes its positions in order. A match counts less the wider it is.
     private func matchPositions() -> Bool {
-        func position(_ term: Int) -> Int { terms[term].positions[chosen[term]] }
         frequency = 0
-        for term in terms.indices {
-            terms[term].loadPositions()
-            chosen[term] = 0
-        }
-        while terms.indices.allSatisfy({ chosen[$0] < terms[$0].positions.count }) {
-            if let repeated = terms.indices.first(where: { term in
-                (0..<term).contains { position($0) == position(term) }
-            }) {
-                chosen[repeated] += 1
-                continue
-            }
-            var (leftmost, low, high) = (0, Int.max, Int.min)
-            for term in terms.indices {
-                let start = position(term) - offsets[term]
-                if start < low { (leftmost, low) = (term, start) }
-                high = max(high, start)
-            }
-            if high - low <= slop { frequency += 1 / Float(1 + high - low) }
-            chosen[leftmost] += 1
-        }
+        guard chooseFirstPositions() else { return false }
+        var leftmost: HeapEntry
+        repeat {
+            leftmost = leftmostWord()
+            let width = greatestStart - leftmost.start
+            if width <= slop { frequency += 1 / Float(1 + width) }
+        } while advance(word: leftmost.word)
         return frequency > 0
+    }
+
+    /// Returns false when a term has too few.
+    private func chooseFirstPositions() -> Bool {
+        for term in terms { term.loadPositions() }
+        heap.removeAll(keepingCapacity: true)
+        greatestStart = .min
+        for word in words.indices {
+            guard choose(words[word].repetition, for: word) else { return false }
+            heap.append((start(of: word), word))
+        }
+        for place in (0..<heap.count / 2).reversed() { siftDown(from: place) }
+        return true
+    }
+
+    /// Steps 2 and 3. Returns false when the positions are used up, or the search has to end.
+    private func advance(word first: Int) -> Bool {
+        var word = first
+        while meter.admits(steps: 1), choose(words[word].choice + 1, for: word) {
+            guard let follower = words[word].follower, words[follower].choice == words[word].choice else { return true }
+            word = follower
+        }
+        return false
+    }
+
+    private func choose(_ choice: Int, for word: Int) -> Bool {
+        guard choice < terms[words[word].term].positions.count else { return false }
+        words[word].choice = choice
+        greatestStart = max(greatestStart, start(of: word))
+        return true
+    }
+
+    private func start(of word: Int) -> Int {
+        terms[words[word].term].positions[words[word].choice] - words[word].offset
+    }
+
+    private func leftmostWord() -> HeapEntry {
+        while case let current = start(of: heap[0].word), current != heap[0].start {
+            heap[0].start = current
+            siftDown(from: 0)
+        }
+        return heap[0]
+    }
+
+    private func siftDown(from first: Int) {
+        var place = first
+        while case var child = 2 * place + 1, child < heap.count {
+            if child + 1 < heap.count, heap[child + 1] < heap[child] { child += 1 }
+            guard heap[child] < heap[place] else { return }
+            heap.swapAt(place, child)
+            place = child
+        }
     }
 }

@@ -5,6 +5,8 @@ internal import MartletText
 /// Analyzes the strings of a parsed query, spreads them over the fields, and expands patterns to terms.
 struct QueryRewriter {
     private static let termCountMaximum = 8192
+    /// Beside one for each of its bytes.
+    private static let stepsPerTerm = 64
     private static let fuzzyExpansionCount = 50
 
     private let parts: [(text: TextPart, deleted: Bitset)]
@@ -12,6 +14,7 @@ struct QueryRewriter {
     private let statistics: [FieldStatistics]
     private let analyzer: TextAnalyzer
     private let interruptible: any Interruptible
+    private let meter: WorkMeter
     private var termCount = 0
 
     init(_ stack: SegmentStack, _ fields: [String], _ analyzer: TextAnalyzer, _ interruptible: any Interruptible) {
@@ -22,6 +25,7 @@ struct QueryRewriter {
                 $0.termCount += $1.fields[field].termCount
             }
         }
+        meter = WorkMeter(interruptible)
         (self.fields, self.analyzer, self.interruptible) = (fields, analyzer, interruptible)
     }
 
@@ -73,7 +77,9 @@ struct QueryRewriter {
         case .fuzzy(let term): return try fuzzy(term, field, boost)
         case .wildcard(let given):
             let pattern = given.mapScalars(analyzer.normalized)
-            return try constant(field, boost, prefix: pattern.prefix) { pattern.matches($0) }
+            return try constant(field, boost, prefix: pattern.prefix) { [interruptible] term throws(GraphError) in
+                try pattern.matches(term, interruptible)
+            }
         case .range(let lower, let upper):
             let (low, high) = (lower.map { analyzer.normalized($0.text) }, upper.map { analyzer.normalized($0.text) })
             func precedes(_ a: String?, _ b: String?, _ bound: IndexQuery.Bound?) -> Bool {
@@ -139,8 +145,8 @@ struct QueryRewriter {
     private func forEachTerm(of part: TextPart, _ prefix: [UInt8], _ body: (Int, String) throws(GraphError) -> Void)
         throws(GraphError)
     {
-        for (step, number) in part.terms(withPrefix: prefix).enumerated() {
-            if step % 1024 == 0 { try interruptible.check() }
+        for number in part.terms(withPrefix: prefix) {
+            try meter.count(steps: Self.stepsPerTerm + part.term(number).count)
             try body(
                 number, String(decoding: UnsafeBufferPointer(rebasing: part.term(number).dropFirst()), as: UTF8.self))
         }

@@ -5,6 +5,7 @@ internal import LuceneQuery
 package struct TextSearch {
     private let parts: [LivePart]
     private let query: WeightedQuery?
+    private let meter: WorkMeter
 
     /// Throws `.argumentError` when the string is not in Lucene's syntax.
     ///
@@ -14,6 +15,7 @@ package struct TextSearch {
         interruptible: any Interruptible
     ) throws(GraphError) {
         parts = stack.parts
+        meter = WorkMeter(interruptible)
         var rewriter = QueryRewriter(stack, fields, analyzer, interruptible)
         let hasTerms = analyzer.version == .one ? nil : analyzer.hasTerms
         let parsed = string == "*" ? .everything : try IndexQuery.parseFullText(string, hasTerms: hasTerms)
@@ -28,13 +30,14 @@ package struct TextSearch {
     {
         var top = TopHits(limit: limit)
         for (index, live) in parts.enumerated() {
-            guard let part = live.part as? TextPart, var scorer = query?.scorer(part, index) else { continue }
+            guard let part = live.part as? TextPart, var scorer = query?.scorer(part, index, meter) else { continue }
             if let candidates {
                 let filter = ConstantScorer(live.select(candidates), count: part.count, score: 0)
                 scorer = BooleanScorer(required: [filter, scorer], optional: [], excluded: [])
             }
             var search = MaxScore(scorer)
             try search.collect(live, into: &top, check: check)
+            if let interruption = meter.interruption { throw interruption }
         }
         return top.finish()
     }
@@ -55,14 +58,13 @@ indirect enum WeightedQuery {
     case constant([Bitset]?, score: Float)
     case boolean(required: [Self] = [], optional: [Self], excluded: [Self] = [])
 
-    fileprivate func scorer(_ part: TextPart, _ index: Int) -> Scorer {
-        func scorers(_ queries: [Self]) -> [Scorer] { queries.map { $0.scorer(part, index) } }
+    fileprivate func scorer(_ part: TextPart, _ index: Int, _ meter: WorkMeter) -> Scorer {
+        func scorers(_ queries: [Self]) -> [Scorer] { queries.map { $0.scorer(part, index, meter) } }
         return switch self {
         case .term(let term, let field, let ranking): TermScorer(part, term.postings[index], field: field, ranking)
         case .phrase(let terms, let offsets, let slop, let field, let ranking):
             PhraseScorer(
-                terms.map { TermScorer(part, $0.postings[index], field: field, ranking) }, offsets: offsets, slop: slop,
-                ranking)
+                part, terms.map { $0.postings[index] }, offsets: offsets, slop: slop, field: field, ranking, meter)
         case .constant(let documents, let score): ConstantScorer(documents?[index], count: part.count, score: score)
         case .boolean(let required, let optional, let excluded):
             BooleanScorer(required: scorers(required), optional: scorers(optional), excluded: scorers(excluded))
