@@ -142,29 +142,6 @@ public final class ListValue: Sendable {
     }
 }
 
-/// An immutable map. Keys are unique; entries keep the order in which they were given.
-public final class MapValue: Sendable {
-    public let entries: [(key: String, value: Value)]
-    /// See ``ListValue/depth``.
-    public let depth: Int
-    /// See ``ListValue/byteCount``.
-    public let byteCount: Int
-
-    public init(_ entries: [(key: String, value: Value)]) {
-        self.entries = entries
-        var size = ContainerSize()
-        for entry in entries {
-            size.add(entry.value)
-            size.byteCount = addSaturating(size.byteCount, 16 + entry.key.utf8.count)
-        }
-        (depth, byteCount) = (size.depth, size.byteCount)
-    }
-
-    public subscript(key: String) -> Value? {
-        entries.first { codeUnitsEqual($0.key, key) }?.value
-    }
-}
-
 /// An immutable path: nodes and relationships in turn, with a node at both ends.
 public final class Path: Sendable, Hashable {
     public let nodes: [NodeID]

@@ -105,7 +105,10 @@ enum MapFunctions {
     ) -> UserFunction {
         let traits: UserFunction.Traits = takesNull ? [.readsEntities, .takesNull] : .readsEntities
         return UserFunction("apoc.map.\(name)", [.map("map")] + others, result, traits: traits, summary) {
-            context, arguments throws(GraphError) in try body(MapValue(context.properties(of: arguments[0])), arguments)
+            context, arguments throws(GraphError) in
+            // A map stays the same object, which keeps its hash table.
+            if case .map(let map) = arguments[0] { return try body(map, arguments) }
+            return try body(MapValue(context.properties(of: arguments[0])), arguments)
         }
     }
 

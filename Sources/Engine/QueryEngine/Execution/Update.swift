@@ -150,8 +150,8 @@ extension Frame {
                 "only nodes and relationships have properties to set, not a value of type \(entity.kindName)")
         }
         if !adds {
-            for (key, _) in try Function.properties("SET", self, entity)
-            where !wanted.contains(where: { codeUnitsEqual($0.key, key) }) {
+            let kept = MapValue(wanted)
+            for (key, _) in try Function.properties("SET", self, entity) where kept[key] == nil {
                 try set(key, .null, of: entity)
             }
         }

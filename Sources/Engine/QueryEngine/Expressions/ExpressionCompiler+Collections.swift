@@ -166,10 +166,10 @@ extension ExpressionCompiler {
                 if let part {
                     Self.set(part.key, try part.evaluate(frame, row), in: &entries)
                 } else {
-                    for (key, property) in try frame.map(value)
-                    where !namedKeys.contains(where: { codeUnitsEqual($0, key) }) {
-                        Self.set(key, property, in: &entries)
-                    }
+                    func isNamed(_ key: String) -> Bool { namedKeys.contains { codeUnitsEqual($0, key) } }
+                    // What an earlier `.*` has added.
+                    entries.removeAll { !isNamed($0.key) }
+                    entries += try frame.map(value).filter { !isNamed($0.key) }
                 }
             }
             return try frame.map(of: entries)
