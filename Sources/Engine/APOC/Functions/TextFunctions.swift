@@ -41,7 +41,7 @@ enum TextFunctions {
             let start = try arguments.integer(2)
             if end != -1, end <= max(0, start) { return .integer(-1) }
             let searched = text.prefix(end == -1 ? .max : Int(end)).dropFirst(max(0, Int(start)))
-            return .count(part.isEmpty ? searched.startIndex : searched.firstRange(of: part)?.lowerBound ?? -1)
+            return .count(part.isEmpty ? searched.startIndex : searched.firstPlace(of: part) ?? -1)
         },
         UserFunction(
             "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string,
@@ -62,14 +62,14 @@ enum TextFunctions {
                 .javaTrimmed
         },
         mapping("decapitalize", "A string with a small first letter.", WordCase.decapitalized),
-        mapping("swapCase", "A string with small and capital letters exchanged.") {
+        mappingPieces("swapCase", "A string with small and capital letters exchanged.") {
             $0.map { $0.isUppercase ? $0.lowercased() : $0.uppercased() }.joined()
         },
         mapping("camelCase", "A string in camelCase.") { WordCase.decapitalized(WordCase.upperCamel($0)) },
         mapping("upperCamelCase", "A string in UpperCamelCase.", WordCase.upperCamel),
         mapping("snakeCase", "The words of a string in lower case, with hyphens between them.", WordCase.snake),
         mapping("toUpperCase", "A string in UPPER_CASE.", WordCase.constant),
-        mapping("clean", "The letters and digits of a string, in lower case and without accents.", clean),
+        mappingPieces("clean", "The letters and digits of a string, in lower case and without accents.", clean),
     ]
 
     private static let encodings: [UserFunction] = [
@@ -117,6 +117,25 @@ enum TextFunctions {
     {
         UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) { _, arguments throws(GraphError) in
             .string(body(try arguments.string(0)))
+        }
+    }
+
+    /// For a mapping that treats each character by itself. The query may end between two pieces of a long string.
+    private static func mappingPieces(_ name: String, _ summary: String, _ body: @escaping @Sendable (String) -> String)
+        -> UserFunction
+    {
+        let pieceCharacterCount = 16_384
+        return UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) {
+            context, arguments throws(GraphError) in
+            var rest = try arguments.string(0)[...]
+            var result = ""
+            while !rest.isEmpty {
+                let piece = rest.prefix(pieceCharacterCount)
+                result += body(String(piece))
+                rest = rest[piece.endIndex...]
+                if !rest.isEmpty { try context.check() }
+            }
+            return .string(result)
         }
     }
 
@@ -169,8 +188,30 @@ enum TextFunctions {
 
     private static func clean(_ text: String) -> String {
         let spellings: [Character: String] = ["ä": "ae", "ö": "oe", "ü": "ue", "ß": "ss"]
-        let scalars = Normalizer.normalize(text.lowercased().map { spellings[$0] ?? String($0) }.joined(), .nfd)
-            .unicodeScalars
+        // Hashing a character sorts its marks, in quadratic time. None of these has more than one.
+        let spelt = text.lowercased().map { ($0.unicodeScalars.count <= 2 ? spellings[$0] : nil) ?? String($0) }
+        let scalars = Normalizer.normalize(spelt.joined(), .nfd).unicodeScalars
         return String(scalars.filter { Character($0).isLetter || Character($0).isNumber })
+    }
+}
+
+extension ArraySlice<UInt16> {
+    /// Where a part that is not empty first begins. It takes linear time (Knuth, Morris and Pratt, 1977).
+    fileprivate func firstPlace(of part: [UInt16]) -> Int? {
+        // For each beginning of the part, the length of the longest shorter one that also ends it.
+        var borders = [Int](repeating: 0, count: part.count)
+        func extend(_ length: Int, by unit: UInt16) -> Int {
+            var length = length
+            while length > 0, part[length] != unit { length = borders[length - 1] }
+            return part[length] == unit ? length + 1 : 0
+        }
+        for index in part.indices.dropFirst() { borders[index] = extend(borders[index - 1], by: part[index]) }
+
+        var matchedCount = 0
+        for index in indices {
+            matchedCount = extend(matchedCount, by: self[index])
+            if matchedCount == part.count { return index + 1 - part.count }
+        }
+        return nil
     }
 }
