@@ -151,7 +151,8 @@ def test_a_concurrent_duplicate_fails_its_statement(db):
 def test_schema_commands_on_different_labels_do_not_conflict(db):
     transactions = [db.begin(at) for at in range(6)]
     for number, transaction in enumerate(transactions):
-        transaction.run(f"CREATE INDEX own{number} FOR (n:Own{number}) ON (n.shared)").consume()
+        kind, keys = ("FULLTEXT", "EACH [n.shared]") if number % 2 else ("RANGE", "(n.shared)")
+        transaction.run(f"CREATE {kind} INDEX own{number} FOR (n:Own{number}) ON {keys}").consume()
     for transaction in transactions:
         transaction.commit()
     rows = db.run("SHOW INDEXES YIELD name, labelsOrTypes, properties WHERE name STARTS WITH 'own'")

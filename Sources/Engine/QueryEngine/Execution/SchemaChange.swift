@@ -136,12 +136,10 @@ private struct SchemaChanges {
     private func add(_ kind: SchemaRule.Kind, _ target: SchemaCommand.Target, _ keys: [String], _ name: String?)
         throws(GraphError)
     {
-        try frame.transaction.create(
+        let created = try frame.transaction.create(
             kind, target == .label(target.name) ? .node : .relationship, target.name, keys, name, variant: variant,
             otherTokenNames: otherTargets)
-        guard let created = find(kind, target, keys), created.variant.fullTextOptions?.analyzerVersion == .one else {
-            return
-        }
+        guard created.variant.fullTextOptions?.analyzerVersion == .one else { return }
         frame.warn(
             "index `\(created.name)` gets an analyzer of version 1, which finds other things than Lucene's: not every member is known to agree to version 6 of the protocol. Set ha.protocol_version=6 on all members, then drop the index and create it again"
         )

@@ -79,11 +79,12 @@ extension Transaction {
         try record(command)
     }
 
-    /// What all of the above do.
+    /// What all of the above do. Returns the new rule.
+    @discardableResult
     package func create(
         _ kind: SchemaRule.Kind, _ entity: SchemaRule.EntityKind, _ tokenName: String, _ keyNames: [String],
         _ givenName: String?, variant: SchemaVariant = .plain, otherTokenNames: [String] = []
-    ) throws(GraphError) {
+    ) throws(GraphError) -> SchemaRule {
         try requireWritable()
         let variant = try variant.fullTextOptions.map(fullTextVariant) ?? variant
         guard (1...variant.keyCountMaximum).contains(keyNames.count) else {
@@ -125,6 +126,7 @@ extension Transaction {
         try schema.apply(command)
         writes?.schema = schema
         try record(command)
+        return rule
     }
 
     /// Gives a new full-text index an analyzer that every member has. If version 1 lacks it, the commit says what to do.
