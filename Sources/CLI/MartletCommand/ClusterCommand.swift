@@ -98,9 +98,11 @@ struct ClusterCommand: AsyncParsableCommand {
         var to: Int?
 
         func run() async throws {
-            StandardStream.output.writeLine(try await ClusterTool.switchMaster(from: cluster.client(), to: to))
+            let answer = try await ClusterTool.switchMaster(from: cluster.client(), to: to)
+            StandardStream.output.writeLine(answer)
             // The switch is done, also if the members cannot be asked again.
-            if let warning = try? await ClusterTool.warningOfFailback(from: cluster.client()) {
+            let views = (try? await ClusterTool.view(from: cluster.client())) ?? []
+            if let warning = ClusterTool.warningOfFailback(after: answer, views) {
                 StandardStream.error.writeLine("martlet: warning: \(warning)")
             }
         }

@@ -183,17 +183,22 @@ package enum ClusterTool {
     }
 
     /// Says that a member which has just become master will not stay it; nil unless another one has a higher priority.
-    package static func warningOfFailback(from client: AdminClient) async throws(GraphError) -> String? {
-        guard let status = master(try await view(from: client))?.status,
-            case .list(let list)? = member(status, "members")
-        else { return nil }
+    ///
+    /// For a moment after a switch no member says that it is master, and not all need have heard of every priority. So the
+    /// answer names the master, and every member's list counts.
+    ///
+    /// - Parameter answer: that of ``switchMaster(from:to:)``.
+    package static func warningOfFailback(after answer: String, _ views: [MemberView]) -> String? {
+        guard let masterID = number(member(try? JSONParser.parse(Array(answer.utf8)), "master")) else { return nil }
+        let entries = views.flatMap { view -> [Value] in
+            if case .list(let list)? = member(view.status, "members") { list.elements } else { [] }
+        }
         func priority(_ entry: Value) -> Int64 { number(member(entry, "priority")) ?? 0 }
-        let masterID = number(member(status, "master_id"))
-        let candidates = list.elements.filter {
+        let candidates = entries.filter {
             member($0, "drained") != .boolean(true) && member($0, "slave_only") != .boolean(true)
         }
-        guard let own = list.elements.first(where: { number(member($0, "id")) == masterID }),
-            let best = candidates.max(by: { priority($0) < priority($1) }), priority(best) > priority(own)
+        guard let own = entries.filter({ number(member($0, "id")) == masterID }).map(priority).max(),
+            let best = candidates.max(by: { priority($0) < priority($1) }), priority(best) > own
         else { return nil }
         let id = text(member(best, "id"))
         return
