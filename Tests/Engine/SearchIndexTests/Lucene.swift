@@ -19,7 +19,11 @@ enum Lucene {
         let input = questions.map { $0.joined(separator: "\t") + "\n" }.joined()
         try disk.replace("\(directory.path)/questions", with: Array(input.utf8))
 
-        let script = #"cd "$1" && javac -cp "$2" -d . "$3"/*.java && java -cp "$2" "$4" <questions >answers"#
+        let script = """
+            cd "$1" &&
+            javac -encoding UTF-8 -cp "$2" -d . "$3"/*.java &&
+            java -cp "$2" "$4" <questions >answers
+            """
         let process = try ChildProcess.start(
             "sh", ["-c", script, "sh", directory.path, classPath, "\(testDirectory)/Lucene", program],
             outputPath: "\(directory.path)/errors", detached: false)
