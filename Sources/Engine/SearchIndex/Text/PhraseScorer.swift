@@ -1,3 +1,5 @@
+internal import GraphModel
+
 /// Matches documents in which terms stand at given offsets from each other, or at most `slop` moves away from that.
 ///
 /// Each word of the phrase has one position of its term chosen. That position less the word's offset is where the phrase would
@@ -72,6 +74,10 @@ final class PhraseScorer: Scorer {
     private func matchPositions() -> Bool {
         frequency = 0
         guard chooseFirstPositions() else { return false }
+        invariant(
+            words.allSatisfy { word in word.follower.map { words[$0].choice > word.choice } ?? true },
+            "words of one term begin at different positions, in their order")
+        invariant(heap.allSatisfy { heap[0] <= $0 && $0.start <= greatestStart }, "the window covers every start")
         var leftmost: HeapEntry
         repeat {
             leftmost = leftmostWord()

@@ -79,6 +79,7 @@ final class SearchFile: Sendable {
             throw GraphError(error)
         }
         self.init(try SegmentFile(directory: store.directory, name: name, store.fileSystem), rule)
+        invariant(terms == .current, "a new file has this process's fingerprint, so a rebuild comes to an end")
     }
 
     func segment() throws(GraphError) -> SearchSegment {

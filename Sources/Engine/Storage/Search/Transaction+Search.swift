@@ -110,6 +110,7 @@ extension Transaction {
         of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, byteCountMaximum: Int,
         progress: (Int) throws(GraphError) -> Void, _ body: (SearchSegment) throws(GraphError) -> Void
     ) throws(GraphError) {
+        invariant(zip(ids, ids.dropFirst()).allSatisfy(<), "ids ascend, so no two segments name the same entity")
         var rest = ids[...]
         while !rest.isEmpty {
             let builder = try rule.segmentBuilder()

@@ -71,5 +71,6 @@ struct BlobSection {
             }
             return !rest.isEmpty
         }
+        invariant(rest.isEmpty, "each selected value lies within one chunk")
     }
 }

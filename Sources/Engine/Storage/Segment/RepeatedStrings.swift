@@ -1,4 +1,5 @@
 internal import FileSystem
+internal import GraphModel
 
 /// A column of strings in which each different string is stored once. It is made only when at most a quarter of the
 /// strings are different.
@@ -33,6 +34,7 @@ struct RepeatedStrings {
             return isWorthIt
         }
         guard isWorthIt else { return nil }
+        invariant(numbers.count == begins.count, "the chunks of a blob have all its values")
     }
 
     /// Where each string begins when they stand one behind the other, and where the last one ends.
