@@ -27,7 +27,7 @@ enum Lucene {
         let process = try ChildProcess.start(
             "sh", ["-c", script, "sh", directory.path, classPath, "\(testDirectory)/Lucene", program],
             outputPath: "\(directory.path)/errors", detached: false)
-        while process.isRunning { try await Task.sleep(for: .milliseconds(50)) }
+        try await eventually("Lucene has answered", seconds: 600) { !process.isRunning }
 
         let answers = (try? lines(of: "\(directory.path)/answers")) ?? []
         let errors = try lines(of: "\(directory.path)/errors")
