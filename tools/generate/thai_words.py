@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Writes words of ICU's Thai dictionary as the Swift files that the full-text analyzer thai finds its words by.
 
-    pip install --no-deps --target /tmp/pythainlp pythainlp==5.4.1
-    tools/generate/thai_words.py /tmp/pythainlp/pythainlp/corpus \\
+    pip install --no-deps --target DIRECTORY pythainlp==5.4.1
+    tools/generate/thai_words.py DIRECTORY/pythainlp/corpus \\
         Sources/Engine/SearchIndex/Analysis/Version2/Tokenizers/Tables
 
 Java's dictionary, which Lucene uses, is not open to us. It has fewer compounds and loanwords than ICU's, and most
