@@ -205,7 +205,8 @@ var targets: [Target] = [
             "GraphModel", "FileSystem", "JSON", "Transport", "BoltClient", "Backup", "ServerRuntime", "Tools", "Shell",
             "ArgumentParser",
         ]),
-    program("martlet", at: "Sources/CLI/Main", ["MartletCommand", "CBuildInfo"], linking: oneFile),
+    .target(name: "CAllocator", path: "Sources/CLI/CAllocator", linkerSettings: [.linkedLibrary("jemalloc")]),
+    program("martlet", at: "Sources/CLI/Main", ["MartletCommand", "CAllocator", "CBuildInfo"], linking: oneFile),
 
     // Built with the tests, so that the pages that quote it stay true. It lists what Martlet exports, too: or a change in
     // there would not build it anew.
@@ -217,6 +218,7 @@ var targets: [Target] = [
 ]
 
 targets += [
+    .systemLibrary(name: "CHeap", path: "Tests/Support/CHeap"),
     module("Support/TestSupport", in: "Tests", ["GraphModel", "FileSystem", "Security", "Storage", "Authentication"]),
     module(
         "Support/Simulation", in: "Tests",
@@ -277,7 +279,7 @@ targets += [
     tests("Network/S3Tests", ["S3"]),
     tests(
         "Network/TLSTests",
-        ["FileSystem", "TLS", "TestSupport", "CMartlet", "COpenSSL", "NIOCore", "NIOEmbedded", "NIOPosix", "NIOTLS"],
+        ["FileSystem", "TLS", "TestSupport", "CHeap", "COpenSSL", "NIOCore", "NIOEmbedded", "NIOPosix", "NIOTLS"],
         optimized: true),
     tests(
         "Network/TransportTests", ["GraphModel", "FileSystem", "Transport", "TestSupport", "NIOCore", "NIOPosix"],

@@ -9,7 +9,8 @@ ARG SWIFT_VERSION=6.3
 
 FROM swift:${SWIFT_VERSION}-bookworm AS build
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libssl-dev libstemmer-dev libutf8proc-dev libzstd-dev zlib1g-dev \
+    && apt-get install -y --no-install-recommends libjemalloc-dev libssl-dev libstemmer-dev libutf8proc-dev libzstd-dev \
+        zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -25,7 +26,7 @@ RUN install -D -s .build/release/martlet /out/martlet
 FROM debian:bookworm-slim
 RUN apt-get update \
     && apt-get install -y --no-install-recommends \
-        ca-certificates libedit2 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata wget zlib1g \
+        ca-certificates libedit2 libjemalloc2 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata wget zlib1g \
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --no-create-home --home-dir /data --shell /usr/sbin/nologin martlet
 # Compose files for Neo4j's image name its user.

@@ -1,3 +1,4 @@
+internal import CAllocator
 internal import CBuildInfo
 internal import MartletCommand
 

@@ -50,7 +50,6 @@ struct ServerCommand: AsyncParsableCommand {
             let log = try ProcessLog(configuration)
             defer { log.close() }
             let (file, overrides) = (options.file, options.overrides)
-            if configuration.hasLittleMemory { returnLargeBlocksAtOnce() }
             let server = Server(configuration, logger: log.logger("server"))
             try await server.runUntilSignal {
                 server.readAgain(log) { () throws(GraphError) in try ConfigurationOptions.load(file, overrides) }

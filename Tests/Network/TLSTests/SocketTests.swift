@@ -1,4 +1,4 @@
-import CMartlet
+import CHeap
 import COpenSSL
 import Glibc
 import NIOCore

@@ -1,0 +1,2 @@
+// Statistics of the heap, which the module Glibc leaves out.
+#include <malloc.h>
