@@ -9,7 +9,7 @@ import subprocess
 
 from harness import PROGRAM, Instance, until
 
-# The limit counts the stacks of threads, and their number grows with the processors.
+# The threads of a server, and what each keeps, grow with its processors.
 TWO_PROCESSORS = ",".join(map(str, sorted(os.sched_getaffinity(0))[:2]))
 LIMIT = ("taskset", "--cpu-list", TWO_PROCESSORS, "prlimit", f"--data={600 << 20}", "--core=0")
 LARGE_TEXT = "x" * 40_000

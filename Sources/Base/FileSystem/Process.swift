@@ -237,7 +237,3 @@ private func endAfterTrace(_ number: Int32) {
 }
 
 private func writeStatic(_ text: StaticString) { _ = Glibc.write(2, text.utf8Start, text.utf8CodeUnitCount) }
-
-/// The opposite, for a process with little memory: large buffers return to the operating system when they are freed.
-/// Otherwise the heap of each thread keeps the most that this thread has ever used.
-package func returnLargeBlocksAtOnce() { martlet_unmap_large_blocks() }

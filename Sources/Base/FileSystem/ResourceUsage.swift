@@ -58,7 +58,7 @@ public struct ResourceUsage: Sendable, Equatable {
     }
 
     /// The lines of a file that have the form `Name: 123 kB`, in bytes.
-    private static func lines(_ path: String) -> [String: UInt64] {
+    static func lines(_ path: String) -> [String: UInt64] {
         var found: [String: UInt64] = [:]
         let text = String(decoding: (try? readStream(path)) ?? [], as: UTF8.self)
         for line in text.split(separator: "\n") where line.hasSuffix(" kB") {

@@ -117,6 +117,7 @@ public struct VisibleMutex<Value: ~Copyable>: ~Copyable, @unchecked Sendable {
 /// not.
 public final class DedicatedThread: Sendable {
     private let handle: pthread_t
+    private let stack: StackMapping?
     private let isJoined = Atomic(false)
 
     /// Starts `body` on a new thread.
@@ -125,17 +126,34 @@ public final class DedicatedThread: Sendable {
     ///   - name: shown by `top -H` and debuggers; at most 15 bytes, the rest is cut off.
     ///   - niceness: 0 to 19. When processors are busy, threads with a higher number get less time.
     public init(name: String, niceness: Int32 = 0, _ body: @escaping @Sendable () -> Void) {
-        guard let handle = Self.start(name, niceness, body) else { preconditionFailure("cannot start thread \(name)") }
-        self.handle = handle
+        guard let started = Self.startWithStack(name, niceness, body) else {
+            preconditionFailure("cannot start thread \(name)")
+        }
+        (handle, stack) = started
     }
 
     /// The same for a thread that one can do without; nil where the system allows no more of them.
     public init?(ifPossible name: String, niceness: Int32 = 0, _ body: @escaping @Sendable () -> Void) {
-        guard let handle = Self.start(name, niceness, body) else { return nil }
-        self.handle = handle
+        guard let started = Self.startWithStack(name, niceness, body) else { return nil }
+        (handle, stack) = started
     }
 
-    private static func start(_ name: String, _ niceness: Int32, _ body: @escaping @Sendable () -> Void) -> pthread_t? {
+    private static func startWithStack(
+        _ name: String, _ niceness: Int32, _ body: @escaping @Sendable () -> Void
+    ) -> (pthread_t, StackMapping?)? {
+        var attributes = pthread_attr_t()
+        pthread_attr_init(&attributes)
+        defer { pthread_attr_destroy(&attributes) }
+        let stack = StackMapping(for: &attributes)
+        if let handle = start(name, niceness, &attributes, body) { return (handle, stack) }
+        stack?.unmap()
+        return nil
+    }
+
+    private static func start(
+        _ name: String, _ niceness: Int32, _ attributes: UnsafePointer<pthread_attr_t>?,
+        _ body: @escaping @Sendable () -> Void
+    ) -> pthread_t? {
         final class Box: Sendable {
             let body: @Sendable () -> Void
             init(_ body: @escaping @Sendable () -> Void) { self.body = body }
@@ -155,7 +173,7 @@ public final class DedicatedThread: Sendable {
         }
         let box = Unmanaged.passRetained(Box(named))
         let code = pthread_create(
-            &handle, nil,
+            &handle, attributes,
             { argument in
                 guard let argument else { return nil }
                 Unmanaged<Box>.fromOpaque(argument).takeRetainedValue().body()
@@ -168,12 +186,19 @@ public final class DedicatedThread: Sendable {
 
     /// Waits for the thread to end.
     public func join() {
-        isJoined.store(true, ordering: .relaxed)
-        pthread_join(handle, nil)
+        if !isJoined.exchange(true, ordering: .relaxed) { Self.join(handle, stack) }
     }
 
-    // A thread that is neither joined nor detached keeps its stack after it has ended.
-    deinit { if !isJoined.load(ordering: .relaxed) { pthread_detach(handle) } }
+    private static func join(_ handle: pthread_t, _ stack: StackMapping?) {
+        if pthread_join(handle, nil) == 0 { stack?.unmap() } else { pthread_detach(handle) }
+    }
+
+    // A thread cannot unmap the stack on which it runs. So where nobody has waited for it, another thread does.
+    deinit {
+        if isJoined.load(ordering: .relaxed) { return }
+        let waiter = Self.start("martlet-join", 0, nil) { [handle, stack] in Self.join(handle, stack) }
+        pthread_detach(waiter ?? handle)
+    }
 }
 
 /// A number that differs between all running threads of this process. It may be reused after its thread has ended.
@@ -227,6 +252,9 @@ public func pauseThread(nanoseconds: UInt64) {
 public func monotonicNanoseconds() -> UInt64 {
     nanoseconds(of: CLOCK_BOOTTIME)
 }
+
+/// The processor time that the calling thread has used, in nanoseconds.
+package func threadProcessorNanoseconds() -> UInt64 { nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) }
 
 private func nanoseconds(of clock: clockid_t) -> UInt64 {
     var time = timespec()
