@@ -18,7 +18,7 @@ package enum CoordinateType: UInt8, CaseIterable, Sendable {
     package var name: String { (isFloat ? "FLOAT" : "INTEGER") + (byteCount == 8 ? "" : String(8 * byteCount)) }
 
     private var isFloat: Bool { self == .float32 || self == .float64 }
-    private var byteCount: Int { self == .float32 ? 4 : self == .float64 ? 8 : 1 << Int(rawValue & 3) }
+    package var byteCount: Int { self == .float32 ? 4 : self == .float64 ? 8 : 1 << Int(rawValue & 3) }
 
     /// The number as this type holds it; nil when it is out of range or not finite.
     package func coordinate(_ value: Value) -> Value? {

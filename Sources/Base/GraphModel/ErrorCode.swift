@@ -239,8 +239,17 @@ public struct GraphError: Error, Sendable, Equatable, CustomStringConvertible {
 
     public init(_ code: ErrorCode, _ message: String, conflictingTransaction: TransactionID? = nil) {
         self.code = code
-        self.message = message
+        self.message = message.utf8.count > Self.messageByteCountMaximum ? Self.shortened(message) : message
         self.conflictingTransaction = conflictingTransaction
+    }
+
+    private static let messageByteCountMaximum = 64 << 10
+
+    /// A message names the wrong value, which may have megabytes. The problem and the remedy stand around it.
+    private static func shortened(_ message: String) -> String {
+        let keptCount = 500
+        return String(message.unicodeScalars.prefix(keptCount)) + " … "
+            + String(message.unicodeScalars.suffix(keptCount))
     }
 
     /// The exception name in REST bodies of the Neo4j 1.8 form. Neo4j 1.8 calls any fault of a statement bad input when

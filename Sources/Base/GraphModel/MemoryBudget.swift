@@ -1,28 +1,29 @@
 internal import Synchronization
 
-/// The memory that all work of a process shares. Holders estimate what they keep, and take it in a ``MemoryReservation``.
+/// The memory that all work of a server shares. Holders estimate what they keep, and take it in a ``MemoryReservation``.
 ///
 /// The first half is for everything. Beyond that, operators spill and caches do not grow, so the second half is left for
-/// work that has no other way. Beyond the limit that gets a transient error.
+/// work that has no other way. Beyond the limit that gets a transient error. A quarter is kept for unmerged changes and
+/// maintenance, which cannot be refused.
 package final class MemoryBudget: Sendable {
     package enum Use: String, CaseIterable, Sendable {
-        case queries, transactions, results, caches
+        case requests, queries, transactions, results, caches, maintenance
+        case decodedColumns = "decoded_columns"
         case unmergedChanges = "unmerged_changes"
+        case oldSnapshots = "old_snapshots"
     }
 
     private final class Counter: Sendable {
         let value = Atomic(0)
     }
 
-    /// It has no limit until a server sets one.
-    package static let process = MemoryBudget(limit: .max)
-
     private let maximum: Atomic<Int>
     private let total = Atomic(0)
     private let byUse = Dictionary(uniqueKeysWithValues: Use.allCases.map { ($0, Counter()) })
     private let refusals = Atomic(0)
+    private let exhausted = Atomic(false)
 
-    package init(limit: Int) { maximum = Atomic(limit) }
+    package init(limit: Int = .max) { maximum = Atomic(limit) }
 
     package var limit: Int {
         get { maximum.load(ordering: .relaxed) }
@@ -32,7 +33,25 @@ package final class MemoryBudget: Sendable {
     package var byteCount: Int { total.load(ordering: .relaxed) }
     package func byteCount(of use: Use) -> Int { byUse[use]?.value.load(ordering: .relaxed) ?? 0 }
     package var refusalCount: Int { refusals.load(ordering: .relaxed) }
-    package var isUnderPressure: Bool { byteCount > limit / 2 }
+    package var isUnderPressure: Bool { byteCount > limit / 2 || isExhausted }
+
+    /// The most that all work of clients may hold together.
+    package var clientLimit: Int { limit - limit / 4 }
+
+    /// Whether the process is close to its real limit, whatever the estimates say. Then nothing may grow that can be refused.
+    package var isExhausted: Bool {
+        get { exhausted.load(ordering: .relaxed) }
+        set { exhausted.store(newValue, ordering: .relaxed) }
+    }
+
+    /// The total up to which work of clients may grow: the limit without the unused part of the share that is kept.
+    fileprivate var clientBound: Int {
+        if isExhausted { return 0 }
+        let keptInUse = byteCount(of: .unmergedChanges) + byteCount(of: .maintenance)
+        return min(limit, addSaturating(clientLimit, keptInUse))
+    }
+
+    fileprivate var spareBound: Int { isExhausted ? 0 : limit / 2 }
 
     /// Counts memory, unless the total would rise above `bound`. A negative count returns memory.
     @discardableResult
@@ -47,10 +66,20 @@ package final class MemoryBudget: Sendable {
     }
 
     fileprivate func refuse(_ count: Int) -> GraphError {
+        if isExhausted { return refuseWhileExhausted() }
         refusals.add(1, ordering: .relaxed)
         return GraphError(
             .memoryBudget,
-            "\(count) more bytes are needed, but \(byteCount) of the server's \(limit) are in use (martlet.memory.budget): try again later, do less at once, or raise the budget"
+            "\(count) more bytes are needed, but \(byteCount) of the server's \(limit) are in use, and a quarter is kept for checkpoints (martlet.memory.budget): try again later, do less at once, or raise the budget"
+        )
+    }
+
+    /// Counts a refusal, and returns its error.
+    package func refuseWhileExhausted() -> GraphError {
+        refusals.add(1, ordering: .relaxed)
+        return GraphError(
+            .memoryBudget,
+            "the server has nearly all the memory that its system allows, with a budget of \(limit) bytes (martlet.memory.budget): try again later, do less at once, or give the server more memory"
         )
     }
 }
@@ -65,8 +94,9 @@ package final class MemoryReservation: Sendable {
     private let use: MemoryBudget.Use
     private let size = Atomic(0)
 
-    package init(_ use: MemoryBudget.Use, in budget: MemoryBudget = .process) {
-        (self.use, self.budget) = (use, budget)
+    package init(_ use: MemoryBudget.Use, in budget: MemoryBudget) {
+        self.use = use
+        self.budget = budget
     }
 
     deinit { force(to: 0) }
@@ -75,29 +105,21 @@ package final class MemoryReservation: Sendable {
 
     /// Throws `.memoryBudget` when there is no room.
     package func resize(to count: Int) throws(GraphError) {
-        if !resize(to: count, upTo: budget.limit) { throw budget.refuse(count - byteCount) }
+        if !resize(to: count, upTo: budget.clientBound) { throw budget.refuse(count - byteCount) }
     }
 
     /// For memory that the holder can do without.
-    package func resizeIfSpare(to count: Int) -> Bool { resize(to: count, upTo: budget.limit / 2) }
+    package func resizeIfSpare(to count: Int) -> Bool { resize(to: count, upTo: budget.spareBound) }
 
     /// For memory that is in use whether or not there is room.
     package func force(to count: Int) { _ = resize(to: count, upTo: .max) }
 
-    private func resize(to count: Int, upTo bound: Int) -> Bool {
+    private func resize(to count: Int, upTo bound: @autoclosure () -> Int) -> Bool {
         let rounded = max(0, min(count, 1 << 48)) / Self.granule * Self.granule
         let change = rounded - byteCount
         if change == 0 { return true }
-        guard budget.add(change, to: use, upTo: bound) else { return false }
+        guard budget.add(change, to: use, upTo: bound()) else { return false }
         size.add(change, ordering: .relaxed)
         return true
-    }
-}
-
-extension MemoryReservation? {
-    /// Resizes a reservation in the budget of the process, which is made once it is needed.
-    package mutating func resize(to count: Int, for use: MemoryBudget.Use) throws(GraphError) {
-        if self == nil, count >= MemoryReservation.granule { self = MemoryReservation(use) }
-        try self?.resize(to: count)
     }
 }

@@ -9,6 +9,13 @@ package struct JSONError: Error, Equatable, CustomStringConvertible {
     package let column: Int
     /// Whether the text is JSON, with an integer that is refused for its length.
     package let isLongInteger: Bool
+    /// Set when nothing is wrong with the text, and the parser's meter has ended the work.
+    package private(set) var refusal: GraphError?
+
+    init(refusal: GraphError) {
+        self.init(refusal.message, at: 0, in: [])
+        self.refusal = refusal
+    }
 
     init(_ message: String, at offset: Int, in bytes: [UInt8], isLongInteger: Bool = false) {
         self.message = message
@@ -22,5 +29,5 @@ package struct JSONError: Error, Equatable, CustomStringConvertible {
     package var description: String { "\(message) at offset \(offset) (line \(line), column \(column))" }
 
     /// As the answer to a request whose body it was.
-    package var asInvalidRequest: GraphError { GraphError(.invalidRequest, "malformed JSON: \(self)") }
+    package var asInvalidRequest: GraphError { refusal ?? GraphError(.invalidRequest, "malformed JSON: \(self)") }
 }

@@ -21,16 +21,22 @@ package struct JSONParser {
     var position = 0
     private var depth = 0
     let limits: Limits
+    private var meter: GrowthMeter
 
-    private init(_ bytes: [UInt8], _ limits: Limits) {
+    private init(_ bytes: [UInt8], _ limits: Limits, _ meter: GrowthMeter) {
+        self.meter = meter
         self.bytes = bytes
         self.limits = limits
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
     }
 
     /// The value of a text that holds exactly one.
-    package static func parse(_ bytes: [UInt8], limits: Limits = Limits()) throws(JSONError) -> Value {
-        var parser = JSONParser(bytes, limits)
+    ///
+    /// - Parameter meter: is told of the value's memory. What it throws becomes ``JSONError/refusal``.
+    package static func parse(
+        _ bytes: [UInt8], limits: Limits = Limits(), meter: GrowthMeter = GrowthMeter()
+    ) throws(JSONError) -> Value {
+        var parser = JSONParser(bytes, limits, meter)
         parser.skipSpace()
         let value = try parser.value()
         parser.skipSpace()
@@ -48,7 +54,10 @@ package struct JSONParser {
         switch bytes[position] {
         case UInt8(ascii: "{"): return try object()
         case UInt8(ascii: "["): return try list()
-        case UInt8(ascii: "\""): return .string(try string())
+        case UInt8(ascii: "\""):
+            let text = try string()
+            try count(ValueFootprint.object + ValueFootprint.text(byteCount: text.utf8.count))
+            return .string(text)
         case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number()
         case UInt8(ascii: "t"): return try word("true", .boolean(true))
         case UInt8(ascii: "f"): return try word("false", .boolean(false))
@@ -75,6 +84,8 @@ package struct JSONParser {
             if let earlier = index.position(of: key, in: entries) {
                 entries[earlier].value = value
             } else {
+                try count(ValueFootprint.text(byteCount: key.utf8.count))
+                try countGrowth(of: entries, stride: ValueFootprint.entry)
                 entries.append((key, value))
             }
             skipSpace()
@@ -101,6 +112,7 @@ package struct JSONParser {
         skipSpace()
         if !take(UInt8(ascii: "]")) {
             while true {
+                try countGrowth(of: elements, stride: ValueFootprint.element)
                 elements.append(try value())
                 skipSpace()
                 if take(UInt8(ascii: ",")) {
@@ -119,6 +131,16 @@ package struct JSONParser {
         guard depth < limits.depth else { throw error("the text is nested deeper than \(limits.depth) levels") }
         depth += 1
         position += 1
+        try count(ValueFootprint.container)
+    }
+
+    private mutating func count(_ byteCount: Int) throws(JSONError) {
+        do throws(GraphError) { try meter.add(byteCount) } catch { throw JSONError(refusal: error) }
+    }
+
+    /// Counts what one more element takes: a full array doubles.
+    private mutating func countGrowth<Element>(of array: [Element], stride: Int) throws(JSONError) {
+        if array.count == array.capacity { try count(max(1, array.capacity) * stride) }
     }
 
     private mutating func word(_ word: StaticString, _ value: Value) throws(JSONError) -> Value {

@@ -1,4 +1,4 @@
-internal import GraphModel
+package import GraphModel
 
 /// Writes JSON as bytes, once, in the order of the calls.
 ///
@@ -17,6 +17,8 @@ package struct JSONWriter: Sendable {
     private var hasElement = false
     /// Whether a key was just written, so that a value follows on the same line.
     private var isAfterKey = false
+    /// Counts the buffer for callers of ``makeRoom(for:)``.
+    package var meter = MemoryMeter(.results, in: nil)
 
     package init(_ layout: Layout, capacity: Int = 0) {
         isIndented = layout == .manual
@@ -31,6 +33,19 @@ package struct JSONWriter: Sendable {
         var taken: [UInt8] = []
         swap(&taken, &bytes)
         return taken
+    }
+
+    /// Reserves memory for what is written and for so many bytes more. After false the text is of no use: the caller
+    /// leaves out what it was about to write, and ``requireRoom(for:)`` throws.
+    package mutating func makeRoom(for byteCount: Int) -> Bool {
+        // The buffer grows by doubling, and is copied into the response.
+        let copyCount = 3
+        return meter.admits(min(addSaturating(bytes.count, byteCount), .max / copyCount) * copyCount)
+    }
+
+    /// The same. Throws `.memoryBudget`, also when there was no room before.
+    package mutating func requireRoom(for byteCount: Int = 0) throws(GraphError) {
+        if !makeRoom(for: byteCount), let refusal = meter.refusal { throw refusal }
     }
 
     // MARK: Containers

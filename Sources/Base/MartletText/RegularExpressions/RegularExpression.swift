@@ -77,6 +77,14 @@ package final class RegularExpression {
 
     /// - Parameter capturesAll: whether ``forEachMatch(in:_:_:)`` gives the groups.
     package init(_ pattern: String, capturesAll: Bool = false) throws(GraphError) {
+        // Far more than the instructions of a program allow, but their number is known only once all is parsed.
+        let byteCountMaximum = 256 << 10
+        guard pattern.utf8.count <= byteCountMaximum else {
+            throw GraphError(
+                .syntaxError,
+                "a regular expression has \(pattern.utf8.count) bytes, and \(byteCountMaximum) are the most: use a shorter one"
+            )
+        }
         self.pattern = pattern
         var parser = RegularExpressionParser(pattern)
         program = try parser.program(capturesAll: capturesAll)
