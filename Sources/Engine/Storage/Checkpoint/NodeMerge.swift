@@ -50,7 +50,7 @@ struct NodeMerge: RangeMerge {
         let labelSets = hasLabels ? labelSets(count: count) : nil
         let directions = [false, true].map { isIncoming in
             let slots = kept == nil ? Array(0..<count) : deltaSlots(isIncoming: isIncoming, merged, below: count)
-            return (isIncoming: isIncoming, slots: slots, runs: adjacency(slots, isIncoming: isIncoming))
+            return (isIncoming: isIncoming, slots: slots, runs: adjacency(slots, isIncoming: isIncoming, for: target))
         }
         assembler.add(onlyTypes: directions.map(\.runs.onlyType))
         labelSets?.addSets(to: &assembler)
@@ -59,7 +59,7 @@ struct NodeMerge: RangeMerge {
         labelSets?.addSlots(to: &assembler)
         if hasLabels, let kept { superseded += 2 * kept.slotCount }
         for (isIncoming, slots, runs) in directions where !slots.isEmpty {
-            runs.finish(into: &assembler, isIncoming: isIncoming)
+            try runs.finish(into: &assembler, isIncoming: isIncoming)
             guard let older = kept?.adjacency(isIncoming: isIncoming) else { continue }
             assembler.add(
                 Adjacency.Tag.deltaSlots + (isIncoming ? Adjacency.Tag.incoming : 0), blocks: slots.map { UInt64($0) })
@@ -86,8 +86,12 @@ struct NodeMerge: RangeMerge {
         return slots.sortedWithoutDuplicates()
     }
 
-    private func adjacency(_ slots: [Int], isIncoming: Bool) -> AdjacencyBuilder {
-        var (builder, changed) = (AdjacencyBuilder(slotCount: slots.count), runs[isIncoming ? 1 : 0][...])
+    private func adjacency(_ slots: [Int], isIncoming: Bool, for target: SegmentTarget) -> AdjacencyBuilder {
+        let spill = AdjacencySpill(
+            to: target.makeSpillFile(), heldByteCountMaximum: context.policy.heldByteCountMaximum,
+            nodeLimit: context.nodeLimit)
+        var builder = AdjacencyBuilder(slotCount: slots.count, spill: spill)
+        var changed = runs[isIncoming ? 1 : 0][...]
         let stored = old?.adjacency(isIncoming: isIncoming)
         for slot in slots {
             if changed.first == slot {

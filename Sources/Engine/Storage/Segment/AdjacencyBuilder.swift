@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 
 /// A relationship as one of its two nodes sees it.
@@ -16,8 +17,16 @@ struct AdjacencyBuilder {
     private var groupTypes: [UInt32] = []
     private var groupEntryStarts: [UInt32] = []
     private var openType: TokenID?
+    private var spill: AdjacencySpill?
+    private let heldCountMaximum: Int
+    private var spilledCount = 0
 
-    init(slotCount: Int) {
+    private var entryCount: Int { spilledCount + neighbours.count }
+
+    /// - Parameter spill: nil keeps all relationships in memory.
+    init(slotCount: Int, spill: AdjacencySpill? = nil) {
+        self.spill = spill
+        heldCountMaximum = spill?.entryCountMaximum ?? .max
         entryStarts.reserveCapacity(slotCount + 1)
         groupStarts.reserveCapacity(slotCount + 1)
     }
@@ -35,6 +44,7 @@ struct AdjacencyBuilder {
         open(type)
         neighbours.append(neighbour)
         relationshipIDs.append(relationship)
+        if neighbours.count >= heldCountMaximum { spillHeld() }
     }
 
     /// Adds at least one relationship, all of one type.
@@ -48,21 +58,33 @@ struct AdjacencyBuilder {
     mutating func add(type: TokenID, _ entries: Range<Int>, of adjacency: Adjacency) {
         if entries.isEmpty { return }
         open(type)
-        adjacency.append(entries, to: &neighbours)
-        adjacency.relationshipIDs.append(entries, to: &relationshipIDs)
+        var rest = entries
+        while !rest.isEmpty {
+            let part = rest.prefix(heldCountMaximum)
+            adjacency.append(part, to: &neighbours)
+            adjacency.relationshipIDs.append(part, to: &relationshipIDs)
+            if neighbours.count >= heldCountMaximum { spillHeld() }
+            rest.removeFirst(part.count)
+        }
+    }
+
+    @inline(never)
+    private mutating func spillHeld() {
+        spill?.take(&neighbours, &relationshipIDs)
+        spilledCount = spill?.entryCount ?? 0
     }
 
     private mutating func open(_ type: TokenID) {
         if openType == type { return }
         openType = type
         groupTypes.append(type)
-        groupEntryStarts.append(UInt32(neighbours.count))
+        groupEntryStarts.append(UInt32(entryCount))
     }
 
     /// Ends the current node. Later additions belong to the next one.
     mutating func endNode() {
         openType = nil
-        entryStarts.append(UInt32(neighbours.count))
+        entryStarts.append(UInt32(entryCount))
         groupStarts.append(UInt32(groupTypes.count))
     }
 
@@ -72,33 +94,25 @@ struct AdjacencyBuilder {
         return groupTypes.allSatisfy { $0 == first } ? first : nil
     }
 
-    func finish(into assembler: inout SegmentAssembler, isIncoming: Bool) {
+    func finish(into assembler: inout SegmentAssembler, isIncoming: Bool) throws(FileError) {
         let tag = isIncoming ? Adjacency.Tag.incoming : 0
         assembler.add(Adjacency.Tag.entryStarts + tag, words: entryStarts)
-        let isWide = neighbours.reduce(0, |) > UInt64(UInt32.max)
-        if isWide {
-            assembler.add(Adjacency.Tag.neighbours + tag, width: 8, Self.bytes(neighbours, as: UInt64.self))
+        if let spill, spilledCount > 0 {
+            try spill.finish(neighbours, relationshipIDs, into: &assembler, tag: tag)
         } else {
-            assembler.add(Adjacency.Tag.neighbours + tag, width: 4, Self.bytes(neighbours, as: UInt32.self))
+            if neighbours.reduce(0, |) > UInt64(UInt32.max) {
+                assembler.add(
+                    Adjacency.Tag.neighbours + tag, width: 8, neighbours[...].littleEndianBytes(as: UInt64.self))
+            } else {
+                assembler.add(
+                    Adjacency.Tag.neighbours + tag, width: 4, neighbours[...].littleEndianBytes(as: UInt32.self))
+            }
+            assembler.add(Adjacency.Tag.relationshipIDs + tag, blocks: relationshipIDs)
         }
-        assembler.add(Adjacency.Tag.relationshipIDs + tag, blocks: relationshipIDs)
         let hasGroups = onlyType == nil
         assembler.add(Adjacency.Tag.groupStarts + tag, words: hasGroups ? groupStarts : [])
         assembler.add(Adjacency.Tag.groupTypes + tag, words: hasGroups ? groupTypes : [])
         assembler.add(
-            Adjacency.Tag.groupEntryStarts + tag, words: hasGroups ? groupEntryStarts + [UInt32(neighbours.count)] : [])
-    }
-
-    private static func bytes<T: FixedWidthInteger>(_ values: ContiguousArray<UInt64>, as type: T.Type) -> [UInt8] {
-        if values.isEmpty { return [] }
-        return [UInt8](unsafeUninitializedCapacity: values.count * MemoryLayout<T>.size) { buffer, count in
-            let raw = UnsafeMutableRawBufferPointer(buffer)
-            for (index, value) in values.enumerated() {
-                raw.storeBytes(
-                    of: T(truncatingIfNeeded: value).littleEndian, toByteOffset: index * MemoryLayout<T>.size,
-                    as: T.self)
-            }
-            count = raw.count
-        }
+            Adjacency.Tag.groupEntryStarts + tag, words: hasGroups ? groupEntryStarts + [UInt32(entryCount)] : [])
     }
 }
