@@ -11,8 +11,12 @@ package struct Scrubber: Sendable {
     private var remaining: [Entry]
     private let damage: StoreDamage
 
-    /// Begins a pass over the files that the store has now.
-    package init(_ store: Store) { (remaining, damage) = (store.state.view.base.files.map(Entry.init), store.damage) }
+    /// Begins a pass over the files that the store has now. Their order is random, so that passes which a restart cuts
+    /// short reach all of them in time.
+    package init(_ store: Store) {
+        remaining = store.state.view.base.files.map(Entry.init).shuffled()
+        damage = store.damage
+    }
 
     /// Verifies a file and returns its size; nil at the end. Damage ends the pass, and becomes ``Store/foundDamage``.
     package mutating func verifyNext() -> Int? {
