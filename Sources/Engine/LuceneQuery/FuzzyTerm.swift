@@ -23,13 +23,16 @@ public struct FuzzyTerm: Sendable {
     public func lowercased() -> FuzzyTerm { FuzzyTerm(text.lowercased(), limit) ?? self }
 
     /// How similar a term is to this one, up to 1; nil when it is not similar enough to match.
-    public func similarity(_ other: String) -> Double? {
+    public func similarity(_ other: String) -> Double? { similarity(other) {} }
+
+    /// The same for terms that may be long. `check` is called now and then, and may throw to end the work.
+    package func similarity<Failure>(_ other: String, check: () throws(Failure) -> Void) throws(Failure) -> Double? {
         let candidate = Array(other.unicodeScalars)
         let shorter = min(scalars.count, candidate.count)
         if shorter == 0 { return scalars.isEmpty && candidate.isEmpty ? 1 : nil }
         // The largest number of edits that can still match. With more of them the search for the distance stops early.
         let allowed = limit >= 1 ? Int(min(limit, 1_000_000)) : Int((1 - limit) * Double(shorter))
-        guard let edits = Self.distance(scalars, candidate, atMost: allowed) else { return nil }
+        guard let edits = try Self.distance(scalars, candidate, atMost: allowed, check: check) else { return nil }
         let similarity = 1 - Double(edits) / Double(shorter)
         if limit >= 1 { return max(similarity, 0.01) }
         return similarity > limit || edits == 0 ? similarity : nil
@@ -38,9 +41,18 @@ public struct FuzzyTerm: Sendable {
     /// The Levenshtein distance: the smallest number of characters inserted, deleted or replaced that turns one text
     /// into the other. nil when it is above the limit.
     public static func distance(_ a: [Unicode.Scalar], _ b: [Unicode.Scalar], atMost limit: Int) -> Int? {
+        distance(a, b, atMost: limit) {}
+    }
+
+    private static func distance<Failure>(
+        _ a: [Unicode.Scalar], _ b: [Unicode.Scalar], atMost limit: Int, check: () throws(Failure) -> Void
+    ) throws(Failure) -> Int? {
         if abs(a.count - b.count) > limit { return nil }
         var row = Array(0...b.count)
+        let cellsBetweenChecks = 1 << 20
+        let rowsBetweenChecks = max(1, cellsBetweenChecks / row.count)
         for (i, x) in a.enumerated() {
+            if (i + 1).isMultiple(of: rowsBetweenChecks) { try check() }
             var diagonal = row[0]
             row[0] = i + 1
             var least = row[0]

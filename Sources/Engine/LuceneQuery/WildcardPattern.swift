@@ -79,11 +79,15 @@ public struct WildcardPattern: Sendable {
 
     /// The same for a text and a pattern that may be long.
     package func matches(_ text: String, _ interruptible: any Interruptible) throws(GraphError) -> Bool {
+        try matches(text, check: interruptible.check)
+    }
+
+    package func matches(_ text: String, check: () throws(GraphError) -> Void) throws(GraphError) -> Bool {
         var text = text
         var interruption: GraphError?
         let isMatch = text.withUTF8 { bytes in
             matches(bytes) {
-                do throws(GraphError) { try interruptible.check() } catch { interruption = error }
+                do throws(GraphError) { try check() } catch { interruption = error }
                 return interruption == nil
             }
         }

@@ -31,14 +31,18 @@ struct ManualIndexSearch {
     }
 
     private func forEach(
-        _ range: IndexRange, _ body: (UnsafeRawBufferPointer, UInt64) -> Void
+        _ range: IndexRange, _ body: (UnsafeRawBufferPointer, UInt64) throws(GraphError) -> Void
     ) throws(GraphError) {
         var merge = reader.merge(range)
-        var count = 0
+        let byteCountBetweenChecks = 64 << 10
+        var byteCount = 0
         while let entry = merge.next() {
-            count += 1
-            if count & 0xFFF == 0 { try checkpoint() }
-            body(entry.key, entry.id)
+            byteCount += entry.key.count
+            if byteCount >= byteCountBetweenChecks {
+                byteCount = 0
+                try checkpoint()
+            }
+            try body(entry.key, entry.id)
         }
     }
 
@@ -63,6 +67,7 @@ struct ManualIndexSearch {
         var optional: [IndexHit] = []
         var excluded: [IndexHit] = []
         for clause in clauses {
+            try checkpoint()
             let found = try hits(clause.query)
             switch clause.role {
             case .required: required = required.map { Self.intersection($0, found) } ?? found
@@ -137,10 +142,13 @@ struct ManualIndexSearch {
             return Self.union(try term(key, tokens[0]), try numbers(key, text))
         case .wildcard(let pattern):
             let pattern = analyzer.lowercases ? pattern.lowercased() : pattern
-            return try terms(key, from: pattern.prefix) { pattern.matches($0) ? 1 : nil }
+            return try terms(key, from: pattern.prefix) { term throws(GraphError) in
+                try pattern.matches(term, check: checkpoint) ? 1 : nil
+            }
         case .fuzzy(let term):
             let term = analyzer.lowercases ? term.lowercased() : term
-            return try terms(key, from: "") { term.similarity($0) }
+            return try terms(key, from: "") { other throws(GraphError) in try term.similarity(other, check: checkpoint)
+            }
         case .range(let lower, let upper): return try range(key, lower, upper)
         }
     }
@@ -179,7 +187,7 @@ struct ManualIndexSearch {
 
     /// The entities with a term that begins with `prefix` and for which `score` does not return nil.
     private func terms(
-        _ key: String, from prefix: String, _ score: (String) -> Double?
+        _ key: String, from prefix: String, _ score: (String) throws(GraphError) -> Double?
     ) throws(GraphError) -> [IndexHit] {
         let head = ManualIndexKey.terms(key, isAnalyzed: !analyzer.isIdentity)
         var bytes = head
@@ -187,13 +195,13 @@ struct ManualIndexSearch {
         var found = Found()
         // Entries with the same term follow each other, so each term is tested once.
         var last: (key: [UInt8], score: Double?)?
-        try forEach(.beginning(with: bytes)) { entry, id in
+        try forEach(.beginning(with: bytes)) { entry, id throws(GraphError) in
             if let last, last.key.count == entry.count, last.key.withUnsafeBytes({ IndexKey.areEqual($0, entry) }) {
                 if let score = last.score { found.add(id, score) }
                 return
             }
             var reader = ManualIndexKey.Reader(entry, from: head.count)
-            let score = reader.string().flatMap(score)
+            let score = try reader.string().flatMap(score)
             last = (Array(entry), score)
             if let score { found.add(id, score) }
         }
@@ -247,35 +255,44 @@ struct ManualIndexSearch {
         var result: [IndexHit] = []
         for candidate in candidates {
             try checkpoint()
-            let isFound = reader.values(of: candidate.id, key: key).contains { _, value in
-                if case .text(let text) = value {
-                    Self.stands(tokens, in: analyzer.tokens(text), slop: slop)
-                } else {
-                    false
-                }
+            for case (_, .text(let text)) in reader.values(of: candidate.id, key: key) {
+                guard try stands(tokens, in: analyzer.tokens(text), slop: slop) else { continue }
+                result.append(candidate)
+                break
             }
-            if isFound { result.append(candidate) }
         }
         return result
     }
 
     /// Whether the tokens of a phrase occur in `tokens` in their order, moved against each other by at most `slop`
     /// places.
-    static func stands(_ phrase: [String], in tokens: [String], slop: Int) -> Bool {
-        let places = phrase.map { wanted in tokens.indices.filter { codeUnitsEqual(tokens[$0], wanted) } }
-        // For each occurrence of a token the place where the phrase would begin. When the phrase is there unchanged,
-        // all tokens give the same place.
-        let starts = places.enumerated().map { index, places in places.map { $0 - index } }
-        return starts.joined().contains { least in
-            starts.allSatisfy { list in
+    private func stands(_ phrase: [String], in tokens: [String], slop: Int) throws(GraphError) -> Bool {
+        var placesOfWords = Dictionary(phrase.map { (Array($0.utf8), [Int]()) }) { first, _ in first }
+        for (place, token) in tokens.enumerated() { placesOfWords[Array(token.utf8)]?.append(place) }
+        let places = phrase.map { placesOfWords[Array($0.utf8)] ?? [] }
+
+        let searchesBetweenChecks = 1 << 16
+        var searchCount = 0
+        func fits(beginningAt start: Int) throws(GraphError) -> Bool {
+            for (offset, list) in places.enumerated() {
+                searchCount += 1
+                if searchCount.isMultiple(of: searchesBetweenChecks) { try checkpoint() }
+                let wanted = start + offset
                 var low = 0
                 var high = list.count
                 while low < high {
                     let middle = (low + high) / 2
-                    if list[middle] < least { low = middle + 1 } else { high = middle }
+                    if list[middle] < wanted { low = middle + 1 } else { high = middle }
                 }
-                return low < list.count && list[low] - least <= slop
+                if low == list.count || list[low] - wanted > slop { return false }
             }
+            return true
         }
+        // Each occurrence of a token tells a place where the phrase would begin. When the phrase is there unchanged,
+        // all tokens give the same place.
+        for (offset, list) in places.prefix(slop == 0 ? 1 : places.count).enumerated() {
+            for place in list where try fits(beginningAt: place - offset) { return true }
+        }
+        return false
     }
 }
