@@ -14,9 +14,12 @@ final class BackPressure: Sendable {
     private let size = Atomic(0)
     private let searchBacklog = Atomic(0)
     private let checkpointing = Monitor(false)
-    private let reservation = MemoryReservation(.unmergedChanges)
+    private let reservation: MemoryReservation
 
-    init(checkpointByteCount: Int) { limit = max(min(checkpointByteCount, .max / 3) * 3, 8 << 20) }
+    init(checkpointByteCount: Int, _ memory: MemoryBudget) {
+        limit = max(min(checkpointByteCount, .max / 3) * 3, 8 << 20)
+        reservation = MemoryReservation(.unmergedChanges, in: memory)
+    }
 
     /// Memory of the overlays. One thread at a time sets it.
     var byteCount: Int {

@@ -17,7 +17,8 @@ package struct CompactionPolicy: Sendable {
     package var garbageShareMaximum = 1.0 / 3
     /// A delta gets a whole column, which is read faster, if that costs at most so many bytes for each changed value.
     package var columnByteCountPerChange = 32
-    /// The bytes of strings and lists that are in memory while a file is built. The others wait on the disk.
+    /// The bytes of strings and lists, and of each direction's relationships, that are in memory while a file is built. The
+    /// others wait on the disk.
     package var heldByteCountMaximum = ColumnSetBuilder.heldByteCountMaximum
 
     package init() {}

@@ -6,6 +6,8 @@ struct MergeContext {
     /// The base with the frozen overlays.
     let view: StoreView
     let transaction: TransactionID
+    /// All ids of nodes are below it.
+    let nodeLimit: UInt64
     let policy: CompactionPolicy
     let allowsFormat3: Bool
 }

@@ -74,7 +74,8 @@ extension Store {
             do throws(GraphError) {
                 try translatingErrors(of: fileSystem.putInPlace(directory + "/" + Manifest.fileName))
                 base = try Base.open(
-                    manifest, directory: directory, fileSystem, damage: damage, reusing: frozen.view.base)
+                    manifest, directory: directory, fileSystem, damage: damage, memory: memory,
+                    reusing: frozen.view.base)
                 // Verified here, so that no reader has to wait for it.
                 try base.verifyNew(except: Set(frozen.view.base.files.map(\.name)))
                 if checksInvariants { try CheckpointInvariants(frozen, mergedInto: base).check() }
@@ -88,7 +89,9 @@ extension Store {
                 let merged = frozen.view.layers.map(ObjectIdentifier.init)
                 let layers = state.view.layers.filter { !merged.contains(ObjectIdentifier($0)) }
                 let schema = state.view.schema.merged(frozen.view.schema, into: base)
+                let unmergedBefore = overlayByteCount
                 publish(state, StoreView(base: base, layers: layers, schema: schema))
+                Overlay.retire(frozen.view.layers, byteCount: unmergedBefore - overlayByteCount, in: memory)
             }
             if populated != nil || built != nil { schemaWatch.wake() }
             let kept = Set(base.files.map(\.name))
@@ -140,7 +143,7 @@ extension Store {
         }
         let base = frozen.view.base
         let context = MergeContext(
-            view: frozen.view, transaction: frozen.position.transactionID,
+            view: frozen.view, transaction: frozen.position.transactionID, nodeLimit: frozen.nextNodeID,
             policy: options.compaction.adapted(toRangeCount: base.nodeSegments.count + base.relationshipSegments.count),
             allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3)
         manifest.nodeSegments = try writeRanges(

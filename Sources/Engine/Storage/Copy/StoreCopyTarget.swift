@@ -201,7 +201,8 @@ public final class StoreCopyTarget {
                 .corrupt,
                 "the copy of \(reference.name) has \(received[reference.name] ?? 0) bytes, not \(reference.byteCount)")
         }
-        try Base.open(manifest, directory: directory, fileSystem, damage: StoreDamage()).verifyNew(except: verified)
+        try Base.open(manifest, directory: directory, fileSystem, damage: StoreDamage(), memory: MemoryBudget())
+            .verifyNew(except: verified)
         try translatingErrors(of: fileSystem.replace(directory + "/" + Manifest.fileName, with: manifestBytes))
         isFinished = true
         return log.last

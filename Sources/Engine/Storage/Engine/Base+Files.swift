@@ -5,7 +5,7 @@ extension Base {
     /// Maps every segment of a manifest. Segments that `previous` has mapped are shared with it.
     static func open(
         _ manifest: Manifest, directory: String, _ fileSystem: any FileSystem, damage: StoreDamage,
-        reusing previous: Base? = nil
+        memory: MemoryBudget, reusing previous: Base? = nil
     ) throws(GraphError) -> Base {
         func open<S: Segment>(_ references: [Manifest.SegmentReference], bits: UInt8, idEnd: UInt64, known: [S?])
             throws(GraphError) -> [S?]
@@ -30,7 +30,7 @@ extension Base {
                 else {
                     throw GraphError(.corrupt, "\(file.path): is not the segment that the manifest means")
                 }
-                segments[range] = try S(file, below: segments[range], damage: damage)
+                segments[range] = try S(file, below: segments[range], damage: damage, memory: memory)
             }
             return segments
         }
@@ -44,7 +44,7 @@ extension Base {
                 known: previous?.relationshipSegments ?? []),
             indexRuns: try openIndexRuns(manifest, directory: directory, fileSystem, damage: damage, reusing: previous),
             searchRuns: try SearchRun.open(manifest, directory: directory, fileSystem, reusing: previous),
-            damage: damage)
+            damage: damage, memory: memory)
     }
 
     private var layers: [any Segment] {
@@ -91,8 +91,8 @@ extension Base {
         if file.kind == .index { return try IndexChunk(file).verify(file) }
         let segment: any Segment =
             file.kind == .nodes
-            ? try NodeSegment(file, below: nil, damage: StoreDamage())
-            : try RelationshipSegment(file, below: nil, damage: StoreDamage())
+            ? try NodeSegment(file, below: nil, damage: StoreDamage(), memory: MemoryBudget())
+            : try RelationshipSegment(file, below: nil, damage: StoreDamage(), memory: MemoryBudget())
         try segment.verify(.whole, nodeLimit: manifest.nextNodeID)
     }
 }

@@ -20,6 +20,7 @@ final class Base: @unchecked Sendable {
     // into segments that this object keeps. What `verified` points to is atomic.
     let manifest: Manifest
     let damage: StoreDamage
+    let memory: MemoryBudget
     /// The size of all files.
     let byteCount: Int
     /// Tells the bases of this store apart. A place in a run of one base means nothing in another.
@@ -52,12 +53,14 @@ final class Base: @unchecked Sendable {
 
     init(
         manifest: Manifest, nodeSegments: [NodeSegment?], relationshipSegments: [RelationshipSegment?],
-        indexRuns: [SchemaRuleID: IndexRun], searchRuns: [SchemaRuleID: SearchRun], damage: StoreDamage
+        indexRuns: [SchemaRuleID: IndexRun], searchRuns: [SchemaRuleID: SearchRun], damage: StoreDamage,
+        memory: MemoryBudget
     ) {
         self.indexRuns = indexRuns
         self.searchRuns = searchRuns
         self.manifest = manifest
         self.damage = damage
+        self.memory = memory
         byteCount = manifest.allSegments.reduce(0) { $0 + Int($1.byteCount) }
         generation = UInt32(truncatingIfNeeded: manifest.generation)
         self.nodeSegments = nodeSegments

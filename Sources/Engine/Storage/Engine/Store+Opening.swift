@@ -30,14 +30,15 @@ extension Store {
                 .foreignStore, "\(directory): this is store \(manifest.storeID), not \(options.storeID)")
         }
         try removeLeftovers(directory, fileSystem, manifest)
-        let base = try Base.open(manifest, directory: directory, fileSystem, damage: StoreDamage())
+        let memory = options.memory ?? MemoryBudget()
+        let base = try Base.open(manifest, directory: directory, fileSystem, damage: StoreDamage(), memory: memory)
         let hooks = Hooks()
         var logOptions = TransactionLog.Options()
         logOptions.rotationByteCount = options.logRotationByteCount
         logOptions.preallocationByteCount = options.logPreallocationByteCount
         logOptions.syncs = options.syncsLog
         logOptions.retention = options.logRetention
-        let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount)
+        let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount, memory)
         if options.usesLogThread { logOptions.beforeWrite = backPressure.stall }
         let (log, recovery) = try TransactionLog.open(
             directory: directory, fileSystem: fileSystem, storeID: manifest.storeID, checkpoint: manifest.position,

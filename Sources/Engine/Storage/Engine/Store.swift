@@ -72,6 +72,8 @@ public final class Store: Sendable {
         /// The pause between two passes of the scrubber; 0 is never.
         package var scrubInterval: Milliseconds = 86_400_000
         package var compaction = CompactionPolicy()
+        /// The budget of the server that has the store; nil gives the store one of its own, without a limit.
+        package var memory: MemoryBudget?
         /// The longest delay of a single commit, in ms. Commits are delayed when the overlay is larger than twice
         /// ``checkpointByteCount``, at first a little. At four times that size the delay reaches this maximum.
         public var commitDelayMaximum: Milliseconds = 50
@@ -119,6 +121,7 @@ public final class Store: Sendable {
     /// Held while entries are applied, and while a checkpoint changes the overlays or the base.
     let applying = Mutex<Void>(())
     let backPressure: BackPressure
+    package let memory: MemoryBudget
     let clusterReadsFormat3 = Atomic(false)
     let mayLackAnalyzerVersions: Atomic<Bool>
     /// Entries that are in the log but not applied yet, in order. ``append(_:)`` takes only this lock, so it does not
@@ -186,6 +189,7 @@ public final class Store: Sendable {
         self.hooks = hooks
         storeID = state.view.base.manifest.storeID
         damage = state.view.base.damage
+        memory = state.view.base.memory
         current = BriefMutex(state)
         requests = AppliedRequests(state.view.base.manifest.requests)
         var queue = ReleasingQueue<LogRecord>()

@@ -84,9 +84,12 @@ extension Store {
         _ rule: SchemaRule, _ isCancelled: () -> Bool
     ) throws(FileError) -> [(name: String, byteCount: UInt64)]? {
         let read = beginRead()
+        let byteCountMaximum = max(min(options.populationByteCount, memory.limit / 8), 1024)
+        let reservation = MemoryReservation(.maintenance, in: memory)
+        reservation.force(to: byteCountMaximum)
+        defer { reservation.force(to: 0) }
         var sorter = EntrySorter(
-            fileSystem, path: "\(directory)/index.\(rule.id.rawValue)",
-            byteCountMaximum: max(options.populationByteCount, 1024))
+            fileSystem, path: "\(directory)/index.\(rule.id.rawValue)", byteCountMaximum: byteCountMaximum)
         let isComplete = try damage.verifying(read.base.files(for: rule)) { () throws(FileError) in
             try collect(rule, read, &sorter, isCancelled)
         }

@@ -58,8 +58,18 @@ final class Overlay: @unchecked Sendable {
     let relationships = IDTable(minimumCapacity: 64)
     let nodeMarks = ChangeMarks()
     let relationshipMarks = ChangeMarks()
+    /// Counts it from its checkpoint on, for as long as a snapshot keeps it.
+    let retirement = AtomicLazyReference<MemoryReservation>()
 
     init() {}
+
+    /// Moves overlays that a checkpoint has merged to the share of old snapshots. Each snapshot that has any of them has
+    /// the oldest, so that one counts all.
+    ///
+    /// - Parameter byteCount: their memory, with that of their layers in named indexes.
+    static func retire(_ layers: [Overlay], byteCount: Int, in memory: MemoryBudget) {
+        layers.last?.retirement.storeIfNil(MemoryReservation(.oldSnapshots, in: memory)).force(to: byteCount)
+    }
 
     /// Memory of the overlay in bytes, roughly.
     var byteCount: Int {

@@ -17,9 +17,13 @@ private struct SearchBuild {
 
     let store: Store
     let rule: SchemaRule
-    private let memory = MemoryReservation(.caches)
+    private let memory: MemoryReservation
 
-    init(_ store: Store, _ rule: SchemaRule) { (self.store, self.rule) = (store, rule) }
+    init(_ store: Store, _ rule: SchemaRule) {
+        self.store = store
+        self.rule = rule
+        memory = MemoryReservation(.maintenance, in: store.memory)
+    }
 
     private func check(_ isCancelled: () -> Bool) throws(GraphError) {
         if isCancelled() || store.populations.isStopped || store.state.view.schema.search[rule.id] == nil {
@@ -75,7 +79,7 @@ private struct SearchBuild {
 
 extension Store {
     /// The memory for building one segment.
-    var searchBuildByteCount: Int { min(options.searchBuildByteCount, MemoryBudget.process.limit / 4) }
+    var searchBuildByteCount: Int { min(options.searchBuildByteCount, memory.limit / 4) }
 
     func populate(search rule: SchemaRule, _ isCancelled: () -> Bool) throws(GraphError) {
         defer { populations.remove(rule.id) }

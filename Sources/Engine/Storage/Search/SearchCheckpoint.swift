@@ -42,7 +42,7 @@ struct SearchCheckpoint {
     private mutating func write(
         _ ids: [UInt64], _ rule: SchemaRule, over run: SearchRun, _ read: Transaction, to store: Store
     ) throws(GraphError) -> [SearchFile] {
-        let memory = MemoryReservation(.unmergedChanges)
+        let memory = MemoryReservation(.maintenance, in: store.memory)
         // A merge may run beside it, with the whole amount.
         let byteCountMaximum = max(1, store.searchBuildByteCount / 4)
         var files: [SearchFile] = []

@@ -127,7 +127,7 @@ extension Transaction {
         of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, for use: MemoryBudget.Use,
         check: CancellationCheck
     ) throws(GraphError) -> HeldSegments {
-        let memory = MemoryReservation(use)
+        let memory = MemoryReservation(use, in: self.memory)
         var segments: [SearchSegment] = []
         var heldByteCount = 0
         try forEachSegment(of: ids, rule, over: below, byteCountMaximum: HeldSegments.buildByteCount) {

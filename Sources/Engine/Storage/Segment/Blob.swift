@@ -55,10 +55,13 @@ struct BlobSection {
     let file: SpillFile
     /// The values that it has, ascending; nil for all.
     var selection: [Range<Int>]?
+    /// What comes before the blob.
+    var head: [UInt8] = []
 
-    var byteCount: Int { selection?.reduce(0) { $0 + $1.count } ?? blob.count }
+    var byteCount: Int { head.count + (selection?.reduce(0) { $0 + $1.count } ?? blob.count) }
 
     func forEachPiece(_ body: (UnsafeRawBufferPointer) throws(FileError) -> Void) throws(FileError) {
+        if !head.isEmpty { try head.withRawBytes(body) }
         var rest = (selection ?? [])[...]
         try blob.forEachChunk(in: file) { start, chunk throws(FileError) in
             guard selection != nil else {

@@ -18,7 +18,7 @@ struct BlockIntegers {
     static let blockShift = 8
     static let blockLength = 1 << blockShift
     private static let entryByteCount = 16
-    private static let paddingByteCount = 8
+    static let paddingByteCount = 8
 
     // Safety: the pointers lead into a mapped segment that the owner of this value keeps, and `isValid` has checked
     // every block.
@@ -173,11 +173,22 @@ struct BlockIntegers {
     }
 
     static func encode(_ values: some RandomAccessCollection<UInt64>) -> [UInt8] {
-        values.withContiguousStorageIfAvailable(encode(contiguous:))
-            ?? Array(values).withUnsafeBufferPointer(encode(contiguous:))
+        values.withContiguousStorageIfAvailable { encode(contiguous: $0) }
+            ?? Array(values).withUnsafeBufferPointer { encode(contiguous: $0) }
     }
 
-    private static func encode(contiguous values: UnsafeBufferPointer<UInt64>) -> [UInt8] {
+    /// Encodes a part of a longer list. All directories, then all bits, and then the padding make its section.
+    ///
+    /// - Parameter earlier: the bytes that the bits of all earlier parts take. These must have whole blocks.
+    static func encodePart(_ values: ArraySlice<UInt64>, afterByteCount earlier: Int) -> (
+        directory: [UInt8], bits: [UInt8]
+    ) {
+        let section = values.withUnsafeBufferPointer { encode(contiguous: $0, firstOffset: earlier) }
+        let directoryByteCount = blockCount(values.count) * entryByteCount
+        return (Array(section[..<directoryByteCount]), Array(section[directoryByteCount...].dropLast(paddingByteCount)))
+    }
+
+    private static func encode(contiguous values: UnsafeBufferPointer<UInt64>, firstOffset: Int = 0) -> [UInt8] {
         if values.isEmpty { return [] }
         let blocks = stride(from: 0, to: values.count, by: blockLength).map { start in
             let part = UnsafeBufferPointer(rebasing: values[start...].prefix(blockLength))
@@ -191,7 +202,8 @@ struct BlockIntegers {
             var offset = 0
             for (block, (values, shape, byteCount)) in blocks.enumerated() {
                 bytes.storeBytes(of: shape.base.littleEndian, toByteOffset: block * 16, as: UInt64.self)
-                bytes.storeBytes(of: UInt32(offset).littleEndian, toByteOffset: block * 16 + 8, as: UInt32.self)
+                bytes.storeBytes(
+                    of: UInt32(firstOffset + offset).littleEndian, toByteOffset: block * 16 + 8, as: UInt32.self)
                 bytes[block * 16 + 12] = UInt8(shape.width)
                 bytes[block * 16 + 13] = UInt8(shape.slope)
                 if shape.width > 0 {

@@ -22,9 +22,11 @@ final class ColumnSet {
     /// What the columns of the newest file point to.
     private let owned: [AnyObject]
     private let shapes = AtomicLazyReference<SlotShapes>()
+    private let memory: MemoryBudget
 
     /// Reads the directory of the columns, but no value.
-    init(_ file: SegmentFile, below: ColumnSet?, damage: StoreDamage) throws(GraphError) {
+    init(_ file: SegmentFile, below: ColumnSet?, damage: StoreDamage, memory: MemoryBudget) throws(GraphError) {
+        self.memory = memory
         let depth = below.map { $0.depth + 1 } ?? 0
         var (columns, replaced, owned) = ([Column](), Set<TokenID>(), [AnyObject]())
         do {
@@ -38,9 +40,9 @@ final class ColumnSet {
                     column.lazyBlob = .passUnretained(lazy)
                 }
                 if file.isDelta, column.slots.count > file.slotCount / 256 {
-                    let memory = try SlotSet.Memory(file, tag: tag, count: column.slots.count)
-                    owned.append(memory)
-                    column.slotSet = memory.set
+                    let slots = try SlotSet.Memory(file, tag: tag, count: column.slots.count, in: memory)
+                    owned.append(slots)
+                    column.slotSet = slots.set
                 }
                 columns.append(column)
             }
@@ -98,7 +100,7 @@ final class ColumnSet {
                 if columns[number].kind != .tombstone { body(columns[number], index) }
             }
             guard columns.count >= Self.wideColumnCount else { return columns.indices.forEach(visit) }
-            let shapes = shapes.load() ?? shapes.storeIfNil(SlotShapes(columns, slotCount: slotCount))
+            let shapes = shapes.load() ?? shapes.storeIfNil(SlotShapes(columns, slotCount: slotCount, in: memory))
             shapes.forEachColumn(slot: slot, visit)
         }
     }

@@ -25,7 +25,7 @@ final class NodeSegment: Segment, @unchecked Sendable {
     /// The slots of each that this delta has.
     private let deltaSlots: [SlotSet.Memory?]
 
-    init(_ file: SegmentFile, below: NodeSegment?, damage: StoreDamage) throws(GraphError) {
+    init(_ file: SegmentFile, below: NodeSegment?, damage: StoreDamage, memory: MemoryBudget) throws(GraphError) {
         guard file.kind == .nodes else { throw GraphError(.corrupt, "\(file.path): not a segment of nodes") }
         (self.file, self.below, slotCount) = (file, below, file.slotCount)
         garbageByteCount = try Self.garbageByteCount(of: file, on: below)
@@ -36,12 +36,12 @@ final class NodeSegment: Segment, @unchecked Sendable {
                 to: UInt16.self)
             labelSets = try Self.read(Tag.labelSets, of: file, Self.labelSets)
         }
-        columns = try ColumnSet(file, below: below?.columns, damage: damage)
+        columns = try ColumnSet(file, below: below?.columns, damage: damage, memory: memory)
         let only = try Self.read(Tag.types, of: file) { reader throws(MalformedBytes) -> [TokenID?] in
             [try reader.readBool() ? try reader.read() : nil, try reader.readBool() ? try reader.read() : nil]
         }
-        let outgoing = try Self.adjacency(file, below, isIncoming: false, onlyType: only[0])
-        let incoming = try Self.adjacency(file, below, isIncoming: true, onlyType: only[1])
+        let outgoing = try Self.adjacency(file, below, isIncoming: false, onlyType: only[0], memory)
+        let incoming = try Self.adjacency(file, below, isIncoming: true, onlyType: only[1], memory)
         deltaSlots = [outgoing.slots, incoming.slots]
         adjacencies = .allocate(capacity: 2)
         adjacencies.initialize(from: [outgoing.adjacency, incoming.adjacency], count: 2)
@@ -68,7 +68,9 @@ final class NodeSegment: Segment, @unchecked Sendable {
         return sets
     }
 
-    private static func adjacency(_ file: SegmentFile, _ below: NodeSegment?, isIncoming: Bool, onlyType: TokenID?)
+    private static func adjacency(
+        _ file: SegmentFile, _ below: NodeSegment?, isIncoming: Bool, onlyType: TokenID?, _ memory: MemoryBudget
+    )
         throws(GraphError) -> (adjacency: Adjacency, slots: SlotSet.Memory?)
     {
         let tag = Adjacency.Tag.deltaSlots + (isIncoming ? Adjacency.Tag.incoming : 0)
@@ -76,7 +78,7 @@ final class NodeSegment: Segment, @unchecked Sendable {
         if let older, !file.has(tag) { return (older.pointee, nil) }
         var adjacency = try Adjacency(file, isIncoming: isIncoming, onlyType: onlyType)
         guard let older else { return (adjacency, nil) }
-        let slots = try SlotSet.Memory(file, tag: tag, count: adjacency.slotCount)
+        let slots = try SlotSet.Memory(file, tag: tag, count: adjacency.slotCount, in: memory)
         adjacency.delta = (slots.set, older)
         return (adjacency, slots)
     }

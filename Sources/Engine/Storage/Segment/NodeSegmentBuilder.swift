@@ -50,8 +50,8 @@ struct NodeSegmentBuilder {
         labelSets.addSets(to: &assembler)
         try columns.finish(into: &assembler)
         labelSets.addSlots(to: &assembler)
-        outgoing.finish(into: &assembler, isIncoming: false)
-        incoming.finish(into: &assembler, isIncoming: true)
+        try outgoing.finish(into: &assembler, isIncoming: false)
+        try incoming.finish(into: &assembler, isIncoming: true)
         return try target.write(assembler)
     }
 }

@@ -21,7 +21,8 @@ final class RelationshipSegment: Segment, @unchecked Sendable {
     let starts: BlockIntegers
     let ends: BlockIntegers
 
-    init(_ file: SegmentFile, below: RelationshipSegment?, damage: StoreDamage) throws(GraphError) {
+    init(_ file: SegmentFile, below: RelationshipSegment?, damage: StoreDamage, memory: MemoryBudget) throws(GraphError)
+    {
         guard file.kind == .relationships else {
             throw GraphError(.corrupt, "\(file.path): not a segment of relationships")
         }
@@ -34,7 +35,7 @@ final class RelationshipSegment: Segment, @unchecked Sendable {
         types = try newest(Tag.types, below?.types)
         starts = try newest(Tag.starts, below?.starts)
         ends = try newest(Tag.ends, below?.ends)
-        columns = try ColumnSet(file, below: below?.columns, damage: damage)
+        columns = try ColumnSet(file, below: below?.columns, damage: damage, memory: memory)
     }
 
     func isSound(nodeLimit: UInt64) -> Bool { types.isValid && starts.isValid && ends.isValid && columns.isValid }

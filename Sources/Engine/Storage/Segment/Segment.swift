@@ -12,7 +12,7 @@ protocol Segment: AnyObject {
     /// Bytes in its files that newer ones have superseded, roughly.
     var garbageByteCount: Int { get }
 
-    init(_ file: SegmentFile, below: Self?, damage: StoreDamage) throws(GraphError)
+    init(_ file: SegmentFile, below: Self?, damage: StoreDamage, memory: MemoryBudget) throws(GraphError)
 
     /// Whether a slot has an entity.
     func exists(_ slot: Int) -> Bool

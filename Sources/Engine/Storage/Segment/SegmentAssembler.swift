@@ -45,7 +45,7 @@ struct SegmentAssembler {
     mutating func add(_ tag: UInt32, width: Int = 1, _ bytes: [UInt8]) { sections.append((tag, width, .bytes(bytes))) }
 
     /// - Parameter allowsFormat3: whether a large one may get block checksums.
-    mutating func add(_ tag: UInt32, blob: BlobSection, allowsFormat3: Bool) throws(FileError) {
+    mutating func add(_ tag: UInt32, width: Int = 1, blob: BlobSection, allowsFormat3: Bool) throws(FileError) {
         let isLazy = allowsFormat3 && LazySection.isLazy(tag: tag, byteCount: blob.byteCount)
         var crc: UInt32 = 0
         var blocks = LazySection.Checksums()
@@ -57,7 +57,7 @@ struct SegmentAssembler {
             add(tag + LazySection.checksumTagOffset, words: blocks.words)
             needsFormat3 = true
         }
-        sections.append((tag, 1, .blob(blob, crc: crc)))
+        sections.append((tag, width, .blob(blob, crc: crc)))
     }
 
     mutating func add(_ tag: UInt32, blocks values: some RandomAccessCollection<UInt64>) {

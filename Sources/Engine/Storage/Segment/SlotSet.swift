@@ -30,15 +30,17 @@ struct SlotSet {
     final class Memory {
         private let words: UnsafeMutablePointer<UInt64>
         private let wordCount: Int
+        private let budget: MemoryBudget
 
         var set: SlotSet { SlotSet(words: words, wordCount: wordCount) }
 
         /// Verifies and reads a section of `count` ascending slots.
-        init(_ file: SegmentFile, tag: UInt32, count: Int) throws(GraphError) {
+        init(_ file: SegmentFile, tag: UInt32, count: Int, in budget: MemoryBudget) throws(GraphError) {
+            self.budget = budget
             wordCount = file.slotCount >> 5 + 1
             words = .allocate(capacity: wordCount)
             words.initialize(repeating: 0, count: wordCount)
-            MemoryBudget.process.add(wordCount * 8, to: .caches)
+            budget.add(wordCount * 8, to: .caches)
             _ = try file.verifiedBytes(tag)
             let slots = try file.blocks(tag, count: count)
             var unordered: GraphError {
@@ -58,7 +60,7 @@ struct SlotSet {
 
         deinit {
             words.deallocate()
-            MemoryBudget.process.add(-wordCount * 8, to: .caches)
+            budget.add(-wordCount * 8, to: .caches)
         }
     }
 }

@@ -6,8 +6,10 @@ final class SlotShapes: Sendable {
     /// Link 0 is the empty list.
     private let links: [(column: UInt32, next: UInt32)]
     private let firstLinks: [UInt32]
+    private let budget: MemoryBudget
 
-    init(_ columns: UnsafeBufferPointer<ColumnSet.Column>, slotCount: Int) {
+    init(_ columns: UnsafeBufferPointer<ColumnSet.Column>, slotCount: Int, in budget: MemoryBudget) {
+        self.budget = budget
         var links: [(column: UInt32, next: UInt32)] = [(.max, 0)]
         var firstLinks = [UInt32](repeating: 0, count: slotCount)
         // For each link, the last one that was put before it.
@@ -24,10 +26,10 @@ final class SlotShapes: Sendable {
             }
         }
         (self.links, self.firstLinks) = (links, firstLinks)
-        MemoryBudget.process.add(byteCount, to: .caches)
+        budget.add(byteCount, to: .caches)
     }
 
-    deinit { MemoryBudget.process.add(-byteCount, to: .caches) }
+    deinit { budget.add(-byteCount, to: .caches) }
 
     private var byteCount: Int { links.count * 8 + firstLinks.count * 4 }
 

@@ -24,6 +24,8 @@ struct DraftTable<Draft: EntityDraft> {
     /// The entities in which a property may differ from the snapshot; nil when there are none.
     func groups(changing key: TokenID) -> IDGroups? { changedKeys &>> key & 1 != 0 ? groups : nil }
 
+    var count: Int { drafts.count }
+
     /// In ascending order.
     var ids: [UInt64] { drafts.entries.map(\.id).sorted() }
 

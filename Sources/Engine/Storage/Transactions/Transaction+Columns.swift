@@ -72,7 +72,8 @@ extension Transaction {
         guard ownChanges(ofProperty: key, areNodes: true) == nil,
             decodedColumns.countChanged(count, of: key, limit: 2 * changedCount)
         else { return }
-        let column = DecodedColumn(count: Int(state.nextNodeID), step: 1024, isCurrent: true) { range, vector in
+        let column = DecodedColumn(count: Int(state.nextNodeID), step: 1024, isCurrent: true, in: memory) {
+            range, vector in
             untracked { read(key, of: ContiguousArray(range), areNodes: true, into: vector) }
         }
         if let column { decodedColumns.replace(key, by: column) }

@@ -67,7 +67,11 @@ public final class Transaction {
     private var scratch: [UInt8] = []
     private var reservation: MemoryReservation?
     /// Up to this size the reservation is left as it is.
-    private var reservedByteCount = 0
+    private var reservedByteCount = MemoryReservation.granule
+    /// What ``finish()`` has reserved for ordering and applying the write set. Whoever commits keeps it until then.
+    package private(set) var commitMemory: MemoryReservation?
+    /// The budget that work in this transaction draws on.
+    package var memory: MemoryBudget { base.memory }
 
     init(reading state: AppliedState) {
         self.state = state
@@ -156,6 +160,7 @@ public final class Transaction {
                 )
             }
         }
+        var cost = try CommitCost(of: writes.commands, over: state)
         try checkExistence()
         var claims = try untracked(uniquenessClaims)
         if options.isSerializable { claims.append(.serializable) }
@@ -165,6 +170,8 @@ public final class Transaction {
         )
         try lockPredicates(of: writeSet)
         if captureMode != .off { try capture(&writeSet) }
+        if let note = writeSet.changeNote { try cost.add(note) }
+        commitMemory = cost.meter.reservation
         isClosed = true
         let bytes = writeSet.encode()
         // The entry also has a header and the new names.
@@ -240,11 +247,11 @@ public final class Transaction {
             throw error
         }
         writes?.byteCount = byteCount
-        // Values are kept and encoded; each command also has a draft and a lock.
-        let held = 2 * byteCount + 128 * changeCount
+        let held = writes?.heldByteCount ?? 0
         locks?.transactionByteCount.store(held, ordering: .relaxed)
         guard held >= reservedByteCount else { return }
-        do throws(GraphError) { try reservation.resize(to: held, for: .transactions) } catch {
+        if reservation == nil { reservation = MemoryReservation(.transactions, in: memory) }
+        do throws(GraphError) { try reservation?.resize(to: held) } catch {
             markForRollback(error)
             throw error
         }

@@ -1,6 +1,5 @@
 internal import CMartlet
 internal import GraphModel
-internal import Synchronization
 
 /// Plain arrays of those node properties that a transaction reads very often and in no order, as it does at the far end
 /// of all relationships. One load then replaces the search for segment, block and bits.
@@ -39,7 +38,9 @@ struct DecodedColumns {
         let cost = max(hasKey.count { $0 } * step, slotCount / 4)
         entries[index].cost = cost
         if entries[index].rowCount > cost, slotCount > 0 {
-            entries[index].column = DecodedColumn(count: slotCount, step: step, isCurrent: false) { ids, vector in
+            entries[index].column = DecodedColumn(
+                count: slotCount, step: step, isCurrent: false, in: gathering.base.memory
+            ) { ids, vector in
                 vector.begin(gathering.readsCodes ? .integer : .null, count: ids.count)
                 return gathering.read(consecutive: ids, into: vector)
             }
@@ -76,26 +77,19 @@ final class DecodedColumn {
     /// A text is its address in a segment, with its length above so many bits.
     private static var addressBitCount: Int { 48 }
 
-    /// What it has added to ``usedByteCount``.
-    private let byteCount: Int
-    private let reservation = MemoryReservation(.caches)
-    /// For all columns of the process together, because no limit of a query counts them.
-    private static let usedByteCount = Atomic(0)
+    private let reservation: MemoryReservation
+    /// For all columns of a budget together, because no limit of a query counts them, and a budget may have no limit.
     private static let byteCountMaximum = 128 << 20
-
-    deinit { Self.usedByteCount.subtract(byteCount, ordering: .relaxed) }
 
     /// nil when there is no room, and when the values are of several kinds. Also for current texts, which may lie in no
     /// segment.
     ///
     /// - Parameter read: fills a vector with the values of `step` nodes, and returns false when they do not fit.
-    init?(count: Int, step: Int, isCurrent: Bool, read: (Range<UInt64>, Vector) -> Bool) {
-        (self.isCurrent, byteCount) = (isCurrent, count * 8)
-        guard Self.usedByteCount.add(byteCount, ordering: .relaxed).newValue <= Self.byteCountMaximum,
-            reservation.resizeIfSpare(to: byteCount)
-        else {
-            return nil
-        }
+    init?(count: Int, step: Int, isCurrent: Bool, in budget: MemoryBudget, read: (Range<UInt64>, Vector) -> Bool) {
+        self.isCurrent = isCurrent
+        reservation = MemoryReservation(.decodedColumns, in: budget)
+        guard reservation.resizeIfSpare(to: count * 8), budget.byteCount(of: .decodedColumns) <= Self.byteCountMaximum
+        else { return nil }
         let vector = Vector()
         wide.reserveCapacity(count)
         for first in stride(from: 0, to: count, by: step) {
