@@ -18,6 +18,14 @@ public struct Query: Sendable {
     /// Whether it begins with `CYPHER 25`.
     package var isCypher25 = false
     package var directives: [Directive] = []
+
+    /// Whether it begins with SHOW TRANSACTIONS or TERMINATE TRANSACTIONS.
+    package var managesTransactions: Bool {
+        guard case .query(let body) = statement, case .call(let call)? = body.branches.first?.first?.kind else {
+            return false
+        }
+        return call.command.contains { ["transaction", "transactions"].contains($0.lowercased()) }
+    }
 }
 
 /// The clauses of a query or subquery. There are several lists of them when UNION joins several queries.

@@ -12,16 +12,22 @@ struct Lexer {
         self.source = source
     }
 
-    static func tokens(_ source: [UInt8]) throws(GraphError) -> ContiguousArray<Token> {
+    /// - Parameter willAdd: is called before each token, and throws to end the work.
+    static func tokens(
+        _ source: [UInt8], willAdd: () throws(GraphError) -> Void = {}
+    ) throws(GraphError) -> ContiguousArray<Token> {
         // Swift does not infer the error type of a closure through the standard library's `rethrows`, so the error is
         // passed by a variable.
         var failure: GraphError?
         let tokens = source.withUnsafeBufferPointer { bytes in
             var lexer = Lexer(bytes, source)
             var tokens: ContiguousArray<Token> = []
-            tokens.reserveCapacity(bytes.count / 3 + 8)
+            tokens.reserveCapacity(min(bytes.count / 3 + 8, 4096))
             do throws(GraphError) {
-                repeat { tokens.append(try lexer.next()) } while tokens[tokens.count - 1].kind != .end
+                repeat {
+                    try willAdd()
+                    tokens.append(try lexer.next())
+                } while tokens[tokens.count - 1].kind != .end
             } catch {
                 failure = error
             }

@@ -1,4 +1,4 @@
-internal import GraphModel
+package import GraphModel
 
 extension Dialect {
     /// Guesses the dialect of a query without a `CYPHER` prefix.
@@ -8,10 +8,19 @@ extension Dialect {
     /// openCypher has, or if only the openCypher parser can read it. If it could be both, it counts as Cypher 1.8.
     public static func detect(in text: String) -> Dialect { detect(in: text, preferring: .cypher18) }
 
-    /// - Parameter preferred: the dialect of a query with CREATE that both parsers read, or neither.
-    package static func detect(in text: String, preferring preferred: Dialect) -> Dialect {
-        let source = Array(text.utf8)
-        guard let tokens = try? Lexer.tokens(source),
+    /// - Parameters:
+    ///   - preferred: the dialect of a query with CREATE that both parsers read, or neither.
+    ///   - requireRoom: as for the parser. Once it has thrown, the result means nothing.
+    package static func detect(
+        in text: String, preferring preferred: Dialect, requireRoom: GrowthMeter.RequireRoom? = nil
+    ) -> Dialect {
+        func canRead(_ dialect: Dialect) -> Bool {
+            (try? Parser.parse(text, dialect: dialect, requireRoom: requireRoom)) != nil
+        }
+        var meter = GrowthMeter(requireRoom)
+        let tokens = try? Lexer.tokens(Array(text.utf8)) { () throws(GraphError) in try meter.add(Parser.tokenByteCount)
+        }
+        guard let tokens,
             let start = tokens.firstIndex(where: { $0.keyword != .explain && $0.keyword != .profile })
         else { return .cypher9 }
         switch tokens[start].keyword {
@@ -21,13 +30,9 @@ extension Dialect {
         case .create:
             if holdsOpenCypher(tokens) { return .cypher9 }
             let other: Dialect = preferred == .cypher18 ? .cypher9 : .cypher18
-            return !canRead(text, preferred) && canRead(text, other) ? other : preferred
+            return !canRead(preferred) && canRead(other) ? other : preferred
         default: return .cypher9
         }
-    }
-
-    private static func canRead(_ text: String, _ dialect: Dialect) -> Bool {
-        (try? Parser.parse(text, dialect: dialect)) != nil
     }
 
     /// Whether the query has a keyword, a symbol or a form that Cypher 1.8 lacks.

@@ -24,6 +24,14 @@ public struct Parser {
     var directives: [Directive] = []
     var dialect: Dialect
     var isCypher25 = false
+    private var meter: GrowthMeter
+    /// Why the caller has ended the work. An ``attempt(_:)`` must not hide that.
+    private var refusal: GraphError?
+    /// How often a statement's bytes are kept: as the source, in literals, and in the texts that a plan shows.
+    private static let textCopyCount = 6
+    /// What a token takes by itself, and what a nested part takes in the tree and in the plan.
+    static let tokenByteCount = 128
+    private static let partByteCount = 256
     static let depthMaximum = 200
     package static let expressionDepthMaximum = 250
     /// The longest query that is accepted, in bytes.
@@ -34,19 +42,35 @@ public struct Parser {
     ///
     /// - Throws: `.syntaxError` with line and column, and a caret under the place.
     public static func parse(_ text: String, dialect: Dialect) throws(GraphError) -> Query {
-        let source = Array(text.utf8)
-        guard source.count <= queryByteCountMaximum else {
-            throw GraphError(.syntaxError, "the query has \(source.count) bytes, the limit is \(queryByteCountMaximum)")
-        }
-        let tokens = try Lexer.tokens(source)
-        var parser = Parser(source: source, tokens: tokens, dialect: dialect)
-        return try parser.statement()
+        try parse(text, dialect: dialect, requireRoom: nil)
     }
 
-    private init(source: [UInt8], tokens: ContiguousArray<Token>, dialect: Dialect) {
+    /// The most memory that parsing a text of this length can ask for, for callers that cannot wait to be asked.
+    package static func byteCountMaximum(forTextOf byteCount: Int) -> Int {
+        byteCount * (textCopyCount + tokenByteCount + partByteCount / 2)
+    }
+
+    /// - Parameter requireRoom: is called now and then, with the memory that the text, its tree and its plan will take.
+    package static func parse(
+        _ text: String, dialect: Dialect, requireRoom: GrowthMeter.RequireRoom?
+    ) throws(GraphError) -> Query {
+        let byteCount = text.utf8.count
+        guard byteCount <= queryByteCountMaximum else {
+            throw GraphError(.syntaxError, "the query has \(byteCount) bytes, the limit is \(queryByteCountMaximum)")
+        }
+        var meter = GrowthMeter(requireRoom)
+        try meter.add(textCopyCount * byteCount)
+        let source = Array(text.utf8)
+        let tokens = try Lexer.tokens(source) { () throws(GraphError) in try meter.add(tokenByteCount) }
+        var parser = Parser(source: source, tokens: tokens, dialect: dialect, meter: meter)
+        do throws(GraphError) { return try parser.statement() } catch { throw parser.refusal ?? error }
+    }
+
+    private init(source: [UInt8], tokens: ContiguousArray<Token>, dialect: Dialect, meter: GrowthMeter) {
         self.source = source
         self.tokens = tokens
         self.dialect = dialect
+        self.meter = meter
     }
 
     // MARK: Tokens
@@ -101,6 +125,8 @@ public struct Parser {
         depth += 1
         defer { depth -= 1 }
         guard depth <= Self.depthMaximum else { throw fail("nested deeper than \(Self.depthMaximum) levels") }
+        do throws(GraphError) { try meter.add(Self.partByteCount) } catch { refusal = error }
+        if let refusal { throw refusal }
         return try body(&self)
     }
 
