@@ -19,7 +19,7 @@ extension SpillDirectory {
     private static let sort = "UNWIND range(1, 200000) AS i WITH 'row ' + (i * 7919 % 200000) AS s ORDER BY s RETURN s"
 
     private func control(
-        _ spill: SpillDirectory?, _ budget: MemoryBudget = .process, helpers: VectorTests.Helpers? = nil
+        _ spill: SpillDirectory?, _ budget: MemoryBudget = MemoryBudget(), helpers: VectorTests.Helpers? = nil
     ) -> ExecutionControl {
         ExecutionControl(
             statementInstant: nil, surroundings: helpers, memory: QueryMemory(budget: budget, spill: spill))
@@ -37,6 +37,13 @@ extension SpillDirectory {
             "MATCH (n) WITH n, n.i * 2 AS v MATCH (n)-->(m) RETURN m, sum(v)",
             "MATCH (n) WITH n.k AS k, count(*) AS c RETURN max(c), count(*)",
             "UNWIND [1, 2] AS x CALL (x) { MATCH (n) RETURN n.k * x AS k, count(*) AS c ORDER BY c, k } RETURN k, c",
+            "MATCH (n) RETURN count(DISTINCT n.k), sum(DISTINCT n.k), collect(DISTINCT n.s + n.k)",
+            "MATCH (n) RETURN count(DISTINCT CASE n.i % 3 WHEN 0 THEN n.k WHEN 1 THEN toFloat(n.k) END)",
+            "MATCH (n) RETURN n.s, count(DISTINCT n.k), collect(DISTINCT [n.k % 500, n.s]), avg(DISTINCT n.k % 900)",
+            "MATCH (n)-->(m) RETURN n.i % 3, count(DISTINCT m), collect(DISTINCT m)",
+            "UNWIND [1, -2, 3] AS z CALL (z) { MATCH (n) RETURN n.i AS i ORDER BY n.k * z } RETURN z, i",
+            "UNWIND [1, -2] AS z CALL (z) { MATCH (n) RETURN n.i AS i ORDER BY n.k * z SKIP 70 LIMIT 900 } RETURN z, i",
+            "UNWIND range(1, 9) AS z RETURN COLLECT { MATCH (n) RETURN n.i ORDER BY n.s DESC, n.k * z }",
         ], [false, true])
     func rowsAndTheirOrderAreTheSameAsInMemory(query: String, hasHelpers: Bool) throws {
         let graph = try Graph("UNWIND range(1, 3000) AS i CREATE (:N {i: i, k: i * 7919 % 1201, s: 's' + i % 7})")
@@ -61,6 +68,10 @@ extension SpillDirectory {
     @Test(arguments: [
         sort, "UNWIND range(1, 200000) AS i RETURN DISTINCT 'row ' + i",
         "UNWIND range(1, 200000) AS i RETURN 'row ' + i, count(*)",
+        "UNWIND range(1, 200000) AS i WITH DISTINCT 'row ' + i AS k RETURN max(k)",
+        "UNWIND range(1, 200000) AS i RETURN i % 3, count(DISTINCT 'row ' + i)",
+        "UNWIND range(1, 200000) AS i WITH randomUUID() AS k, count(*) AS c RETURN sum(c), max(size(k))",
+        "UNWIND [1, 2] AS z CALL (z) { UNWIND range(1, 100000) AS j RETURN j ORDER BY 'k' + j * z } RETURN count(j)",
     ])
     func workLargerThanTheBudgetSucceedsBySpilling(query: String) throws {
         let (graph, budget, disk) = (try Graph(), MemoryBudget(limit: 4 << 20), CrashableFileSystem())
@@ -76,7 +87,7 @@ extension SpillDirectory {
         let (other, large) = (
             MemoryReservation(.transactions, in: budget), "UNWIND range(1, 99999) AS i RETURN collect('' + i)"
         )
-        try other.resize(to: budget.limit)
+        try other.resize(to: budget.clientLimit)
         let error = #expect(throws: GraphError.self) { try graph.run(large, control: control(nil, budget)) }
         #expect(error?.code == .memoryBudget && error?.isRetryable == true && budget.refusalCount == 1)
         #expect(

@@ -103,6 +103,14 @@ extension Planner {
         return (variables, [])
     }
 
+    /// The key of a group is computed again when its row spills. So a random one is drawn beforehand, in a step of its own.
+    private func repeatable(_ key: Compiled) -> Compiled {
+        guard key.isRandom else { return key }
+        let drawn = context.slot(VariableType.any.holding)
+        steps.append(.project([(key, drawn)]))
+        return .reading(drawn)
+    }
+
     /// Plans items with aggregates. Items without one are the keys of the groups. Expressions with aggregates are
     /// computed after the grouping.
     private func aggregate(_ items: [Item], _ order: [Expression], keeping imports: [Variable]) throws(GraphError)
@@ -122,7 +130,7 @@ extension Planner {
                 type = try compiler().variable(name, item.offset).type
             }
             let slot = context.slot(type.holding)
-            keys.append((try compile(item.expression), slot))
+            keys.append((repeatable(try compile(item.expression)), slot))
             substitutions.append((item.expression, slot))
             variables.append(
                 Variable(name: item.name, slot: slot, type: type, entities: scope.entities(in: item.expression)))

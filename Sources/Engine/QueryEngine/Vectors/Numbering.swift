@@ -173,7 +173,7 @@ struct ValueNumbering {
         Int64(bitPattern: (float.isNaN ? .nan : float).bitPattern.byteSwapped)
     }
 
-    private mutating func number(_ text: UnsafeRawBufferPointer) -> Int {
+    mutating func number(_ text: UnsafeRawBufferPointer) -> Int {
         let number = texts.number(text, next: isClosed ? -1 : count)
         return number == count ? takeNumber() : number
     }

@@ -40,6 +40,8 @@ struct RowNumbering {
     private var bits = PairBits()
     private var hasBitsEnded = false
     private(set) var heldByteCount = 0
+    /// The keys of a batch may take so much before they are counted.
+    private static var uncountedByteCount: Int { 1 << 20 }
 
     init(keyCount: Int) {
         tables = ContiguousArray(repeating: ValueNumbering(), count: max(0, 2 * keyCount - 1))
@@ -52,6 +54,7 @@ struct RowNumbering {
 
     /// From now on new combinations get -1, and the keys may be other expressions.
     mutating func close() {
+        endBits()
         for index in tables.indices { tables[index].isClosed = true }
         for index in memories.indices { memories[index].reset() }
     }
@@ -59,7 +62,7 @@ struct RowNumbering {
     /// Numbers the rows of the frame's batch. Throws what the keys throw, and `.queryMemory`.
     ///
     /// - Parameter groups: numbers that count as one more key, before the others. With these, only ``newRows`` is valid
-    ///   afterwards.
+    ///   afterwards, until it is closed.
     mutating func number(
         _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
     ) throws(GraphError) {
@@ -110,10 +113,16 @@ struct RowNumbering {
         if bits.insert(numbers, others[0], valueCount: valueCount, byteCountMaximum: room, newRows: &newRows) {
             return true
         }
+        endBits()
+        return false
+    }
+
+    private mutating func endBits() {
+        hasBitsEnded = true
+        guard bits.count > 0 else { return }
+        let valueCount = tables[1].count
         bits.forEachPart { groups, values in tables[2].pair(&groups, values, (nil, valueCount)) }
         bits.removeAll()
-        hasBitsEnded = true
-        return false
     }
 
     private mutating func holdTables(_ frame: Frame) throws(GraphError) {
@@ -155,8 +164,28 @@ struct RowNumbering {
         _ key: Compiled, _ table: inout ValueNumbering, _ frame: Frame, _ vectors: inout VectorEvaluator,
         into numbers: inout ContiguousArray<Int>
     ) throws(GraphError) -> Source {
+        // The table copies new texts. Where these may be large, the frame counts each before it is copied, until
+        // `holdTables` takes over.
+        let byteCountBefore = table.byteCount
+        var heldByteCount = 0
+        defer { if heldByteCount > 0 { frame.release(heldByteCount) } }
+        func makeRoom(for byteCount: Int, in table: borrowing ValueNumbering) throws(GraphError) {
+            try frame.step(forBytes: byteCount)
+            try frame.hold(addSaturating(table.byteCount - byteCountBefore, byteCount), insteadOf: &heldByteCount)
+        }
+
         if let vector = vectors.evaluate(key.vector, frame) {
-            table.number(vector, into: &numbers)
+            let cells = vector.cells
+            guard vector.kind == .text, cells.rows.reduce(0, { $0 &+ cells.lengths[$1] }) > Self.uncountedByteCount
+            else {
+                table.number(vector, into: &numbers)
+                return .vector(vector)
+            }
+            numbers.removeAll(keepingCapacity: true)
+            for row in cells.rows {
+                try makeRoom(for: cells.lengths[row], in: table)
+                numbers.append(cells.isNull[row] ? table.number(Value.null) : table.number(cells.text(row)))
+            }
             return .vector(vector)
         }
         var values: ContiguousArray<Value> = []
@@ -164,9 +193,13 @@ struct RowNumbering {
         numbers.removeAll(keepingCapacity: true)
         for row in 0..<frame.batch.rowCount {
             values.append(try key.evaluate(frame, row))
-            numbers.append(table.number(values[row]))
-            byteCount = addSaturating(byteCount, values[row].byteCount)
+            let valueByteCount = values[row].byteCount
+            byteCount = addSaturating(byteCount, valueByteCount)
+            if byteCount > Self.uncountedByteCount, case .string = values[row] {
+                try makeRoom(for: valueByteCount, in: table)
+            }
             try frame.requireRoom(forValueOf: byteCount)
+            numbers.append(table.number(values[row]))
         }
         return .values(values)
     }

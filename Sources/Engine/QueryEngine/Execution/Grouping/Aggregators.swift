@@ -54,8 +54,12 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
     private let aggregate: Step.Aggregate
     private let empty: State
     private var states: ContiguousArray<State> = []
-    private var seen: RowNumbering
+    private var seen: DistinctValues
     private var strings = StringCache()
+    /// Whether it is `min` or `max`.
+    private let keepsBest: Bool
+    /// What is counted for the value of each group; empty while all are small.
+    private var bestByteCounts: ContiguousArray<Int> = []
     /// For each group the second argument of the aggregate, from its first row. Empty without such an argument.
     private var parameters: ContiguousArray<Value?> = []
     private var heldByteCount = 0
@@ -63,9 +67,10 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 
     init(_ aggregate: Step.Aggregate, _ isGrouped: Bool, _ empty: State) {
         ignoresWeights = aggregate.ignoresEqualRows
+        keepsBest = aggregate.function == .min || aggregate.function == .max
         self.aggregate = aggregate
         self.empty = empty
-        seen = RowNumbering(for: aggregate, isGrouped)
+        seen = DistinctValues(for: aggregate, isGrouped: isGrouped)
     }
 
     override func grow(to count: Int) {
@@ -85,9 +90,9 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         guard let argument = aggregate.argument else { return }
         if let parameter = aggregate.parameter { try readParameters(parameter, frame, groups) }
         if aggregate.isDistinct {
-            try seen.number(argument.keyParts, within: groups, frame, &vectors)
-            let values = argument.isKeyOfParts ? nil : seen.newValues(ofKey: 0, frame)
-            for (place, row) in seen.newRows.enumerated() {
+            try seen.add(argument, within: groups, frame, &vectors)
+            let values = argument.isKeyOfParts ? nil : seen.table.newValues(ofKey: 0, frame)
+            for (place, row) in seen.table.newRows.enumerated() {
                 let value = if let values { values[place] } else { try argument.evaluate(frame, row) }
                 try add(value, groups?[row] ?? 0, frame)
             }
@@ -110,6 +115,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
 
     private func add(_ value: Value, _ group: Int, _ frame: Frame) throws(GraphError) {
         if value.isNull { return }
+        if keepsBest { try holdBest(value.byteCount, of: group, frame) }
         if weight != 1, !ignoresWeights { return try states[group].add(value, times: weight, frame) }
         try State.add(value, group, to: &states)
         try hold(value.byteCount, frame)
@@ -119,6 +125,9 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         let (cells, isWeighed) = (vector.cells, weight != 1 && !ignoresWeights)
         if isWeighed, vector.isNumeric { return try State.add(numbers: vector, times: weight, groups, to: &states) }
         if vector.kind == .text, !isWeighed {
+            if keepsBest, let groups {
+                for row in cells.rows { try holdBest(cells.lengths[row], of: groups[row], frame) }
+            }
             try hold(cells.rows.reduce(0) { $0 + 48 + cells.lengths[$1] }, frame)
             guard State.keepsValues, strings.isUseful else { return try State.add(texts: vector, groups, to: &states) }
             for row in cells.rows where !cells.isNull[row] {
@@ -134,6 +143,16 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         try State.add(numbers: vector, groups, to: &states)
     }
 
+    /// Counts the largest value that a group has been offered, since `min` or `max` may keep that one.
+    @inline(__always)
+    private func holdBest(_ byteCount: Int, of group: Int, _ frame: Frame) throws(GraphError) {
+        let countedWithGroup = 128
+        guard byteCount > countedWithGroup else { return }
+        if bestByteCounts.count <= group { bestByteCounts.extend(with: 0, count: states.count - bestByteCounts.count) }
+        guard byteCount > bestByteCounts[group] else { return }
+        try frame.hold(byteCount - exchange(&bestByteCounts[group], with: byteCount))
+    }
+
     private func hold(_ byteCount: @autoclosure () -> Int, _ frame: Frame) throws(GraphError) {
         guard State.keepsValues else { return }
         let byteCount = byteCount()
@@ -147,10 +166,12 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
             parameters[group] = parameter
         }
         try hold(other.heldByteCount, frame)
+        for (group, byteCount) in zip(groups, other.bestByteCounts) { try holdBest(byteCount, of: group, frame) }
         try State.absorb(other.states, groups, into: &states)
     }
 
     override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
+        try seen.takeSpilled(add)
         if parameters.isEmpty { return try State.appendResults(&states, groups, nil, to: &values) }
         for group in groups { try State.appendResults(&states, group..<group + 1, parameters[group], to: &values) }
     }
@@ -159,14 +180,7 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         State.clear(&states, keepingAtMost: keptCount)
         seen.removeAll()
         (parameters, heldByteCount, strings) = ([], 0, StringCache())
-    }
-}
-
-extension RowNumbering {
-    /// For the values that an aggregate with DISTINCT has seen in each group.
-    fileprivate init(for aggregate: Step.Aggregate, _ isGrouped: Bool) {
-        let count = aggregate.argument?.keyParts.count ?? 1
-        self.init(keyCount: aggregate.isDistinct ? count + (isGrouped ? 1 : 0) : 0)
+        bestByteCounts.removeAll()
     }
 }
 
@@ -174,13 +188,13 @@ extension RowNumbering {
 private final class Counter: Aggregator {
     private let aggregate: Step.Aggregate
     private var counts: ContiguousArray<Int> = []
-    private var seen: RowNumbering
+    private var seen: DistinctValues
     /// Whether a constraint guarantees that each row has a value of its own; nil until the first row.
     private var isIdentified: Bool?
 
     init(_ aggregate: Step.Aggregate, _ isGrouped: Bool) {
         self.aggregate = aggregate
-        seen = RowNumbering(for: aggregate, isGrouped)
+        seen = DistinctValues(for: aggregate, isGrouped: isGrouped)
     }
 
     override func grow(to count: Int) { counts.extend(with: 0, count: count - counts.count) }
@@ -196,13 +210,13 @@ private final class Counter: Aggregator {
             return count(rows, groups) { _ in true }
         }
         if aggregate.isDistinct {
-            try seen.number(argument.keyParts, within: groups, frame, &vectors)
+            try seen.add(argument, within: groups, frame, &vectors)
             if case .slot(let slot) = argument.shape, slot.isID {
                 let ids = frame.batch.columns[slot.index].ids
-                count(seen.newRows, groups) { ids[$0] != noID }
+                count(seen.table.newRows, groups) { ids[$0] != noID }
             } else {
-                let isNeverNull = argument.isKeyOfParts || !seen.hasNull(key: 0)
-                count(seen.newRows, groups) { isNeverNull || !seen.isNull(key: 0, $0, frame) }
+                let isNeverNull = argument.isKeyOfParts || !seen.table.hasNull(key: 0)
+                count(seen.table.newRows, groups) { isNeverNull || !seen.table.isNull(key: 0, $0, frame) }
             }
         } else if let slot = aggregate.argumentSlot, slot.isID {
             let ids = frame.batch.columns[slot.index].ids
@@ -229,7 +243,8 @@ private final class Counter: Aggregator {
         for (group, count) in zip(groups, (other as? Self)?.counts ?? []) { counts[group] += count }
     }
 
-    override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) {
+    override func appendResults(_ groups: Range<Int>, to values: inout ContiguousArray<Value>) throws(GraphError) {
+        try seen.takeSpilled { _, group, _ in counts[group] += 1 }
         values.append(count: groups.count) { .integer(Int64(counts[groups.lowerBound + $0])) }
     }
 

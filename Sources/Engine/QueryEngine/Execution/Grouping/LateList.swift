@@ -44,10 +44,10 @@ struct LateList: Sendable {
                     }
                 if value.isNull { continue }
                 byteCount = addSaturating(byteCount, value.byteCount)
+                try frame.requireRoom(forValueOf: byteCount)
                 elements.append(value)
             }
             try frame.step(rowCount)
-            try frame.requireRoom(forValueOf: byteCount)
         }
         return try frame.list(elements)
     }

@@ -9,7 +9,7 @@ final class HashOverflow {
     /// Makes the plan of the second operator. Each result must have the least number of its rows in the slot `number`.
     typealias Reducer = (_ keys: [Compiled], _ number: Slot) -> any OperatorPlan
 
-    private let frame: Frame
+    let frame: Frame
     private let keys: [(expression: Compiled, slot: Slot)]
     private let number: Slot
     private let hash: Slot
@@ -22,6 +22,9 @@ final class HashOverflow {
     private let results: ExternalSort
     private var rowCount: Int64 = 0
 
+    /// How many slots it adds to those of the plan.
+    static func extraSlotCount(keyCount: Int) -> Int { 3 + keyCount }
+
     /// - Parameters:
     ///   - inputs: what the second operator reads beside the keys.
     ///   - outputs: the slots of its results.
@@ -30,7 +33,9 @@ final class HashOverflow {
         _ reducer: Reducer
     ) throws(GraphError) {
         // Batches make room for slots that the plan does not have.
-        let extra = (0..<3 + keys.count).map { Slot(index: frame.slotCount + $0, holding: .value) }
+        let extra = (0..<Self.extraSlotCount(keyCount: keys.count)).map {
+            Slot(index: frame.slotCount + $0, holding: .value)
+        }
         (self.frame, self.inputs, self.outputs, spilledSlots) = (frame, inputs, outputs, inputs + extra)
         (number, hash, weight) = (extra[0], extra[1], extra[2])
         self.keys = Array(zip(keys, extra[3...]))
@@ -72,21 +77,30 @@ final class HashOverflow {
         var otherByteCount: Int { frame.heldByteCount - rows.heldByteCount - results.heldByteCount }
         let (before, length) = (otherByteCount, min(frame.batchRowCount, 256))
         var (last, partCount) = ((hash: Value.null, weight: Value.null), 0)
+        // Of the rows in the batch, and of those that the second operator has got since it began anew.
+        var batchByteCount = 0
+        var partByteCount = 0
         func push(endsPart: Bool) throws(GraphError) {
             if case .integer(let weight) = last.weight { try reducer.weigh(Int(weight)) }
             if batch.rowCount > 0 { _ = try reducer.push(batch) }
             batch.truncate(to: 0)
+            batchByteCount = 0
             guard endsPart else { return }
             try reducer.finish()
             reducer.reset()
             frame.release(otherByteCount - before)
             partCount = 0
+            partByteCount = 0
         }
         try rows.forEachRow { source, row throws(GraphError) in
             let next = (hash: source.value(hash, row), weight: source.value(weight, row))
-            let endsPart = partCount >= length && next.hash != last.hash
-            if endsPart || batch.rowCount >= length || next.weight != last.weight { try push(endsPart: endsPart) }
+            let endsPart = (partCount >= length || partByteCount >= frame.batchByteCount) && next.hash != last.hash
+            let isFull = batch.rowCount >= length || batchByteCount >= frame.batchByteCount
+            if endsPart || isFull || next.weight != last.weight { try push(endsPart: endsPart) }
             batch.append(row, of: source, spilledSlots)
+            let byteCount = source.byteCount(spilledSlots, row: row)
+            batchByteCount += byteCount
+            partByteCount += byteCount
             (batch.rowCount, partCount, last) = (batch.rowCount + 1, partCount + 1, next)
             return true
         }
@@ -95,14 +109,25 @@ final class HashOverflow {
 
     /// Lets an operator pass the results on.
     func passResults(by owner: Operator) throws(GraphError) {
+        try forEachResult { batch throws(GraphError) in
+            let byteCount = batch.byteCount(outputs)
+            return try owner.pass(batch) ? owner.drainIfHeavy(adding: byteCount) : false
+        }
+    }
+
+    /// Hands the results to `take` in batches, until that returns false.
+    func forEachResult(_ take: (Batch) throws(GraphError) -> Bool) throws(GraphError) {
+        var byteCount = 0
         let batch = Batch(slotCount: frame.slotCount)
         try results.forEachRow { source, row throws(GraphError) in
             batch.append(row, of: source, outputs)
             batch.rowCount += 1
-            guard batch.rowCount >= frame.batchRowCount else { return true }
+            byteCount = addSaturating(byteCount, source.byteCount(outputs, row: row))
+            guard batch.rowCount >= frame.batchRowCount || byteCount >= frame.batchByteCount else { return true }
+            byteCount = 0
             defer { batch.truncate(to: 0) }
-            return try owner.pass(batch)
+            return try take(batch)
         }
-        _ = try owner.pass(batch)
+        if batch.rowCount > 0 { _ = try take(batch) }
     }
 }

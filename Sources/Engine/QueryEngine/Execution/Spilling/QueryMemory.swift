@@ -10,12 +10,13 @@ package struct QueryMemory: Sendable {
     /// Whether it gives up as soon as the budget is under pressure.
     private(set) var takesOnlySpare = false
 
-    package init(budget: MemoryBudget = .process, spill: SpillDirectory? = nil) {
-        (self.budget, self.spill) = (budget, spill)
+    package init(budget: MemoryBudget = MemoryBudget(), spill: SpillDirectory? = nil) {
+        self.budget = budget
+        self.spill = spill
     }
 
     /// The most that the operators of one query could ever hold.
-    var byteCountMaximum: Int { budget.limit == .max ? .max : budget.limit / Self.overheadFactor }
+    var byteCountMaximum: Int { budget.limit == .max ? .max : budget.clientLimit / Self.overheadFactor }
 
     /// For threads whose work the query can do itself.
     var forHelpers: Self {
