@@ -10,7 +10,9 @@ package enum APOCLibrary {
     ].flatMap(\.self)
 
     package static let functions: [UserFunction] = [
-        CollectionFunctions.all, CypherProcedures.functions, DateFunctions.all, EntityFunctions.all, JSONFunctions.all,
-        MapFunctions.all, NumberFunctions.all, RegexFunctions.all, TextFunctions.all, UtilityFunctions.all,
+        CollectionFunctions.all, CypherProcedures.functions, DateFunctions.all.map { $0.adding(.takesShortStrings) },
+        EntityFunctions.all, JSONFunctions.all, MapFunctions.all,
+        NumberFunctions.all.map { $0.adding(.takesShortStrings) },
+        RegexFunctions.all.map { $0.adding(.splitsStrings) }, TextFunctions.all, UtilityFunctions.all,
     ].flatMap(\.self)
 }

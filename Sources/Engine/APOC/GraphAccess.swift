@@ -5,6 +5,30 @@ internal import Storage
 
 // Reading and writing entities by names instead of tokens.
 extension ProcedureContext {
+    /// For a value that may take far more than the arguments from which it is made.
+    func makeMeter() -> GrowthMeter {
+        GrowthMeter { byteCount throws(GraphError) in
+            try self.check()
+            try self.requireRoom(forValueOf: byteCount)
+        }
+    }
+
+    func outline(of statement: String) throws(GraphError) -> StatementOutline {
+        try reserve(scratchByteCount: Parser.byteCountMaximum(forTextOf: statement.utf8.count))
+        return try StatementOutline(statement)
+    }
+
+    /// Makes a list whose elements take memory of their own.
+    func list(count: Int, _ element: (Int) -> Value) throws(GraphError) -> Value {
+        var meter = makeMeter()
+        var elements: [Value] = []
+        for place in 0..<count {
+            elements.append(element(place))
+            try meter.add(elements[place].byteCount)
+        }
+        return .list(elements)
+    }
+
     /// The labels or types that are in use, in the order of their creation.
     func counts(_ kind: TokenKind) -> [(name: String, count: Int)] {
         transaction.names(kind).compactMap { transaction.token(kind, $0) }.sorted().map {

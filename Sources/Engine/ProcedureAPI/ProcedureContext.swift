@@ -25,6 +25,8 @@ package protocol ProcedureContext: Interruptible {
     func release(_ byteCount: Int)
     /// Throws unless a value of this size may be made.
     func requireRoom(forValueOf byteCount: Int) throws(GraphError)
+    /// Throws unless the server has so much memory for work that the caller is about to do.
+    func reserve(scratchByteCount: Int) throws(GraphError)
 
     /// Null removes the property.
     func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError)

@@ -16,6 +16,10 @@ package struct UserFunction: Sendable {
         package static let readsEntities = Traits(rawValue: 4)
         /// It reads other parts of the graph too.
         package static let searchesGraph = Traits(rawValue: 12)
+        /// Its strings are patterns, units, names or single dates. A long one is an error.
+        package static let takesShortStrings = Traits(rawValue: 16)
+        /// It makes a string of its own for each word or character of a string.
+        package static let splitsStrings = Traits(rawValue: 32)
     }
 
     package typealias Body = @Sendable (any ProcedureContext, Arguments) throws(GraphError) -> Value
@@ -36,6 +40,34 @@ package struct UserFunction: Sendable {
             name, parameters, result, traits, summary
         )
         self.body = body
+    }
+
+    /// Arguments up to this size need no memory that is worth counting.
+    package static var smallByteCountMaximum: Int { 8 << 10 }
+
+    /// The memory that a call may take before it asks for more: copies, sets and the result.
+    package func scratchByteCount(for arguments: Arguments) throws(GraphError) -> Int {
+        let shortByteCountMaximum = 64 << 10
+        let copyCount = 3
+        let splitCopyCount = 24
+        var sum = 0
+        for index in parameters.indices {
+            let byteCount = min(arguments[index].byteCount, 1 << 40)
+            guard case .string = arguments[index] else {
+                sum += copyCount * byteCount
+                continue
+            }
+            if traits.contains(.takesShortStrings), byteCount > shortByteCountMaximum {
+                throw arguments.invalid("`\(parameters[index].name)` has more than \(shortByteCountMaximum) bytes")
+            }
+            sum += (traits.contains(.splitsStrings) ? splitCopyCount : copyCount) * byteCount
+        }
+        return sum
+    }
+
+    /// The same function with more traits.
+    package func adding(_ more: Traits) -> UserFunction {
+        UserFunction(name, parameters, result, traits: traits.union(more), summary, body)
     }
 
     /// The same function under another name.

@@ -7,37 +7,51 @@ enum CollectionFunctions {
 
     private static let toSet =
         UserFunction("apoc.coll.toSet", [.list("coll")], .list, "A list without its repetitions.") {
-            _, arguments throws(GraphError) in .list(try arguments.list(0).distinct)
+            context, arguments throws(GraphError) in .list(try ListSets(context).distinct(arguments.list(0)))
         }
 
     private static let sets: [UserFunction] = [
         toSet, toSet.named("apoc.convert.toSet"),
-        joining("union", "The distinct elements of two lists.") { ($0 + $1).distinct },
-        joining("unionAll", "Two lists, one after the other.", +),
-        combining("intersection", "The distinct elements that both lists have.") {
-            $0.distinct.filter(Set($1).contains)
+        joining("union", "The distinct elements of two lists.") { sets, first, second throws(GraphError) in
+            try sets.distinct(first + second)
         },
-        combining("subtract", "The distinct elements that only the first list has.") { $0.distinct.without($1) },
-        combining("removeAll", "The elements that only the first list has.") { $0.without($1) },
+        joining("unionAll", "Two lists, one after the other.") { _, first, second in first + second },
+        combining("intersection", "The distinct elements that both lists have.") {
+            sets, first, second throws(GraphError) in
+            try sets.elements(of: sets.distinct(first), in: second, arePresent: true)
+        },
+        combining("subtract", "The distinct elements that only the first list has.") {
+            sets, first, second throws(GraphError) in
+            try sets.elements(of: sets.distinct(first), in: second, arePresent: false)
+        },
+        combining("removeAll", "The elements that only the first list has.") { sets, first, second throws(GraphError) in
+            try sets.elements(of: first, in: second, arePresent: false)
+        },
         joining("disjunction", "The distinct elements that only one list has.") {
-            ($0.without($1) + $1.without($0)).distinct
+            sets, first, second throws(GraphError) in
+            let onlyFirst = try sets.elements(of: first, in: second, arePresent: false)
+            let onlySecond = try sets.elements(of: second, in: first, arePresent: false)
+            return try sets.distinct(onlyFirst + onlySecond)
         },
         UserFunction(
             "apoc.coll.duplicates", [.list("coll")], .list, traits: .takesNull,
             "The elements that occur more than once."
-        ) { _, arguments throws(GraphError) in
-            .list(try arguments.list(0).frequencies.filter { $0.count > 1 }.map(\.item))
+        ) { context, arguments throws(GraphError) in
+            .list(try ListSets(context).frequencies(arguments.list(0)).filter { $0.count > 1 }.map(\.item))
         },
         UserFunction(
             "apoc.coll.frequencies", [.list("coll")], .list, traits: .takesNull,
             "Each distinct `item` with its `count`."
-        ) { _, arguments throws(GraphError) in
-            .list(try arguments.list(0).frequencies.map { .map(["item": $0, "count": .count($1)]) })
+        ) { context, arguments throws(GraphError) in
+            let found = try ListSets(context).frequencies(arguments.list(0))
+            return try context.list(count: found.count) {
+                .map(["item": found[$0].item, "count": .count(found[$0].count)])
+            }
         },
         UserFunction(
             "apoc.coll.frequenciesAsMap", [.list("coll")], .map, traits: .takesNull, "How often each element occurs."
-        ) { _, arguments throws(GraphError) in
-            .merged(try arguments.list(0).frequencies.map { ($0.javaText, .count($1)) })
+        ) { context, arguments throws(GraphError) in
+            .merged(try ListSets(context).frequencies(arguments.list(0)).map { ($0.javaText, .count($1)) })
         },
     ]
 
@@ -49,14 +63,18 @@ enum CollectionFunctions {
         UserFunction(
             "apoc.coll.containsAll", [.list("coll1"), .list("coll2")], .boolean, traits: .takesNull,
             "Whether a list has all elements of another."
-        ) { _, arguments throws(GraphError) in
-            let (list, wanted) = (try arguments.list(0), try arguments.list(1))
-            return .boolean(!list.isEmpty && !arguments[1].isNull && wanted.without(list).isEmpty)
+        ) { context, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            let missing = try ListSets(context).elements(of: arguments.list(1), in: list, arePresent: false)
+            return .boolean(!list.isEmpty && !arguments[1].isNull && missing.isEmpty)
         },
         UserFunction(
             "apoc.coll.containsDuplicates", [.list("coll")], .boolean, traits: .takesNull,
             "Whether an element occurs more than once."
-        ) { _, arguments throws(GraphError) in .boolean(try arguments.list(0).frequencies.contains { $0.count > 1 }) },
+        ) { context, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            return .boolean(try ListSets(context).distinct(list).count < list.count)
+        },
         UserFunction(
             "apoc.coll.indexOf", [.list("coll"), .any("value")], .integer, traits: .takesNull,
             "The first index of a value, or -1."
@@ -72,12 +90,12 @@ enum CollectionFunctions {
 
     private static let shapes: [UserFunction] = [
         UserFunction("apoc.coll.sort", [.list("coll")], .list, traits: .takesNull, "A list in ascending order.") {
-            _, arguments throws(GraphError) in .list(try arguments.list(0).sorted(by: Value.ascending))
+            context, arguments throws(GraphError) in .list(try sorted(arguments.list(0), context, by: Value.ascending))
         },
         sorting("sortMaps"), sorting("sortNodes"),
         UserFunction(
             "apoc.coll.shuffle", [.list("coll")], .list, traits: [.volatile, .takesNull], "A list in random order."
-        ) { _, arguments throws(GraphError) in .list(try arguments.list(0).shuffled()) },
+        ) { context, arguments throws(GraphError) in .list(try shuffled(arguments.list(0), context)) },
         UserFunction(
             "apoc.coll.flatten", [.list("coll"), .boolean("recursive", false)], .list, traits: .takesNull,
             "A list with the elements of inner lists in their place."
@@ -87,20 +105,21 @@ enum CollectionFunctions {
         UserFunction(
             "apoc.coll.zip", [.list("list1"), .list("list2")], .list,
             "Pairs of the elements at each index of the first list."
-        ) { _, arguments throws(GraphError) in
-            arguments[1].isNull ? .null : .list(try arguments.list(0).paired(with: arguments.list(1)[...]))
+        ) { context, arguments throws(GraphError) in
+            arguments[1].isNull ? .null : try pairs(arguments.list(0)[...], arguments.list(1)[...], context)
         },
         UserFunction("apoc.coll.pairs", [.list("list")], .list, "Each element with the next one; the last with null.") {
-            _, arguments throws(GraphError) in .list(try arguments.list(0).paired(with: arguments.list(0).dropFirst()))
+            context, arguments throws(GraphError) in
+            try pairs(arguments.list(0)[...], arguments.list(0).dropFirst(), context)
         },
         UserFunction("apoc.coll.pairsMin", [.list("list")], .list, "Each element but the last with the next one.") {
-            _, arguments throws(GraphError) in
-            .list(try arguments.list(0).paired(with: arguments.list(0).dropFirst()).dropLast())
+            context, arguments throws(GraphError) in
+            try pairs(arguments.list(0).dropLast(), arguments.list(0).dropFirst(), context)
         },
         UserFunction(
             "apoc.coll.partition", [.list("coll"), .integer("batchSize")], .list, traits: .takesNull,
             "A list cut into lists of a size."
-        ) { _, arguments throws(GraphError) in .list(try partition(arguments)) },
+        ) { context, arguments throws(GraphError) in try partition(arguments, context) },
         UserFunction(
             "apoc.coll.set", [.list("coll"), .integer("index"), .any("value")], .list,
             "A list with one element replaced."
@@ -141,28 +160,32 @@ enum CollectionFunctions {
         UserProcedure(
             "apoc.coll.partition", [.list("coll"), .integer("batchSize")], gives: ["value": .list],
             "A list cut into lists of a size."
-        ) { _, arguments throws(GraphError) in try partition(arguments).map { [$0] } }
+        ) { context, arguments throws(GraphError) in try partition(arguments, context).asList.map { [$0] } }
     ]
 
+    private typealias Combination = @Sendable (ListSets, [Value], [Value]) throws(GraphError) -> [Value]
+
     private static func combining(
-        _ name: String, _ summary: String, _ body: @escaping @Sendable ([Value], [Value]) -> [Value]
+        _ name: String, _ summary: String, _ body: @escaping Combination
     ) -> UserFunction {
         UserFunction(
             "apoc.coll.\(name)", [.list("list1"), .list("list2")], .list,
             traits: ["subtract", "removeAll"].contains(name) ? [] : .takesNull, summary
-        ) { _, arguments throws(GraphError) in .list(try body(arguments.list(0), arguments.list(1))) }
+        ) { context, arguments throws(GraphError) in
+            .list(try body(ListSets(context), arguments.list(0), arguments.list(1)))
+        }
     }
 
     /// Where one list is null, the result is the other argument as it is.
     private static func joining(
-        _ name: String, _ summary: String, _ body: @escaping @Sendable ([Value], [Value]) -> [Value]
+        _ name: String, _ summary: String, _ body: @escaping Combination
     ) -> UserFunction {
         UserFunction("apoc.coll.\(name)", [.list("list1"), .list("list2")], .list, traits: .takesNull, summary) {
-            _, arguments throws(GraphError) in
+            context, arguments throws(GraphError) in
             let first = try arguments.list(0)
             let second = try arguments.list(1)
             if arguments[0].isNull { return arguments[1] }
-            return arguments[1].isNull ? arguments[0] : .list(body(first, second))
+            return arguments[1].isNull ? arguments[0] : .list(try body(ListSets(context), first, second))
         }
     }
 
@@ -183,13 +206,41 @@ enum CollectionFunctions {
             let written = try arguments.string(1)
             let isAscending = written.unicodeScalars.first == "^"
             let key = String(scalars: written.unicodeScalars.dropFirst(isAscending ? 1 : 0))
+            var meter = context.makeMeter()
             let keyed = try arguments.list(0).map { element throws(GraphError) in
-                (key: MapValue(try context.properties(of: element))[key] ?? .null, element: element)
+                let value = MapValue(try context.properties(of: element))[key] ?? .null
+                try meter.add(value.byteCount + ValueFootprint.element)
+                return (key: value, element: element)
             }
             // Unlike in ORDER BY, null is the least value.
             func isLess(_ a: Value, _ b: Value) -> Bool { !b.isNull && (a.isNull || a.order(b) < 0) }
-            return .list(keyed.sorted { isAscending ? isLess($0.key, $1.key) : isLess($1.key, $0.key) }.map(\.element))
+            let ordered = try sorted(keyed, context) { isAscending ? isLess($0.key, $1.key) : isLess($1.key, $0.key) }
+            return .list(ordered.map(\.element))
         }
+    }
+
+    /// The query may end between two comparisons.
+    private static func sorted<Element>(
+        _ list: [Element], _ context: any ProcedureContext, by isLess: (Element, Element) -> Bool
+    ) throws(GraphError) -> [Element] {
+        do {
+            return try list.sorted { a, b in
+                try context.step(1)
+                return isLess(a, b)
+            }
+        } catch {
+            throw error as? GraphError ?? GraphError(.executionLimit, "\(error)")
+        }
+    }
+
+    /// Fisher–Yates.
+    private static func shuffled(_ list: [Value], _ context: any ProcedureContext) throws(GraphError) -> [Value] {
+        var list = list
+        for index in list.indices {
+            try context.step(1)
+            list.swapAt(index, .random(in: index..<list.count))
+        }
+        return list
     }
 
     /// For each size in colexicographic order, as in APOC: all without the last element come before those with it.
@@ -215,10 +266,20 @@ enum CollectionFunctions {
         return found
     }
 
-    private static func partition(_ arguments: Arguments) throws(GraphError) -> [Value] {
+    private static func partition(_ arguments: Arguments, _ context: any ProcedureContext) throws(GraphError) -> Value {
         let (list, size) = (try arguments.list(0), try arguments.count(1))
         guard size > 0 else { throw arguments.invalid("`batchSize` must be 1 or more") }
-        return stride(from: 0, to: list.count, by: size).map { .list(Array(list[$0...].prefix(size))) }
+        let partCount = list.isEmpty ? 0 : (list.count - 1) / size + 1
+        return try context.list(count: partCount) { .list(Array(list[($0 * size)...].prefix(size))) }
+    }
+
+    /// None when there are no second elements.
+    private static func pairs(
+        _ firsts: ArraySlice<Value>, _ seconds: ArraySlice<Value>, _ context: any ProcedureContext
+    ) throws(GraphError) -> Value {
+        try context.list(count: seconds.isEmpty ? 0 : firsts.count) { place in
+            .list([firsts[firsts.startIndex + place], seconds.dropFirst(place).first ?? .null])
+        }
     }
 
     /// An index outside of the list, or a null to put in, changes nothing.
@@ -229,19 +290,5 @@ enum CollectionFunctions {
             return arguments[0]
         }
         return .list(Array(list[..<index]) + new + list[index...].dropFirst(count))
-    }
-}
-
-extension [Value] {
-    fileprivate func without(_ others: [Value]) -> [Value] { filter { [others = Set(others)] in !others.contains($0) } }
-
-    fileprivate var frequencies: [(item: Value, count: Int)] {
-        let counts: [Value: Int] = reduce(into: [:]) { $0[$1, default: 0] += 1 }
-        return distinct.map { ($0, counts[$0] ?? 1) }
-    }
-
-    fileprivate func paired(with others: ArraySlice<Value>) -> [Value] {
-        if others.isEmpty { return [] }
-        return enumerated().map { .list([$1, others.dropFirst($0).first ?? .null]) }
     }
 }

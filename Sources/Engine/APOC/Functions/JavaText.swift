@@ -26,7 +26,7 @@ extension String {
     var javaTrimmed: String {
         var rest = unicodeScalars.drop { $0 <= " " }
         while let last = rest.last, last <= " " { rest.removeLast() }
-        return String(rest)
+        return String(Substring(rest))
     }
 }
 

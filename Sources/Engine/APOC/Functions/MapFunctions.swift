@@ -23,7 +23,16 @@ enum MapFunctions {
         UserFunction(
             "apoc.map.mergeList", [.list("maps")], .map, traits: [.takesNull, .readsEntities],
             "The entries of all maps; later ones win."
-        ) { context, arguments throws(GraphError) in .merged(try arguments.list(0).map(context.properties).joined()) },
+        ) { context, arguments throws(GraphError) in
+            var meter = context.makeMeter()
+            var entries: [MapEntry] = []
+            for element in try arguments.list(0) {
+                let more = try context.properties(of: element)
+                try meter.add(more.reduce(0) { $0 + ValueFootprint.entry + $1.value.byteCount })
+                entries += more
+            }
+            return .merged(entries)
+        },
         grouping("groupBy", "For each value of a key, the last map that has it.") { $0.last ?? .null },
         grouping("groupByMulti", "For each value of a key, the maps that have it.") { .list($0) },
     ]
@@ -55,9 +64,13 @@ enum MapFunctions {
             }
             return .map(MapValue(kept))
         },
-        ofMap("flatten", [.string("delimiter", ".")], "A map with the entries of inner maps under joined keys.") {
-            map, arguments throws(GraphError) in
-            .merged(flattened(map, arguments[1].isNull ? "." : try arguments.string(1)))
+        UserFunction(
+            "apoc.map.flatten", [.map("map"), .string("delimiter", ".")], .map, traits: .readsEntities,
+            "A map with the entries of inner maps under joined keys."
+        ) { context, arguments throws(GraphError) in
+            var meter = context.makeMeter()
+            let delimiter = arguments[1].isNull ? "." : try arguments.string(1)
+            return .merged(try flattened(context.properties(of: arguments[0]), delimiter, &meter))
         },
     ]
 
@@ -118,9 +131,11 @@ enum MapFunctions {
         UserFunction("apoc.map.\(name)", [.list("values"), .string("key")], .map, traits: .readsEntities, summary) {
             context, arguments throws(GraphError) in
             var (keys, groups) = ([CodeUnitKey](), [CodeUnitKey: [Value]]())
+            var meter = context.makeMeter()
             for element in try arguments.list(0) {
                 guard let value = try MapValue(context.properties(of: element))[arguments.string(1)], !value.isNull
                 else { continue }
+                try meter.add(value.byteCount)
                 keys.append(CodeUnitKey(value.javaText))
                 groups[keys[keys.count - 1], default: []].append(element)
             }
@@ -169,11 +184,21 @@ enum MapFunctions {
         }
     }
 
-    private static func flattened(_ map: MapValue, _ delimiter: String) -> [MapEntry] {
-        map.entries.flatMap { key, value -> [MapEntry] in
-            guard case .map(let inner) = value else { return [(key, value)] }
-            return flattened(inner, delimiter).map { (key + delimiter + $0, $1) }
+    private static func flattened(_ entries: [MapEntry], _ delimiter: String, _ meter: inout GrowthMeter)
+        throws(GraphError) -> [MapEntry]
+    {
+        var result: [MapEntry] = []
+        for (key, value) in entries {
+            guard case .map(let inner) = value else {
+                result.append((key, value))
+                continue
+            }
+            for (innerKey, innerValue) in try flattened(inner.entries, delimiter, &meter) {
+                try meter.add(ValueFootprint.entry + key.utf8.count + delimiter.utf8.count + innerKey.utf8.count)
+                result.append((key + delimiter + innerKey, innerValue))
+            }
         }
+        return result
     }
 }
 

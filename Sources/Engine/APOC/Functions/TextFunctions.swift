@@ -4,7 +4,7 @@ internal import ProcedureAPI
 
 /// `apoc.text.*` without regular expressions.
 enum TextFunctions {
-    static let all = composing + cases + encodings + distances
+    static let all = composing + (cases + distances).map { $0.adding(.splitsStrings) } + encodings
 
     private static let composing: [UserFunction] = [
         UserFunction(
@@ -18,6 +18,7 @@ enum TextFunctions {
         },
         UserFunction(
             "apoc.text.format", [.string("text"), .list("params"), .string("language", "en")], .string,
+            traits: .splitsStrings,
             "A string with values in the place of %s, %d, %f and the like, as Java formats them."
         ) { context, arguments throws(GraphError) in
             if arguments[1].isNull { return arguments[0] }
@@ -44,11 +45,11 @@ enum TextFunctions {
             return .count(part.isEmpty ? searched.startIndex : searched.firstPlace(of: part) ?? -1)
         },
         UserFunction(
-            "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string,
+            "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string, traits: .splitsStrings,
             "A string with a delimiter in the place of each run of other characters than letters, digits and `_`."
         ) { context, arguments throws(GraphError) in
             if arguments[1].isNull { return .null }
-            let words = WordCase.slugWords(try arguments.string(0))
+            let words = try WordCase(context: context).slugWords(arguments.string(0))
             let delimiter = try arguments.string(1)
             try context.requireRoom(forValueOf: words.count * delimiter.utf8.count)
             return .string(words.joined(separator: delimiter))
@@ -57,18 +58,15 @@ enum TextFunctions {
 
     private static let cases: [UserFunction] = [
         mapping("capitalize", "A string with a capital first letter.", WordCase.capitalized),
-        mapping("capitalizeAll", "A string with a capital first letter in each word.") {
-            $0.parts(separatedBy: " ", omittingEmpty: false).map(WordCase.capitalized).joined(separator: " ")
-                .javaTrimmed
-        },
+        mappingWords("capitalizeAll", "A string with a capital first letter in each word.", WordCase.allCapitalized),
         mapping("decapitalize", "A string with a small first letter.", WordCase.decapitalized),
         mappingPieces("swapCase", "A string with small and capital letters exchanged.") {
             $0.map { $0.isUppercase ? $0.lowercased() : $0.uppercased() }.joined()
         },
-        mapping("camelCase", "A string in camelCase.") { WordCase.decapitalized(WordCase.upperCamel($0)) },
-        mapping("upperCamelCase", "A string in UpperCamelCase.", WordCase.upperCamel),
-        mapping("snakeCase", "The words of a string in lower case, with hyphens between them.", WordCase.snake),
-        mapping("toUpperCase", "A string in UPPER_CASE.", WordCase.constant),
+        mappingWords("camelCase", "A string in camelCase.", WordCase.camel),
+        mappingWords("upperCamelCase", "A string in UpperCamelCase.", WordCase.upperCamel),
+        mappingWords("snakeCase", "The words of a string in lower case, with hyphens between them.", WordCase.snake),
+        mappingWords("toUpperCase", "A string in UPPER_CASE.", WordCase.constant),
         mappingPieces("clean", "The letters and digits of a string, in lower case and without accents.", clean),
     ]
 
@@ -83,7 +81,7 @@ enum TextFunctions {
             }
             return .string(String(decoding: bytes, as: UTF8.self))
         },
-        mapping("urlencode", "A string as HTML forms encode it.") {
+        mappingPieces("urlencode", "A string as HTML forms encode it.") {
             percentEncoded($0).replacing("%20", with: "+").replacing("%2A", with: "*").replacing("~", with: "%7E")
         },
         UserFunction("apoc.text.urldecode", [.string("text")], .string, "The string that an HTML form encodes.") {
@@ -117,6 +115,16 @@ enum TextFunctions {
     {
         UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) { _, arguments throws(GraphError) in
             .string(body(try arguments.string(0)))
+        }
+    }
+
+    private static func mappingWords(
+        _ name: String, _ summary: String,
+        _ method: @escaping @Sendable (WordCase) -> (String) throws(GraphError) -> String
+    ) -> UserFunction {
+        UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) {
+            context, arguments throws(GraphError) in
+            .string(try method(WordCase(context: context))(arguments.string(0)))
         }
     }
 

@@ -13,7 +13,8 @@ enum JSONFunctions {
             "apoc.convert.toJson", [.any("value")], .string, traits: [.takesNull, .readsEntities], "A value as JSON."
         ) { context, arguments throws(GraphError) in
             var json = JSONWriter(.compact)
-            json.plainValue(try plain(arguments[0], context))
+            var meter = context.makeMeter()
+            json.plainValue(try plain(arguments[0], context, &meter))
             return .string(json.text)
         },
         UserFunction(
@@ -85,8 +86,10 @@ enum JSONFunctions {
             let path = try JSONPath(arguments)
             if text.isEmpty { return .null }
             let document: Value
-            do throws(JSONError) { document = try JSONParser.parse(Array(text.utf8), limits: .lenient) } catch {
-                throw arguments.invalid("\(error)")
+            do throws(JSONError) {
+                document = try JSONParser.parse(Array(text.utf8), limits: .lenient, meter: context.makeMeter())
+            } catch {
+                throw error.refusal ?? arguments.invalid("\(error)")
             }
             let value = try path.select(in: document, asList: wantsList(arguments, context), context)
             switch (result, value) {
@@ -97,21 +100,27 @@ enum JSONFunctions {
     }
 
     /// The value with only what JSON has.
-    private static func plain(_ value: Value, _ context: any ProcedureContext) throws(GraphError) -> Value {
+    private static func plain(_ value: Value, _ context: any ProcedureContext, _ meter: inout GrowthMeter)
+        throws(GraphError) -> Value
+    {
         func entity(_ id: UInt64, _ entries: [MapEntry]) throws(GraphError) -> Value {
             let properties = try context.properties(of: value)
             let head: [MapEntry] = [("id", .string(String(id))), ("type", .string(value.kindName.lowercased()))]
             return try plain(
                 .map(
                     MapValue(head + entries + (properties.isEmpty ? [] : [("properties", .map(MapValue(properties)))]))),
-                context)
+                context, &meter)
         }
+        // As a value and as text.
+        let copyCount = 2
+        try meter.add(value.depth == 0 ? copyCount * value.byteCount : ValueFootprint.container)
         switch value {
         case .list(let list):
-            return .list(try list.elements.map { element throws(GraphError) in try plain(element, context) })
+            return .list(try list.elements.map { element throws(GraphError) in try plain(element, context, &meter) })
         case .map(let map):
             return .map(
-                MapValue(try map.entries.map { key, value throws(GraphError) in (key, try plain(value, context)) }))
+                MapValue(
+                    try map.entries.map { key, value throws(GraphError) in (key, try plain(value, context, &meter)) }))
         case .node(let id): return try entity(id.rawValue, [("labels", .strings(context.labels(of: id)))])
         case .relationship(let id):
             let record = try context.record(id)
@@ -121,7 +130,7 @@ enum JSONFunctions {
                     ("label", .string(context.type(of: record))), ("start", .node(record.start)),
                     ("end", .node(record.end)),
                 ])
-        case .path(let path): return try plain(.list(path.elements), context)
+        case .path(let path): return try plain(.list(path.elements), context, &meter)
         case .temporal: return .string(value.javaText)
         case .bytes(let bytes): return .string(Base64.encode(bytes.bytes))
         case .point(let point):

@@ -52,8 +52,10 @@ struct JSONSequence {
             text.append(byte)
             if depth > 0 { continue }
             guard text.count > 1 else { throw malformed("expected an object or an array") }
-            do throws(JSONError) { return try JSONParser.parse(text, limits: .lenient) } catch {
-                throw malformed("\(error)")
+            do throws(JSONError) {
+                return try JSONParser.parse(text, limits: .lenient, meter: context.makeMeter())
+            } catch {
+                throw error.refusal ?? malformed("\(error)")
             }
         }
         guard text.isEmpty, !isInArray else { throw malformed("the document ends too early") }

@@ -61,6 +61,7 @@ struct JavaFormatter {
         var index = -1
         while let scalar = rest.popFirst() {
             guard scalar == "%" else {
+                try context.step(1)
                 result.unicodeScalars.append(scalar)
                 continue
             }

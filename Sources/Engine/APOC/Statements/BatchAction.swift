@@ -18,8 +18,8 @@ struct BatchAction {
 
     /// The statement overrules the mode where it takes the rows itself: by `$column AS …`, or by `UNWIND $_batch`.
     /// Behind a second UNWIND it would apply each row once for every row of the batch.
-    init(_ text: String, _ mode: Mode, columns: [String]) throws(GraphError) {
-        let outline = try StatementOutline(text)
+    init(_ text: String, _ mode: Mode, columns: [String], _ context: any ProcedureContext) throws(GraphError) {
+        let outline = try context.outline(of: text)
         runsForEachRow = mode == .row || columns.contains { outline.aliases[CodeUnitKey($0)] != nil }
         if runsForEachRow {
             let undeclared = columns.filter { outline.aliases[CodeUnitKey($0)]?.contains(CodeUnitKey($0)) != true }

@@ -74,7 +74,7 @@ struct BatchJob {
 
     private mutating func commit(_ rows: [MapValue]) throws(GraphError) {
         defer { context.release(rows.reduce(0) { $0 + $1.byteCount }) }
-        let action = if let action { action } else { try BatchAction(actionText, mode, columns: rows[0].keys) }
+        let action = if let action { action } else { try BatchAction(actionText, mode, columns: rows[0].keys, context) }
         self.action = action
         let parameters = parameters.merging(["_count": .count(operations.total)]) { $1 }
         var retriesLeft = retryCountMaximum

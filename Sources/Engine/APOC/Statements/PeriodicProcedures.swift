@@ -40,7 +40,7 @@ enum PeriodicProcedures {
             ], mode: .write, "Runs a statement again and again, until it returns 0 or fails."
         ) { context, arguments throws(GraphError) in
             let text = try arguments.string(0)
-            guard try StatementOutline(text).mayLimitRows else {
+            guard try context.outline(of: text).mayLimitRows else {
                 throw arguments.invalid("the statement needs a LIMIT")
             }
             return [try repeatUntilDone(.written(text), arguments.map(1).parameters, context)]

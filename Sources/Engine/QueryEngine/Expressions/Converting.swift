@@ -100,6 +100,6 @@ enum Converting {
         var scalars = text.unicodeScalars[...]
         if start { scalars = scalars.drop(while: isUnwanted) }
         if end { while let last = scalars.last, isUnwanted(last) { scalars.removeLast() } }
-        return String(scalars)
+        return String(Substring(scalars))
     }
 }

@@ -48,11 +48,35 @@ extension Function {
 
     private static let upper = Function(
         "toUpper", .string, ["original": .string], .string, "A string in capital letters.",
-        .unary { value throws(GraphError) in .string(try text("toUpper", value).uppercased()) })
+        .reading { frame, value throws(GraphError) in
+            .string(try recased(text("toUpper", value), frame) { $0.uppercased() })
+        })
 
     private static let lower = Function(
         "toLower", .string, ["original": .string], .string, "A string in small letters.",
-        .unary { value throws(GraphError) in .string(try text("toLower", value).lowercased()) })
+        .reading { frame, value throws(GraphError) in
+            .string(try recased(text("toLower", value), frame) { $0.lowercased() })
+        })
+
+    /// The query may end between two pieces of a long string. `change` must treat each scalar by itself.
+    @inline(__always)
+    private static func recased(_ text: String, _ frame: Frame, _ change: (String) -> String) throws(GraphError)
+        -> String
+    {
+        let pieceScalarCount = 16_384
+        if text.utf8.count <= pieceScalarCount { return change(text) }
+        try frame.requireRoom(forValueOf: text.utf8.count)
+        var rest = text.unicodeScalars[...]
+        var result = ""
+        result.reserveCapacity(text.utf8.count)
+        while !rest.isEmpty {
+            let piece = rest.prefix(pieceScalarCount)
+            result += change(String(Substring(piece)))
+            rest = rest[piece.endIndex...]
+            try frame.step(pieceScalarCount)
+        }
+        return result
+    }
 
     private static func trimming(_ name: String, start: Bool, end: Bool, _ summary: String) -> Function {
         Function(

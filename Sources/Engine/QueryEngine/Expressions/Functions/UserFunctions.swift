@@ -24,7 +24,12 @@ extension Function {
             false, TypeSet(user.result), user.summary,
             .values { frame, values throws(GraphError) in
                 if values.first?.isNull ?? false, !user.traits.contains(.takesNull) { return .null }
-                return try frame.limited(user.body(frame, Arguments(user.name, user.parameters, values)))
+                let arguments = Arguments(user.name, user.parameters, values)
+                let byteCount = values.reduce(0) { addSaturating($0, $1.byteCount) }
+                if byteCount > UserFunction.smallByteCountMaximum {
+                    try frame.reserve(scratchByteCount: user.scratchByteCount(for: arguments))
+                }
+                return try frame.limited(user.body(frame, arguments))
             })
     }
 }
