@@ -58,7 +58,7 @@ package struct GremlinScript: Sendable {
         documents: [String: [UInt8]] = [:], byteCountMaximum: Int = 0,
         into output: inout Output, check: (() throws(GraphError) -> Void)? = nil
     ) throws(GraphError) {
-        let memory = Memory(byteCountMaximum: byteCountMaximum)
+        let memory = Memory(byteCountMaximum: byteCountMaximum, in: transaction.memory)
         defer { memory.clear() }
         let interpreter = try Interpreter(tree, in: transaction, memory, documents: documents, check: check)
         try interpreter.globals.declare("g", .object(.graph))

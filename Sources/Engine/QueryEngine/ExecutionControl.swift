@@ -12,6 +12,7 @@ public final class ExecutionControl: Sendable, Interruptible {
     /// The memory that the query may keep at a time, in bytes. It is estimated.
     let byteCountMaximum: Int
     let memory: QueryMemory
+    package var budget: MemoryBudget { memory.budget }
     private let reserved = Atomic(0)
     /// What the query has of the budget.
     var reservedByteCount: Int {
@@ -40,8 +41,16 @@ public final class ExecutionControl: Sendable, Interruptible {
     private let longHook = Mutex(LongHook())
     private struct CancelHook {
         var body: (@Sendable () -> Void)?
+        /// What the query ends with, if the server has cancelled it.
+        var reason: GraphError?
     }
     private let cancelHook = Mutex(CancelHook())
+    private let urgent = Atomic(false)
+    /// Whether its statement must get a thread even when all are taken.
+    package var isUrgent: Bool {
+        get { urgent.load(ordering: .relaxed) }
+        set { urgent.store(newValue, ordering: .relaxed) }
+    }
 
     /// - Parameters:
     ///   - deadlineNanoseconds: when the query must end, on the monotonic clock (`monotonicNanoseconds()`); nil for no
@@ -84,6 +93,12 @@ public final class ExecutionControl: Sendable, Interruptible {
     public func cancel() {
         cancelled.store(true, ordering: .relaxed)
         cancelHook.withLock { $0.body }?()
+    }
+
+    /// The same with another error. The first cancellation counts.
+    package func cancel(because reason: GraphError) {
+        cancelHook.withLock { if !isCancelled { $0.reason = reason } }
+        cancel()
     }
 
     public var isCancelled: Bool { cancelled.load(ordering: .relaxed) }
@@ -146,18 +161,20 @@ public final class ExecutionControl: Sendable, Interruptible {
     }
 
     /// Whether the query must end.
-    var isOver: Bool { isCancelled || deadline != .max && monotonicNanoseconds() >= deadline }
+    package var isOver: Bool { isCancelled || deadline != .max && monotonicNanoseconds() >= deadline }
 
     /// Throws `.executionLimit` when the query must end.
     package func check() throws(GraphError) {
-        if let error = cancellationError { throw error }
+        // First, because whoever hears that the query is long may cancel it.
         checkLong()
+        if let error = cancellationError { throw error }
     }
 }
 
 extension ExecutionControl: CancellationToken {
     package var cancellationError: GraphError? {
         guard isOver else { return nil }
+        if let reason = cancelHook.withLock({ $0.reason }) { return reason }
         return GraphError(
             .executionLimit, isCancelled ? "the query was cancelled" : "the query did not end within its time limit")
     }

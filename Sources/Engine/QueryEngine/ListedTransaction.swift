@@ -15,7 +15,9 @@ package final class ListedTransaction: Sendable {
 
     private struct State {
         var control: ExecutionControl?
-        var isTerminated = false
+        var snapshot: Snapshot?
+        /// Why it was terminated; nil while it is not.
+        var termination: GraphError?
         var onTermination: (@Sendable () -> Void)?
     }
 
@@ -37,7 +39,13 @@ package final class ListedTransaction: Sendable {
     deinit { close() }
 
     package var name: String { RunningQueries.name(number) }
-    package var isTerminated: Bool { state.withLock { $0.isTerminated } }
+    package var isTerminated: Bool { state.withLock { $0.termination != nil } }
+
+    /// What it reads, as long as that is the same between its statements. A termination lets go of it.
+    package var snapshot: Snapshot? {
+        get { state.withLock { $0.snapshot } }
+        set { _ = state.withLock { $0.termination == nil ? exchange(&$0.snapshot, with: newValue) : nil } }
+    }
 
     /// The control of its current statement.
     package var control: ExecutionControl? {
@@ -49,20 +57,26 @@ package final class ListedTransaction: Sendable {
     }
 
     package func onTermination(_ body: @escaping @Sendable () -> Void) { state.withLock { $0.onTermination = body } }
-    package func close() { running.remove(transaction: number) }
 
-    package func requireNotTerminated() throws(GraphError) {
-        guard isTerminated else { return }
-        throw GraphError(
-            .terminated, "\(name) was ended by TERMINATE TRANSACTIONS and is rolled back: begin another one")
+    package func close() {
+        running.remove(transaction: number)
+        snapshot = nil
     }
 
-    func terminate() {
+    package func requireNotTerminated() throws(GraphError) {
+        if let error = state.withLock({ $0.termination }) { throw error }
+    }
+
+    /// - Parameter reason: nil when a client has asked for it.
+    func terminate(because reason: GraphError? = nil) {
+        let asked = GraphError(
+            .terminated, "\(name) was ended by TERMINATE TRANSACTIONS and is rolled back: begin another one")
         let state = state.withLock { state in
-            state.isTerminated = true
+            state.termination = state.termination ?? reason ?? asked
+            defer { state.snapshot = nil }
             return state
         }
-        state.control?.cancel()
+        if let reason { state.control?.cancel(because: reason) } else { state.control?.cancel() }
         state.onTermination?()
     }
 }

@@ -25,6 +25,8 @@ public final class PreparedQuery: Sendable {
     let plannedCounts: [PlannedCount]
     /// Roughly the memory that it keeps.
     let byteCount: Int
+    /// Counts the plan of a long text, which no cache keeps.
+    let reservation = AtomicLazyReference<MemoryReservation>()
     /// How often each rule has changed the plan. Empty unless rules are traced.
     package var firedRules: [PlanRule: Int] { plan.firedRules }
     /// The version of the indexes with which the query was planned.
@@ -216,7 +218,8 @@ public final class PreparedQuery: Sendable {
         // An execution that throws is not used again, because its operators stopped half-way.
         let statistics: QueryStatistics
         do throws(GraphError) {
-            statistics = try running.tracking(text, control) { () throws(GraphError) in
+            statistics = try running.tracking(text, control, reading: Snapshot(of: transaction)) {
+                () throws(GraphError) in
                 defer { heldByteCount = execution.heldByteCount }
                 return try execution.run(
                     in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)

@@ -16,6 +16,8 @@ public final class QueryEngine: Sendable {
         public var idleExecutionCountMaximum = 512
         /// The number of rows that an operator collects before it passes them on; at least 1.
         public var batchRowCount = 1024
+        /// A batch also ends once its new values take so many bytes. A small limit of the query lowers it.
+        package var batchByteCount = 4 << 20
         /// Whether plans look up entities in indexes, and in hash tables of their own.
         public var usesIndexes = true
         /// Whether the planner applies any of its rules.
@@ -146,6 +148,9 @@ public final class QueryEngine: Sendable {
     {
         let key = Key(statement.key, nil)
         if let known = known(key, transaction) { return known }
+        var memory = MemoryMeter(.queries, in: transaction.memory)
+        try memory.resize(to: Parser.byteCountMaximum(forTextOf: statement.key.utf8.count))
+        defer { withExtendedLifetime(memory) {} }
         return keep(try PreparedQuery(statement.makeQuery(), over: transaction, options, running, allowance), as: key)
     }
 
@@ -191,11 +196,20 @@ public final class QueryEngine: Sendable {
     private func plan(
         _ text: String, _ dialect: Dialect, _ transaction: Transaction
     ) throws(GraphError) -> PreparedQuery {
-        let query = try Parser.parse(text, dialect: dialect)
-        func plan() throws(GraphError) -> PreparedQuery {
-            try PreparedQuery(query, over: transaction, options, running, allowance)
+        let control = transaction.cancellation as? ExecutionControl
+        var memory = MemoryMeter(.queries, in: transaction.memory)
+        let query = try Parser.parse(text, dialect: dialect) { byteCount throws(GraphError) in
+            try control?.check()
+            try memory.resize(to: byteCount)
         }
-        guard let control = transaction.cancellation as? ExecutionControl else { return try plan() }
+        func plan() throws(GraphError) -> PreparedQuery {
+            let prepared = try PreparedQuery(query, over: transaction, options, running, allowance)
+            if text.utf8.count > options.cachedTextByteCountMaximum, let reservation = memory.reservation {
+                _ = prepared.reservation.storeIfNil(reservation)
+            }
+            return prepared
+        }
+        guard let control else { return try plan() }
         return try running.tracking(String(decoding: query.source, as: UTF8.self), control, plan)
     }
 

@@ -25,6 +25,7 @@ public final class RunningQueries: Sendable {
         let text: String
         let start: UInt64
         let control: ExecutionControl
+        let snapshot: Snapshot?
     }
 
     private struct State {
@@ -45,11 +46,16 @@ public final class RunningQueries: Sendable {
     /// Runs `body`, and lists the query while it runs.
     public func tracking<R, Failure: Error>(
         _ text: String, _ control: ExecutionControl, _ body: () throws(Failure) -> R
+    ) throws(Failure) -> R { try tracking(text, control, reading: nil, body) }
+
+    func tracking<R, Failure: Error>(
+        _ text: String, _ control: ExecutionControl, reading snapshot: Snapshot?, _ body: () throws(Failure) -> R
     ) throws(Failure) -> R {
         let start = monotonicNanoseconds()
         let number = state.withLock { state in
             state.last += 1
-            state.queries.append(Running(number: state.last, text: text, start: start, control: control))
+            state.queries.append(
+                Running(number: state.last, text: text, start: start, control: control, snapshot: snapshot))
             return state.last
         }
         defer {
@@ -108,6 +114,26 @@ public final class RunningQueries: Sendable {
         query?.control.cancel()
         open?.transaction?.terminate()
         return query != nil || open != nil
+    }
+
+    /// The queries and open transactions of clients that have not been told to end.
+    package var memoryHolders: [MemoryHolder] {
+        let now = monotonicNanoseconds()
+        let state = state.withLock { $0 }
+        let queries = state.queries.filter { !$0.control.isCancelled }.map { query in
+            MemoryHolder(
+                name: Self.name(query.number), byteCount: query.control.reservedByteCount,
+                runningNanoseconds: now - min(now, query.start), snapshot: query.snapshot
+            ) { query.control.cancel(because: $0) }
+        }
+        let open = state.transactions.values.compactMap(\.transaction).filter { !$0.isTerminated }
+        return queries
+            + open.map { transaction in
+                MemoryHolder(
+                    name: transaction.name, byteCount: transaction.activity().byteCount, runningNanoseconds: 0,
+                    snapshot: transaction.snapshot
+                ) { transaction.terminate(because: $0) }
+            }
     }
 
     // MARK: For clients

@@ -11,10 +11,13 @@ final class Memory {
     private var isBurying = false
     private(set) var byteCount = 0
     private let byteCountMaximum: Int
-    private var reservation: MemoryReservation?
+    private var meter: MemoryMeter
 
     /// - Parameter byteCountMaximum: the most memory, in bytes; 0 for no limit.
-    init(byteCountMaximum: Int) { self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max }
+    init(byteCountMaximum: Int, in budget: MemoryBudget) {
+        self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max
+        meter = MemoryMeter(.queries, in: budget)
+    }
 
     /// Counts more memory, in bytes. Throws `.queryMemory` when that is too much.
     func take(_ count: Int) throws(GraphError) {
@@ -24,7 +27,7 @@ final class Memory {
                 .queryMemory,
                 "the script needs more memory than one may hold, \(byteCountMaximum) bytes: collect less, or in parts")
         }
-        try reservation.resize(to: byteCount, for: .queries)
+        try meter.resize(to: byteCount)
     }
 
     func give(_ count: Int) { byteCount -= count }

@@ -53,7 +53,7 @@ private final class ApplyOperator: BatchingOperator {
             output.append(row, of: batch, carried)
             output.append(index, of: found, produced)
             output.rowCount += 1
-            if try !flushIfFull() { return false }
+            if try !flushIfFull(addedByteCount: found.byteCount(produced, row: index)) { return false }
         }
         return true
     }
@@ -122,7 +122,7 @@ private final class UnionOperator: BatchingOperator {
                     for (from, to) in zip(branch.columns, plan.outputs) { copy(found, from, to) }
                     output.append(row, of: batch, carried, count: found.rowCount)
                     output.rowCount += found.rowCount
-                    wantsMore = try flushIfFull()
+                    wantsMore = try flushIfFull(addedByteCount: found.byteCount(branch.columns))
                     return wantsMore
                 }
             }

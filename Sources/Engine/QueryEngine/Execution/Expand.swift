@@ -89,6 +89,8 @@ private final class ExpandOperator: BatchingOperator {
         try super.weigh(weight)
     }
 
+    override func drain() throws(GraphError) -> Bool { try handOn() ? super.drain() : false }
+
     override func finish() throws(GraphError) {
         _ = try handOn()
         try super.finish()

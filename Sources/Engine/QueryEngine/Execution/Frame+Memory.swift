@@ -82,6 +82,10 @@ extension Frame {
     @inline(__always)
     func step() throws(GraphError) { try step(1) }
 
+    /// Counts the steps of copying or scanning so many bytes.
+    @inline(__always)
+    func step(forBytes byteCount: Int) throws(GraphError) { try step(min(byteCount >> 10, 4096)) }
+
     /// Counts several steps at once, for a loop that does little in each of them.
     @inline(__always)
     func step(_ count: Int) throws(GraphError) {
@@ -101,23 +105,45 @@ extension Batch {
             if slot.isID {
                 sum = addSaturating(sum, rowCount * MemoryLayout<UInt64>.stride)
             } else {
-                // Rows that were made of one row share its lists and maps.
-                var last: AnyObject?
-                for value in columns[slot.index].values {
-                    var byteCount = value.byteCount
-                    if byteCount > Value.smallByteCountMaximum, let container = value.container {
-                        if container === last { byteCount = MemoryLayout<Value>.stride } else { last = container }
-                    }
-                    sum = addSaturating(sum, byteCount)
+                // Rows that were made of one row share its large values.
+                let values = columns[slot.index].values
+                for row in values.indices {
+                    sum = addSaturating(sum, values[row].byteCount(after: row > 0 ? values[row - 1] : nil))
                 }
             }
         }
         return sum
     }
+
+    /// The same for one row.
+    func byteCount(_ slots: [Slot], row: Int) -> Int {
+        slots.reduce(0) { sum, slot in
+            if slot.isID { return sum + MemoryLayout<UInt64>.stride }
+            let values = columns[slot.index].values
+            return addSaturating(sum, values[row].byteCount(after: row > 0 ? values[row - 1] : nil))
+        }
+    }
 }
 
 extension Value {
-    /// Up to this size it is not worth asking whether rows share a list or map.
+    /// The memory that it adds to a column in which `previous` comes before it.
+    @inline(__always)
+    func byteCount(after previous: @autoclosure () -> Value?) -> Int {
+        let whole = byteCount
+        guard whole > Self.smallByteCountMaximum, let object, object === previous()?.object else { return whole }
+        return MemoryLayout<Value>.stride
+    }
+
+    /// The object of a value that can be large.
+    private var object: AnyObject? {
+        switch self {
+        case .string(let string): string
+        case .bytes(let bytes): bytes
+        default: container
+        }
+    }
+
+    /// Up to this size it is not worth asking whether rows share a value.
     static var smallByteCountMaximum: Int { 256 }
 
     /// The object of a list or map.
@@ -145,15 +171,23 @@ extension Frame {
     /// The most bytes that a single value may take in this execution.
     var valueByteCountMaximum: Int { min(control.byteCountMaximum, ValueLimit.byteCountMaximum) }
 
-    /// Throws `.queryMemory` when a value of this many bytes would be too large. The budget counts the largest one.
+    /// Throws `.queryMemory` when a value of this many bytes would be too large. The budget counts the largest one, and as
+    /// much again for what it is made of.
     @inline(__always)
     func requireRoom(forValueOf byteCount: Int) throws(GraphError) {
         if byteCount > valueByteCountMaximum { throw tooLarge() }
-        if byteCount > Self.unreservedByteCount, case let total = addSaturating(keptByteCount, byteCount / 2),
+        if byteCount > Self.unreservedByteCount, case let total = addSaturating(keptByteCount, byteCount),
             total > reservedByteCount
         {
             try reserve(total)
         }
+    }
+
+    /// Reserves memory that a function takes only while it runs. Filling it takes time too, so it counts as steps.
+    func reserve(scratchByteCount: Int) throws(GraphError) {
+        try step(forBytes: scratchByteCount)
+        let total = addSaturating(keptByteCount, scratchByteCount / QueryMemory.overheadFactor)
+        if total > reservedByteCount { try reserve(total) }
     }
 
     private func tooLarge() -> GraphError {

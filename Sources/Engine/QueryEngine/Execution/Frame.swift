@@ -61,6 +61,8 @@ final class Frame {
     /// The number of rows that an operator collects before it passes them on. The relationships of a single node may
     /// exceed it.
     let batchRowCount: Int
+    /// The same for the memory of the values that an operator makes. A single row may exceed it.
+    var batchByteCount: Int { min(plan.batchByteCount, max(control.byteCountMaximum / 16, 256 << 10)) }
     /// From this many rows on, a batch is computed as vectors.
     let vectorRowCountMinimum: Int
     private var current: Transaction?

@@ -32,6 +32,7 @@ private final class InTransactionsOperator: BatchingOperator {
     private var rowCountMaximum = 0
     /// Whether an error has ended the sequence of transactions.
     private var isBroken = false
+    private var waitingByteCount = 0
 
     private static let usualRowCount = 1000
     private static let usualRetrySeconds = 30.0
@@ -55,11 +56,20 @@ private final class InTransactionsOperator: BatchingOperator {
         for row in 0..<batch.rowCount {
             waiting.append(row, of: batch, kept)
             waiting.rowCount += 1
+            try holdLastWaiting()
             if waiting.rowCount == rowCountMaximum { try runWaiting() }
         }
         // Writing goes on even when no more rows are wanted.
         return true
     }
+
+    private func holdLastWaiting() throws(GraphError) {
+        try frame.hold(
+            waitingByteCount + waiting.byteCount(kept, row: waiting.rowCount - 1), insteadOf: &waitingByteCount)
+    }
+
+    /// Its rows wait for their transaction, and the operators behind it read another snapshot.
+    override func drain() -> Bool { true }
 
     override func finish() throws(GraphError) {
         try runWaiting()
@@ -89,10 +99,8 @@ private final class InTransactionsOperator: BatchingOperator {
         guard waiting.rowCount > 0 else { return }
         try frame.checkControl()
         let commits = try frame.requireCommits()
-        let byteCount = waiting.byteCount(kept)
-        try frame.hold(byteCount)
         defer {
-            frame.release(byteCount)
+            frame.release(exchange(&waitingByteCount, with: 0))
             waiting.clear(kept)
             waiting.rowCount = 0
         }

@@ -18,6 +18,7 @@ extension OperatorPlan {
 class Operator {
     let frame: Frame
     private var following: Operator?
+    private var undrainedByteCount = 0
 
     init(_ frame: Frame, next: Operator?) {
         self.frame = frame
@@ -36,6 +37,22 @@ class Operator {
         try following?.weigh(weight)
     }
 
+    /// Makes this operator and all behind it pass on the rows that wait for a batch to fill. Whoever makes large values
+    /// calls it, so that these do not gather further on. Returns false when no more rows are wanted.
+    func drain() throws(GraphError) -> Bool {
+        try frame.checkStack()
+        return try following?.drain() ?? true
+    }
+
+    /// Counts the memory of values that it has made, and drains whenever that is enough for a batch.
+    final func drainIfHeavy(adding byteCount: Int) throws(GraphError) -> Bool {
+        undrainedByteCount = addSaturating(undrainedByteCount, byteCount)
+        guard undrainedByteCount >= frame.batchByteCount else { return true }
+        undrainedByteCount = 0
+        try frame.checkControl()
+        return try drain()
+    }
+
     /// Called after the last row.
     func finish() throws(GraphError) {
         try frame.checkStack()
@@ -43,7 +60,10 @@ class Operator {
     }
 
     /// Forgets the last execution, which must have ended without an error. Keeps memory for the next one.
-    func reset() { following?.reset() }
+    func reset() {
+        undrainedByteCount = 0
+        following?.reset()
+    }
 
     /// Passes a batch on to the next operator, unless it is empty. Returns false when no more rows are wanted.
     final func pass(_ batch: Batch) throws(GraphError) -> Bool {
@@ -71,9 +91,6 @@ class BatchingOperator: Operator {
     let produced: [Slot]
     /// The rows that it has passed on, in all executions.
     private(set) var flushedRowCount = 0
-    /// The number of list elements in the batch, for operators that count them.
-    private var elementCount = 0
-    private static let elementCountMaximum = 1 << 18
 
     /// - Parameters:
     ///   - carried: slots that are copied from the input rows.
@@ -89,11 +106,17 @@ class BatchingOperator: Operator {
         output.rowCount >= frame.batchRowCount ? try flush() : true
     }
 
-    /// The same after adding a row whose value has this many elements. So a few long lists fill a batch too.
-    final func flushIfFull(addedElementCount: Int) throws(GraphError) -> Bool {
-        elementCount += addedElementCount
-        return elementCount >= Self.elementCountMaximum ? try flush() : try flushIfFull()
+    /// The same after adding rows whose new values take this many bytes.
+    final func flushIfFull(addedByteCount: Int) throws(GraphError) -> Bool {
+        try flushIfFull() ? drainIfHeavy(adding: addedByteCount) : false
     }
+
+    /// The same for lists or paths of so many elements.
+    final func flushIfFull(addedElementCount: Int) throws(GraphError) -> Bool {
+        try flushIfFull(addedByteCount: addedElementCount * MemoryLayout<Value>.stride)
+    }
+
+    override func drain() throws(GraphError) -> Bool { try flush() ? super.drain() : false }
 
     final func flush() throws(GraphError) -> Bool {
         guard output.rowCount > 0 else { return true }
@@ -103,7 +126,6 @@ class BatchingOperator: Operator {
             output.clear(carried)
             output.clear(produced)
             output.rowCount = 0
-            elementCount = 0
         }
         return try pass(output)
     }
@@ -121,7 +143,6 @@ class BatchingOperator: Operator {
 
     override func reset() {
         output.trim()
-        elementCount = 0
         super.reset()
     }
 }

@@ -45,6 +45,8 @@ private final class CallOperator: BatchingOperator {
         return true
     }
 
+    override func drain() throws(GraphError) -> Bool { try readingCommitted(super.drain) }
+
     override func finish() throws(GraphError) { try readingCommitted(super.finish) }
 
     /// Later calls and clauses see the batches that the procedure has committed.
@@ -70,6 +72,6 @@ private final class CallOperator: BatchingOperator {
         output.append(row, of: batch, carried)
         output.rowCount += 1
         let byteCount = values.reduce(0) { addSaturating($0, $1.byteCount) }
-        return try flushIfFull(addedElementCount: byteCount / MemoryLayout<Value>.stride)
+        return try flushIfFull(addedByteCount: byteCount)
     }
 }

@@ -57,6 +57,7 @@ private final class Gate: Operator {
     override var takesRuns: Bool { target.takesRuns }
     override func push(_ batch: Batch) throws(GraphError) -> Bool { try target.push(batch) }
     override func weigh(_ weight: Int) throws(GraphError) { try target.weigh(weight) }
+    override func drain() throws(GraphError) -> Bool { try target.drain() }
 }
 
 private final class SharedScanOperator: Operator {

@@ -28,6 +28,8 @@ struct SortPlan: OperatorPlan {
 
 private final class SortOperator: BatchingOperator, Gathering {
     private let projection: Operator?
+    /// Behind the projection, which may pass on a batch in slices.
+    private let projected: TakingSink
     /// True for rows that come after enough other rows: one test by the first key, and one by the first few.
     private var lateTests: [VectorExpression] = []
     private var vectors = VectorEvaluator()
@@ -52,9 +54,11 @@ private final class SortOperator: BatchingOperator, Gathering {
     init(_ frame: Frame, next: Operator, _ plan: SortPlan) {
         self.plan = plan
         rows = Batch(slotCount: frame.slotCount)
-        projection = plan.deferred?.projection.make(frame, next: Operator(frame, next: nil))
+        projected = TakingSink(frame, next: nil)
+        projection = plan.deferred?.projection.make(frame, next: projected)
         keys = SortKeys(plan.keys, by: frame.textUnit)
         super.init(frame, next: next, carried: plan.carried, produced: [])
+        if projection != nil { projected.take = { [unowned self] batch throws(GraphError) in try take(batch) } }
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
@@ -66,8 +70,7 @@ private final class SortOperator: BatchingOperator, Gathering {
             if selection.isEmpty { return true }
             batch.keep(selection, plan.deferred?.inputs ?? plan.slots)
         }
-        _ = try projection?.push(batch)
-        return try take(batch)
+        return if let projection { try projection.push(batch) } else { try take(batch) }
     }
 
     func resume() {}
@@ -106,7 +109,8 @@ private final class SortOperator: BatchingOperator, Gathering {
             sortedCount = areTiesInOrder ? wanted : nil
             return false
         }
-        if let wanted, rows.rowCount > max(2 * wanted, frame.batchRowCount / 4) { try keepFirst() }
+        let isWorthDropping = rows.rowCount > frame.batchRowCount / 4 || held > frame.batchByteCount
+        if let wanted, rows.rowCount > 2 * wanted, isWorthDropping { try keepFirst() }
         return true
     }
 
@@ -210,7 +214,7 @@ private final class SortOperator: BatchingOperator, Gathering {
             if place <= skippedCount { return true }
             output.append(row, of: batch, carried)
             output.rowCount += 1
-            return try flushIfFull()
+            return try flushIfFull(addedByteCount: batch.byteCount(carried, row: row))
         }
         if rows.rowCount == 0 { return try super.finish() }
         let order = if let count = sortedCount.take() { ContiguousArray(0..<count) } else { try order() }

@@ -23,13 +23,15 @@ private final class UnwindOperator: BatchingOperator {
         defer { frame.dropLists(plan.list.lists, listByteCount) }
         for row in 0..<batch.rowCount {
             frame.batch = batch
-            switch try plan.list.evaluate(frame, row) {
+            let unwound = try plan.list.evaluate(frame, row)
+            switch unwound {
             case .null: continue
             case .list(let list):
                 if try !emit(list.elements[...], row, batch) { return false }
             // A single value counts as a list with one element.
             case let value: if try !emit([value], row, batch) { return false }
             }
+            if try !drainIfHeavy(adding: unwound.byteCount) { return false }
         }
         return true
     }
@@ -82,7 +84,7 @@ private final class UnwindPartsOperator: BatchingOperator {
             if try !flushIfFull() { return false }
             row += rowCount
         }
-        return true
+        return try drainIfHeavy(adding: values.reduce(0) { addSaturating($0, $1.byteCount) })
     }
 
     override func reset() {

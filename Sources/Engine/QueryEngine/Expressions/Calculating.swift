@@ -76,11 +76,23 @@ enum Calculating {
         }
     }
 
+    /// Appending would give a long string twice the room that it needs.
+    private static func joined(_ first: String, _ second: String) -> String {
+        guard first.utf8.count > Frame.unreservedByteCount else { return first + second }
+        var text = ""
+        text.reserveCapacity(first.utf8.count + second.utf8.count)
+        text += first
+        text += second
+        return text
+    }
+
     private static func add(
         _ a: Value, _ b: Value, _ dialect: Dialect, _ frame: Frame
     ) throws(GraphError) -> Value {
         // Checked before both are joined, because there may be no room for the result.
-        try frame.requireRoom(forValueOf: addSaturating(a.byteCount, b.byteCount))
+        let byteCount = addSaturating(a.byteCount, b.byteCount)
+        try frame.requireRoom(forValueOf: byteCount)
+        try frame.step(forBytes: byteCount)
         switch (a, b) {
         case (.list(let x), .list(let y)):
             try frame.step(x.elements.count + y.elements.count)
@@ -92,13 +104,13 @@ enum Calculating {
         case (_, .list(let y)):
             try frame.step(y.elements.count)
             return try frame.list([a] + y.elements)
-        case (.string(let x), .string(let y)): return .string(x.text + y.text)
+        case (.string(let x), .string(let y)): return .string(joined(x.text, y.text))
         case (.temporal(let x), .temporal(let y)):
             if y.content.sort != .duration, x.content.sort == .duration {
                 return try TemporalArithmetic.add(y.content, x.content, 1)
             }
             return try TemporalArithmetic.add(x.content, y.content, 1)
-        case (.string(let x), .integer), (.string(let x), .float): return .string(x.text + Converting.text(b))
+        case (.string(let x), .integer), (.string(let x), .float): return .string(joined(x.text, Converting.text(b)))
         case (.integer, .string(let y)), (.float, .string(let y)): return .string(Converting.text(a) + y.text)
         case (.string(let x), .boolean), (.string(let x), .temporal):
             if dialect == .cypher9 { return .string(x.text + Converting.text(b)) }

@@ -57,6 +57,10 @@ struct Composite: Sendable {
         for row in 0..<frame.batch.rowCount where subjects?[row] != noID {
             for index in columns.indices {
                 if let (cells, kind) = columns[index] {
+                    if kind == .text {
+                        byteCount = addSaturating(byteCount, cells.lengths[row])
+                        try frame.requireRoom(forValueOf: byteCount)
+                    }
                     take(row, cells.value(row, kind))
                     continue
                 }

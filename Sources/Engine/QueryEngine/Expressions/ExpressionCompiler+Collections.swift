@@ -24,6 +24,7 @@ extension ExpressionCompiler {
             }
             guard let map else { return try frame.list(elements) }
             var values: [Value] = []
+            try frame.requireRoom(forValueOf: elements.count * MemoryLayout<Value>.stride)
             values.reserveCapacity(elements.count)
             var byteCount = 0
             try map.forEachValue(of: elements, frame, row) { value throws(GraphError) in

@@ -81,7 +81,7 @@ final class PlanContext {
     /// Throws when the stack is used up, or the statement is cancelled.
     func checkProgress(at offset: Int) throws(GraphError) {
         if ThreadStack.position < stackFloor { throw fail("too many subqueries inside one another", at: offset) }
-        if let error = transaction.cancellation?.cancellationError { throw error }
+        try (transaction.cancellation as? ExecutionControl)?.check()
     }
 
     /// Counts a clause that is planned on its own. Throws `.syntaxError` when there are too many.

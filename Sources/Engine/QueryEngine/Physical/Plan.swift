@@ -54,6 +54,7 @@ struct Plan: Sendable {
     /// The number of operators that PROFILE measures.
     let profiledCount: Int
     let batchRowCount: Int
+    let batchByteCount: Int
     let vectorRowCountMinimum: Int
     /// Whether the operators can be used again for the next execution.
     let isReusable: Bool
@@ -69,6 +70,7 @@ struct Plan: Sendable {
     init(_ logical: LogicalPlan) throws(GraphError) {
         let (options, recorder) = (logical.context.options, logical.context.recorder)
         batchRowCount = max(1, options.batchRowCount)
+        batchByteCount = options.batchByteCount
         vectorRowCountMinimum = max(1, options.vectorRowCountMinimum)
         dialect = logical.context.dialect
         assumptions = logical.context.assumptions

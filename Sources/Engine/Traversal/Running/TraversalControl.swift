@@ -7,7 +7,7 @@ public struct TraversalControl: Sendable {
     /// The most memory for branches, waiting relationships and visited entities, in bytes. It is estimated.
     let byteCountMaximum: Int
     /// It has the most that was held, until the control ends.
-    private let reservation = MemoryReservation(.queries)
+    private var reservation: MemoryReservation?
 
     /// - Parameters:
     ///   - byteCountMaximum: the most memory that the traversal may use, in bytes; 0 for no limit. It is estimated.
@@ -17,6 +17,12 @@ public struct TraversalControl: Sendable {
     ) {
         self.byteCountMaximum = byteCountMaximum > 0 ? byteCountMaximum : .max
         self.check = check
+    }
+
+    /// The same for a traversal whose memory counts in a budget.
+    package init(byteCountMaximum: Int, in budget: MemoryBudget, check: (@Sendable () throws(GraphError) -> Void)?) {
+        self.init(byteCountMaximum: byteCountMaximum, check: check)
+        reservation = MemoryReservation(.queries, in: budget)
     }
 
     /// Calls the check. Throws `.queryMemory` when the traversal uses too much memory.
@@ -30,7 +36,7 @@ public struct TraversalControl: Sendable {
                 "the traversal needs more memory than one may hold, \(byteCountMaximum) bytes: limit its depth, choose depth_first, or a uniqueness that remembers less"
             )
         }
-        if byteCount > reservation.byteCount { try reservation.resize(to: byteCount) }
+        if let reservation, byteCount > reservation.byteCount { try reservation.resize(to: byteCount) }
     }
 }
 

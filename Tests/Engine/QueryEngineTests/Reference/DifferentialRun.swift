@@ -97,6 +97,8 @@ struct DifferentialRun {
     ) {
         var options = QueryEngine.Options()
         options.batchRowCount = generator.pick([1, 2, 5, 1024])
+        // A few short values, so that projections work in slices and operators drain.
+        if options.batchRowCount > 2 { options.batchByteCount = 200 }
         (options.vectorRowCountMinimum, options.sampledRowCountMinimum, options.helpAfterNanoseconds) = (1, 0, 0)
         options.costNoiseSeed = generator.chance(70) ? generator.random.next() : nil
         options.disabledRules = Set(PlanRule.allCases.filter { _ in generator.chance(percent) })

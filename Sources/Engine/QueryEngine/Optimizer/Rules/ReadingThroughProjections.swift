@@ -9,6 +9,7 @@ extension CompiledPredicate {
         return CompiledPredicate(
             test: { [test] frame, row throws(GraphError) in
                 try inputs.compute(frame, row)
+                defer { inputs.dropLarge(frame.batch, row) }
                 return try test(frame, row)
             }, slots: inputs.slots, text: text, vector: inputs.vector, subqueries: subqueries, selectivity: selectivity)
     }
@@ -30,6 +31,7 @@ extension Compiled {
         return Compiled(
             evaluate: { [evaluate] frame, row throws(GraphError) in
                 try inputs.compute(frame, row)
+                defer { inputs.dropLarge(frame.batch, row) }
                 return try evaluate(frame, row)
             }, slots: inputs.slots, text: text, vector: inputs.vector)
     }
@@ -55,5 +57,12 @@ private struct ProjectedInputs {
     /// Fills their columns for one row.
     func compute(_ frame: Frame, _ row: Int) throws(GraphError) {
         for item in items { frame.batch.put(try item.expression.evaluate(frame, row), item.slot, row) }
+    }
+
+    /// Nobody counts these columns, so they must not keep a large value for each row.
+    func dropLarge(_ batch: Batch, _ row: Int) {
+        for item in items where batch.columns[item.slot.index].values[row].byteCount > Value.smallByteCountMaximum {
+            batch.put(.null, item.slot, row)
+        }
     }
 }

@@ -1,0 +1,168 @@
+internal import GraphModel
+internal import Storage
+
+/// Computes the values of expressions, as new columns.
+///
+/// Where these would take more than ``Frame/batchByteCount``, it starts again with slices of the batch. Expressions change
+/// nothing, so what it has computed can be dropped.
+struct ProjectPlan: OperatorPlan {
+    /// Later ones may read the columns of earlier ones. All are in one operator, because a query may have thousands of
+    /// them.
+    let parts: [[(expression: Compiled, slot: Slot)]]
+
+    func make(_ frame: Frame, next: Operator) -> Operator { ProjectOperator(frame, next: next, self) }
+}
+
+private final class ProjectOperator: Operator {
+    private struct Item {
+        let evaluate: Evaluator
+        let vector: VectorExpression?
+        let shape: Compiled.Shape
+        let lists: [ListSubquery]
+        let target: Int
+    }
+    private let parts: [[Item]]
+    /// Whether its rows are the query's result, and an error leaves no subquery half done.
+    private let isLast: Bool
+    private var failedRow = 0
+    private var vectors = VectorEvaluator()
+    /// The most rows that it computes at once. It follows the size of their values.
+    private var sliceRowCount = Int.max
+    /// When the values of a batch take more bytes than this, their memory is accounted for until the batch has been
+    /// passed on.
+    private static let largeByteCount = 1 << 20
+
+    init(_ frame: Frame, next: Operator, _ plan: ProjectPlan) {
+        parts = plan.parts.map { items in
+            items.map { expression, slot in
+                Item(
+                    evaluate: expression.evaluate,
+                    vector: expression.vector.flatMap { $0.isNoFasterThanRows ? nil : $0 },
+                    shape: expression.shape, lists: expression.lists, target: slot.index)
+            }
+        }
+        isLast = next is ResultSink && frame.subplans.isEmpty
+        super.init(frame, next: next)
+    }
+
+    /// The memory of the values that it has computed for a batch.
+    private struct Weight {
+        var byteCount = 0
+        /// The part of it that the frame knows of.
+        var heldByteCount = 0
+    }
+
+    override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        if batch.rowCount <= sliceRowCount, let wantsMore = try pushIfLight(batch) { return wantsMore }
+        var start = 0
+        while start < batch.rowCount {
+            let rows = start..<start + min(sliceRowCount, batch.rowCount - start)
+            guard let wantsMore = try pushIfLight(batch.slice(rows)) else { continue }
+            if !wantsMore { return false }
+            start = rows.upperBound
+        }
+        return true
+    }
+
+    /// Returns nil, with a lower ``sliceRowCount`` and nothing passed on, when the values are too large for one batch.
+    private func pushIfLight(_ batch: Batch) throws(GraphError) -> Bool? {
+        frame.batch = batch
+        var weight = Weight()
+        defer { frame.release(weight.heldByteCount) }
+        do throws(GraphError) {
+            for part in parts where try !compute(part, batch, &weight) {
+                dropValues(of: batch)
+                sliceRowCount = max(1, batch.rowCount / 4)
+                return nil
+            }
+        } catch {
+            // The client gets the rows before the one that fails, as if rows were computed one by one.
+            if isLast, error.isEvaluationError, frame.transaction.isReadOnly, failedRow > 0, failedRow < batch.rowCount
+            {
+                batch.truncate(to: failedRow)
+                _ = try push(batch)
+            }
+            throw error
+        }
+        if batch.rowCount == sliceRowCount, weight.byteCount < frame.batchByteCount / 4 { sliceRowCount *= 2 }
+        return try pass(batch) ? drainIfHeavy(adding: weight.byteCount) : false
+    }
+
+    private func dropValues(of batch: Batch) {
+        for item in parts.joined() where item.target != batch.indexedColumn { batch.columns[item.target].values = [] }
+    }
+
+    override func reset() {
+        sliceRowCount = .max
+        vectors.reset()
+        super.reset()
+    }
+
+    /// Returns false when it has stopped because the values are too large.
+    private func compute(_ items: [Item], _ batch: Batch, _ weight: inout Weight) throws(GraphError) -> Bool {
+        vectors.begin()
+        let byteCountMaximum = batch.rowCount > 1 ? frame.batchByteCount : .max
+        for item in items {
+            if batch.indexedColumn == item.target, batch.columns[item.target].values.count == batch.rowCount {
+                continue
+            }
+            // Outside of the batch, so that the loops need not go through it for each row.
+            var values: ContiguousArray<Value> = []
+            swap(&values, &batch.columns[item.target].values)
+            defer { swap(&values, &batch.columns[item.target].values) }
+            // Each row needs a value anyway, so a vector is worth it only for more rows than elsewhere.
+            let areFew = batch.rowCount / 2 < frame.vectorRowCountMinimum
+            if areFew, batch.rowCount > 2, case .nodeProperty(let nodes, let name) = item.shape {
+                frame.transaction.prefetch(frame.token(name), ofNodes: batch.columns[nodes.index].ids)
+            }
+            let vector = areFew ? nil : vectors.evaluate(item.vector, frame)
+            if let vector, vector.kind != .text {
+                vector.write(to: &values)
+                continue
+            }
+            values.removeAll(keepingCapacity: true)
+            values.reserveCapacity(batch.rowCount)
+            let (evaluate, listByteCount) = (item.evaluate, frame.makeLists(item.lists))
+            defer { frame.dropLists(item.lists, listByteCount) }
+            var texts = SharedTexts()
+            defer { failedRow = values.count }
+            for row in 0..<batch.rowCount {
+                let value =
+                    if let vector { texts.value(row, of: vector, made: values) } else { try evaluate(frame, row) }
+                weight.byteCount = addSaturating(weight.byteCount, value.byteCount(after: values.last))
+                if weight.byteCount > byteCountMaximum { return false }
+                values.append(value)
+                if weight.byteCount - weight.heldByteCount > Self.largeByteCount {
+                    try hold(&weight)
+                }
+            }
+        }
+        return true
+    }
+
+    private func hold(_ weight: inout Weight) throws(GraphError) {
+        let more = weight.byteCount - weight.heldByteCount
+        weight.heldByteCount = weight.byteCount
+        try frame.hold(more)
+    }
+}
+
+/// Lets rows share one value where their texts lie at the same address, as repeated strings in a segment do.
+private struct SharedTexts {
+    /// By a few bits of an address, the last row that had such a one, plus 1.
+    private var rows = SIMD64<UInt16>()
+
+    /// - Parameter made: the values of the rows before.
+    mutating func value(_ row: Int, of vector: Vector, made: ContiguousArray<Value>) -> Value {
+        let cells = vector.cells
+        let place = Int(truncatingIfNeeded: (UInt64(bitPattern: cells.words[row]) &* 0x9E37_79B9_7F4A_7C15) >> 58)
+        let earlier = Int(rows[place]) - 1
+        if earlier >= 0, cells.words[earlier] == cells.words[row], cells.lengths[earlier] == cells.lengths[row],
+            cells.lengths[row] > 0
+        {
+            return made[earlier]
+        }
+        rows[place] = UInt16(exactly: row + 1) ?? 0
+        return vector.value(row)
+    }
+}
