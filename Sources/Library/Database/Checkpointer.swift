@@ -14,7 +14,7 @@ final class Checkpointer: Sendable {
     private let checkpoints = BackgroundJob("checkpoints")
     private let merges = BackgroundJob("merges of search indexes")
     private let schedule = Mutex(CheckpointSchedule())
-    private let scrub = Mutex<(pass: Scrubber?, endedAt: UInt64)>((nil, monotonicNanoseconds()))
+    private let scrub = Mutex((pass: Scrubber?.none, schedule: ScrubSchedule(now: monotonicNanoseconds() / 1_000_000)))
     private static let interval: UInt64 = 100_000_000
     private static let intervalAfterFailure: UInt64 = 5_000_000_000
     /// 16 MB a second.
@@ -75,13 +75,14 @@ final class Checkpointer: Sendable {
     /// Returns the pause; nil between passes. A member replaces a store in which damage was found.
     private func scrubNext(_ store: Store) -> UInt64? {
         scrub.withLock { scrub in
-            let (interval, now) = (store.options.scrubInterval.rawValue, monotonicNanoseconds())
+            let now = monotonicNanoseconds() / 1_000_000
             if scrub.pass == nil {
-                guard interval > 0, (now - scrub.endedAt) / 1_000_000 >= interval else { return nil }
+                guard scrub.schedule.isDue(interval: store.options.scrubInterval, now: now) else { return nil }
                 scrub.pass = Scrubber(store)
             }
             if let byteCount = scrub.pass?.verifyNext() { return UInt64(byteCount) * Self.scrubNanosecondsPerByte }
-            scrub = (nil, now)
+            scrub.pass = nil
+            scrub.schedule.endPass(now: now)
             return nil
         }
     }

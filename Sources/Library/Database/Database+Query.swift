@@ -32,6 +32,8 @@ public struct Statement: Sendable {
     public var refusalToWrite: GraphError?
     /// Lets another thread end the query.
     public var control: ExecutionControl?
+    /// What its request has of the budget, for as long as the parameters live.
+    package var memory: MemoryReservation?
 
     public init(_ text: String, dialect: Dialect = .cypher9, parameters: [String: Value] = [:]) {
         self.text = text
@@ -87,8 +89,10 @@ extension Database {
             return (result.value, result.transactionID)
         }
         typealias Run = (consumer: Consumer, transactionID: TransactionID?)
+        chooseLane(for: statement.text, control)
         let result = try await readOrWrite(
-            statement.request.requestID, statement.request.isolation, at: statement.request.snapshot
+            statement.request.requestID, statement.request.isolation, at: statement.request.snapshot,
+            isUrgent: control.isUrgent
         ) {
             [self] transaction throws(GraphError) -> FirstLook<Run, PreparedQuery> in
             try workers.attending(control) { () throws(GraphError) in
@@ -218,7 +222,7 @@ extension Database {
             deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
             byteCountMaximum: options.all.queryByteCountMaximum, statementInstant: nil,
             foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.all.passwords,
-            form: request.form, surroundings: self, memory: QueryMemory(spill: options.all.spill))
+            form: request.form, surroundings: self, memory: QueryMemory(budget: context.memory, spill: context.spill))
     }
 
     /// Every statement of a client comes here: this is where it is refused what its sender may not do.

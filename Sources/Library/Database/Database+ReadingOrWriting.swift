@@ -17,21 +17,22 @@ extension Database {
     ///   - write: follows at once, on the same thread, if `look` says that the work writes. Its transaction is committed, and
     ///     may run several times, as in ``write(_:_:)``.
     package func readOrWrite<R: Sendable, Plan: Sendable>(
-        _ request: RequestOptions, look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
+        _ request: RequestOptions, isUrgent: Bool = false,
+        look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try await waitUntilReady(for: request)
         return try await readOrWrite(
-            request.requestID, request.isolation, at: request.snapshot, look: look, write: write)
+            request.requestID, request.isolation, at: request.snapshot, isUrgent: isUrgent, look: look, write: write)
     }
 
     /// The same for a request whose bookmark is applied here.
     func readOrWrite<R: Sendable, Plan: Sendable>(
-        _ requestID: RequestID?, _ isolation: IsolationLevel?, at snapshot: Snapshot?,
+        _ requestID: RequestID?, _ isolation: IsolationLevel?, at snapshot: Snapshot?, isUrgent: Bool,
         look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
-        let start: Start<R, Plan> = try await workers.start { [self] done in
+        let start: Start<R, Plan> = try await workers.start(isUrgent: isUrgent) { [self] done in
             do throws(GraphError) {
                 switch try Self.read(try pipeline.readableStore(), at: snapshot, look) {
                 case .read(let value): done(.success(.hasRead(value)))

@@ -45,8 +45,7 @@ public final class Database: Sendable {
         /// Fetches an HTTP address for LOAD CSV, and blocks meanwhile; nil lets it fetch none.
         package var download: (@Sendable (String, ExecutionControl) throws(GraphError) -> DocumentBytes)?
         package var operations = ServerOperations()
-        /// Takes the rows of sorts and groupings that do not fit in memory; without it such queries are refused.
-        package var spill: SpillDirectory?
+        package var admission = AdmissionLimits()
         /// What captured changes call this member; empty outside a cluster.
         package var serverName = ""
         /// What SHOW SETTINGS tells.
@@ -88,7 +87,8 @@ public final class Database: Sendable {
     private let currentOptions: BriefMutex<SharedOptions>
     public let engine: QueryEngine
     package let roles: RoleFeed
-    let workers: WorkerPool
+    package let context: ServerContext
+    var workers: WorkerPool { context.workers }
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
     let events = TransactionEvents()
@@ -102,17 +102,25 @@ public final class Database: Sendable {
         set { boltAddressState.withLock { $0 = newValue } }
     }
 
-    public init(_ pipeline: any CommitPipeline, options: Options = Options()) {
+    public convenience init(_ pipeline: any CommitPipeline, options: Options = Options()) {
+        let memory = (try? pipeline.readableStore())?.memory ?? MemoryBudget()
+        self.init(pipeline, options: options, in: ServerContext(memory: memory, options))
+    }
+
+    /// - Parameter context: has the budget with which the pipeline opens its stores.
+    package init(_ pipeline: any CommitPipeline, options: Options, in context: ServerContext) {
         self.pipeline = pipeline
+        self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
         var engineOptions = QueryEngine.Options()
         engineOptions.extensions = options.operations.extensions
+        engineOptions.planCacheByteCountMaximum = min(
+            engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
         engine = QueryEngine(engineOptions)
         roles = clusterMember?.roles ?? RoleFeed(.master)
         currentOptions = BriefMutex(SharedOptions(options))
-        let count = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
-        workers = WorkerPool(threadCount: count, niceness: options.queryNiceness)
+        context.add(engine.running)
     }
 
     package convenience init(alone store: Store, options: Options) throws(GraphError) {
@@ -143,7 +151,7 @@ public final class Database: Sendable {
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {
         await pipeline.close()
-        workers.close()
+        context.remove(engine.running)
         roles.finish()
         // They refer to this database.
         change { $0.operations = ServerOperations() }

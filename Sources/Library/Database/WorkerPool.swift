@@ -4,23 +4,32 @@ internal import QueryEngine
 internal import Synchronization
 
 /// Threads that run queries: as many as cores, so that a long query never holds up an event loop, a heartbeat or a
-/// status page. The queue is bounded; what does not fit is refused as overload, and the client may retry.
+/// status page.
+///
+/// A query that turns out to be long gives its place to another thread, so short ones never wait for long ones. What
+/// goes beyond the ``AdmissionLimits`` is refused as overload, and the client may retry. Urgent jobs have a lane of their
+/// own.
 public final class WorkerPool: Sendable {
     private let queue = Monitor(JobQueue())
     private let threads = Mutex<[DedicatedThread]>([])
     let threadCount: Int
     private let niceness: Int32
-    /// Jobs that may wait.
-    static let queuedJobCountMaximum = 4096
-    /// Threads that may take the places of those with long jobs, which share the cores with them.
-    private static let longCountMaximum = 64
+    private let limits: AdmissionLimits
+    private let memory: MemoryBudget
     /// Threads that may stand in for those that wait for somebody outside, and cost next to nothing.
     private static let blockedCountMaximum = 1024
 
     /// - Parameter niceness: 0 to 19; with more, event loops, heartbeats and the log go before queries.
-    public init(threadCount: Int, niceness: Int = 0) {
+    public convenience init(threadCount: Int, niceness: Int = 0) {
+        self.init(threadCount: threadCount, niceness: niceness, AdmissionLimits(), MemoryBudget())
+    }
+
+    /// - Parameter memory: while it is exhausted, no query may become long.
+    init(threadCount: Int, niceness: Int, _ limits: AdmissionLimits, _ memory: MemoryBudget) {
         self.threadCount = max(1, threadCount)
         self.niceness = Int32(max(0, min(19, niceness)))
+        self.limits = limits
+        self.memory = memory
         threads.withLock { threads in
             for index in 0..<self.threadCount {
                 threads.append(DedicatedThread(name: Self.name(index), niceness: self.niceness, makeBody()))
@@ -39,8 +48,7 @@ public final class WorkerPool: Sendable {
                     queue.busyCount -= 1
                     hasJob = false
                 }
-                let longCount = min(queue.longCount, Self.longCountMaximum)
-                if let job = queue.takeJob(threadCount: threadCount + longCount) {
+                if let job = queue.takeJob(threadCount: threadCount + queue.longCount) {
                     hasJob = true
                     return .some(job)
                 }
@@ -52,34 +60,41 @@ public final class WorkerPool: Sendable {
     }
 
     /// Runs a job on one of the threads and returns what it returns.
-    func run<R: Sendable>(_ job: @escaping @Sendable () -> Result<R, GraphError>) async throws(GraphError) -> R {
-        try await start { done in done(job()) }
+    func run<R: Sendable>(
+        isUrgent: Bool = false, _ job: @escaping @Sendable () -> Result<R, GraphError>
+    ) async throws(GraphError) -> R {
+        try await start(isUrgent: isUrgent) { done in done(job()) }
     }
 
     /// Runs a job on one of the threads and returns what the job hands to `done`, there or later on any thread; it must
     /// do so exactly once.
     func start<R: Sendable>(
+        isUrgent: Bool = false,
         _ job: @escaping @Sendable (_ done: @escaping @Sendable (Result<R, GraphError>) -> Void) -> Void
     ) async throws(GraphError) -> R {
         let result = await withCheckedContinuation {
             (continuation: CheckedContinuation<Result<R, GraphError>, Never>) in
-            let accepted = queue.withLock { queue -> Bool in
-                guard !queue.isClosed, queue.waitingCount < Self.queuedJobCountMaximum else { return false }
-                queue.append { job { continuation.resume(returning: $0) } }
-                return true
+            let isAccepted = enqueue(isUrgent: isUrgent) { [limits, start = monotonicNanoseconds()] in
+                if limits.isOver(waitSince: start, now: monotonicNanoseconds()) {
+                    return continuation.resume(returning: .failure(limits.waitedTooLong))
+                }
+                job { continuation.resume(returning: $0) }
             }
-            if accepted {
-                queue.signalOne()
-            } else {
-                continuation.resume(
-                    returning: .failure(
-                        GraphError(
-                            .overloaded,
-                            "\(Self.queuedJobCountMaximum) requests wait already, or the server is stopping: try again later"
-                        )))
-            }
+            if !isAccepted { continuation.resume(returning: .failure(limits.tooManyWaiting)) }
         }
         return try result.get()
+    }
+
+    private func enqueue(isUrgent: Bool, _ job: @escaping @Sendable () -> Void) -> Bool {
+        let isAccepted = queue.withLock { queue -> Bool in
+            let waitingCount = isUrgent ? queue.urgentCount : queue.waitingCount
+            guard !queue.isClosed, waitingCount < limits.waitingCountMaximum else { return false }
+            if isUrgent { queue.appendUrgent(job) } else { queue.append(job) }
+            return true
+        }
+        guard isAccepted else { return false }
+        if isUrgent { addThread { _ in } } else { queue.signalOne() }
+        return true
     }
 
     /// Runs a job whose caller bounds the number of them.
@@ -88,22 +103,87 @@ public final class WorkerPool: Sendable {
         queue.signalOne()
     }
 
-    /// Runs a query within a job. When it turns out to be long another thread takes the job's place beside it, up to a
-    /// number of them: short queries do not wait for long ones, they share the cores with them.
+    // MARK: Long queries
+
+    private static let longNanoseconds: UInt64 = 20_000_000
+    /// While all places are taken the cores are crowded, and only processor time tells a long query from a short one.
+    private static let longProcessorNanoseconds: UInt64 = 5_000_000
+    private static let pauseNanosecondsMaximum: UInt64 = 200_000_000
+
+    /// Runs a query within a job. When it turns out to be long another thread takes the job's place beside it: short
+    /// queries do not wait for long ones, they share the cores with them.
     func attending<R>(
         _ control: ExecutionControl, _ body: () throws(GraphError) -> R
     ) throws(GraphError) -> R {
         let isLong = SharedFlag()
-        control.whenLong(afterNanoseconds: Self.longNanoseconds) { [self] in
-            isLong.set()
-            addThread { $0.longCount += 1 }
-        }
+        control.whenLong(afterNanoseconds: Self.longNanoseconds) { [self] in admitLong(control, isLong) }
         defer {
             control.forgetLong()
             if isLong.isSet { queue.withLock { $0.longCount -= 1 } }
         }
         return try body()
     }
+
+    /// Gives a query a place among the long ones, lets it wait for one, or cancels it. Called on its thread.
+    ///
+    /// - Parameter since: the thread's processor time when it first found no place.
+    private func admitLong(_ control: ExecutionControl, _ isLong: SharedFlag, since: UInt64? = nil) {
+        if memory.isExhausted, !control.isUrgent { return control.cancel(because: memory.refuseWhileExhausted()) }
+        defer { if isLong.isSet { pace(control, since: threadProcessorNanoseconds()) } }
+        if takeLongPlace(isLong) { return }
+        let now = threadProcessorNanoseconds()
+        let since = since ?? now
+        if now - since < Self.longProcessorNanoseconds {
+            return control.whenLong(afterNanoseconds: Self.longProcessorNanoseconds) { [self] in
+                admitLong(control, isLong, since: since)
+            }
+        }
+        waitForLongPlace(control, isLong)
+        if !isLong.isSet, !control.isOver { control.cancel(because: limits.tooManyLong) }
+    }
+
+    /// While jobs wait, all long queries together take no more than as many threads as there are cores would. Otherwise
+    /// each short job would get a core's share among dozens.
+    ///
+    /// - Parameter since: the thread's processor time at the last call.
+    private func pace(_ control: ExecutionControl, since: UInt64) {
+        let now = threadProcessorNanoseconds()
+        let longPerCore = queue.withLock { $0.waitingCount > 0 ? $0.runningLongCount / threadCount : 0 }
+        if longPerCore > 1 {
+            pauseThread(nanoseconds: min((now - since) * UInt64(longPerCore - 1), Self.pauseNanosecondsMaximum))
+        }
+        control.whenLong(afterNanoseconds: Self.longProcessorNanoseconds) { [self] in pace(control, since: now) }
+    }
+
+    private func takeLongPlace(_ isLong: SharedFlag) -> Bool {
+        addThread { queue in
+            guard queue.runningLongCount < limits.longCountMaximum else { return }
+            queue.longCount += 1
+            isLong.set()
+        }
+        return isLong.isSet
+    }
+
+    private func waitForLongPlace(_ control: ExecutionControl, _ isLong: SharedFlag) {
+        var isParked = false
+        addThread { queue in
+            guard queue.parkedCount < limits.longCountMaximum else { return }
+            queue.parkedCount += 1
+            queue.blockedCount += 1
+            isParked = true
+        }
+        guard isParked else { return }
+        let start = monotonicNanoseconds()
+        while !control.isOver, !limits.isOver(waitSince: start, now: monotonicNanoseconds()), !takeLongPlace(isLong) {
+            pauseThread(nanoseconds: Self.longNanoseconds)
+        }
+        queue.withLock { queue in
+            queue.parkedCount -= 1
+            queue.blockedCount -= 1
+        }
+    }
+
+    // MARK: Threads
 
     /// The number of cores for queries that no job uses or waits for; negative when there are more jobs.
     var idleCoreCount: Int {
@@ -122,8 +202,6 @@ public final class WorkerPool: Sendable {
             }
         }
     }
-
-    private static let longNanoseconds: UInt64 = 20_000_000
 
     private final class SharedFlag: Sendable {
         private let value = Atomic(false)
@@ -144,12 +222,12 @@ public final class WorkerPool: Sendable {
         let wantedCount = queue.withLock { queue in
             change(&queue)
             hasJobs = queue.waitingCount > 0
-            return threadCount + min(queue.longCount, Self.longCountMaximum)
-                + min(queue.blockedCount, Self.blockedCountMaximum)
+            let laneCount = 1
+            return threadCount + laneCount + queue.longCount + min(queue.blockedCount, Self.blockedCountMaximum)
         }
         threads.withLock { threads in
             // Without it others wait a little longer.
-            if threads.count < wantedCount,
+            while threads.count < wantedCount,
                 let spare = DedicatedThread(ifPossible: Self.name(threads.count), niceness: niceness, makeBody())
             {
                 threads.append(spare)

@@ -9,7 +9,7 @@ extension Database {
     @available(*, noasync, message: "blocks its thread: use the async close")
     public func closeBlocking() {
         pipeline.closeBlocking()
-        workers.close()
+        context.remove(engine.running)
         roles.finish()
     }
 
@@ -86,6 +86,7 @@ extension Database {
 
     /// Commits what is ready, releases its locks, and tells the handlers.
     func commitBlocking(_ ready: ReadyTransaction, _ session: LockSession) throws(GraphError) -> TransactionID {
+        defer { ready.releaseMemory() }
         let transactionID: TransactionID
         do throws(GraphError) {
             var outcome = CommitRequest.Outcome.failure(GraphError(.general, "nothing was committed"))

@@ -106,10 +106,13 @@ extension Database {
 
     /// Runs `work` once on a query thread and commits what it makes ready.
     func attempt<R: Sendable>(
-        _ session: LockSession, _ work: @escaping @Sendable () throws(TryFailure) -> (R, ReadyTransaction?)
+        _ session: LockSession, isUrgent: Bool = false,
+        _ work: @escaping @Sendable () throws(TryFailure) -> (R, ReadyTransaction?)
     ) async -> Attempt<R> {
         do throws(GraphError) {
-            return try await workers.start { [self] done in attemptHere(session, work) { done(.success($0)) } }
+            return try await workers.start(isUrgent: isUrgent) { [self] done in
+                attemptHere(session, work) { done(.success($0)) }
+            }
         } catch {
             return .lost(error, nil)
         }
@@ -133,6 +136,7 @@ extension Database {
             pipeline.commit(
                 CommitRequest(ready.writeSet, under: session.authority, callerWaits: isAlone) { [self] outcome in
                     openCommitCount.subtract(1, ordering: .relaxed)
+                    ready.releaseMemory()
                     switch outcome {
                     case .success(let transactionID):
                         // Those who wait need not wait for the task to get its turn.
@@ -202,6 +206,11 @@ struct ReadyTransaction {
     let events: PendingEvents?
     /// Gets the error of the commit, or nil when it has succeeded.
     let audit: (@Sendable (GraphError?) -> Void)?
+    /// For ordering and applying the write set.
+    let memory: MemoryReservation?
+
+    /// Called once the outcome of the commit is known.
+    func releaseMemory() { memory?.force(to: 0) }
 }
 
 /// Why a try of a transaction came to nothing.
@@ -328,9 +337,10 @@ extension Database {
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {
             let audit = auditOfHiddenChanges(in: transaction)
-            let writeSet = try lockForCommit(transaction, hasLocks: hasLocks).finish()
+            let locked = try lockForCommit(transaction, hasLocks: hasLocks)
+            let writeSet = try locked.finish()
             if let error = transaction.locks?.cancellation?.cancellationError { throw error }
-            return ReadyTransaction(writeSet: writeSet, events: pending, audit: audit)
+            return ReadyTransaction(writeSet: writeSet, events: pending, audit: audit, memory: locked.commitMemory)
         } catch {
             pending?.ended(error)
             throw error

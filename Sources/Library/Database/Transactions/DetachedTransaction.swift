@@ -60,7 +60,7 @@ public final class DetachedTransaction: Sendable {
         do throws(GraphError) {
             try enter()
             defer { leave() }
-            return try await database.workers.run { [self] in
+            return try await database.workers.run(isUrgent: control?.isUrgent ?? false) { [self] in
                 Result { () throws(GraphError) -> R in
                     try step(control) { runner throws(GraphError) in try runner.run(isRepeatable: isRepeatable, body) }
                 }
@@ -142,7 +142,7 @@ public final class DetachedTransaction: Sendable {
                 throw TryFailure.failed(error)
             }
         }
-        guard inline else { return await database.attempt(session, work) }
+        guard inline else { return await database.attempt(session, isUrgent: control?.isUrgent ?? false, work) }
         return await withCheckedContinuation { continuation in
             database.attemptHere(session, mayBlock: false, work) { continuation.resume(returning: $0) }
         }
@@ -210,7 +210,10 @@ public final class DetachedTransaction: Sendable {
                     StatementRunner(
                         database, session, try database.beginWrite(session, requestID, isInteractive: listed != nil))
                 }
-            defer { state.runner = runner }
+            defer {
+                listed?.snapshot = Snapshot(of: runner.transaction)
+                state.runner = runner
+            }
             runner.transaction.takeOver()
             return try body(&runner)
         }

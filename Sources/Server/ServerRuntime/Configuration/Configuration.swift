@@ -24,6 +24,8 @@ public struct Configuration: Sendable {
     var refusalToStart: String?
     /// Whether the store is about to be created with logins as its default.
     var keepsLogins = false
+    /// The budget of the server that hands this configuration to a ``DatabaseFactory``.
+    var memory: MemoryBudget?
     private(set) var initialPassword: Neo4jEnvironment.InitialPassword?
     private var isReadingTuning = false
     /// While `coord.cfg` is read.

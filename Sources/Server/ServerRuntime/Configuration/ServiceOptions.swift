@@ -9,6 +9,7 @@ extension Database.Options {
         queryThreadCount = configuration.value(Settings.queryThreads)
         threadCountOfOneQuery = configuration.value(Settings.queryParallelism)
         queryNiceness = configuration.value(Settings.queryNiceness)
+        admission.timeout = configuration.value(Settings.queueTimeout)
         queryTimeout = configuration.value(Settings.queryTimeout)
         queryByteCountMaximum = Int(clamping: configuration.value(Settings.queryMemory))
         dialect = configuration.value(Settings.dialect).dialect
@@ -28,6 +29,7 @@ extension RESTService.Options {
     init(_ configuration: Configuration, isClustered: Bool) {
         self.init()
         host = configuration.value(Settings.webAddress)
+        connectionCountMaximum = configuration.value(Settings.connectionLimit)
         port = configuration.value(Settings.webPort)
         bodyByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         transactionTimeout = configuration.value(Settings.transactionTimeout)

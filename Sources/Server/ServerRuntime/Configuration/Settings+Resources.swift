@@ -7,7 +7,7 @@ extension Settings {
     static let memoryBudget = Setting<UInt64>(
         "martlet.memory.budget", default: "0",
         allowed: "bytes, or with k, M, G, at least 16M; 0 is half of what machine, cgroup and rlimit allow",
-        "Memory that queries, open transactions, buffered results, caches and unmerged changes share",
+        "Memory that requests, queries, transactions, results, caches, unmerged changes and old snapshots share",
         parse: { Parse.byteCount($0).flatMap { $0 == 0 || $0 >= 16 << 20 ? $0 : nil } })
     static let spillDirectory = OptionalSetting<String>(
         "martlet.spill.directory", allowed: "a path",
@@ -17,8 +17,15 @@ extension Settings {
         "martlet.spill.limit", default: "32G", allowed: "bytes, or with k, M, G; 0 refuses such queries",
         "Disk space that the spilled rows of all queries may take", parse: Parse.byteCount)
     static let boltConnectionLimit = Setting<Int>(
-        "martlet.bolt.max_connections", default: "0", allowed: "a number; 0 is no limit",
+        "martlet.bolt.max_connections", default: "0", allowed: "a number; 0 leaves it to martlet.max_connections",
         "Bolt connections that may be open; further ones are closed at once", parse: Parse.integer(0...Int.max))
+    static let connectionLimit = Setting<Int>(
+        "martlet.max_connections", default: "20000", allowed: "a number; 0 is no limit",
+        "Connections that may be open at each port for clients; further ones are closed at once",
+        parse: Parse.integer(0...Int.max))
+    static let queueTimeout = Setting<Milliseconds>(
+        "martlet.query.queue_timeout", default: "60s", allowed: "a duration; 0 is no limit",
+        "Longest wait of a request for a query thread, or for a place among the 64 long queries", parse: Parse.duration)
     static let checkpointInterval = Setting<Milliseconds>(
         "martlet.checkpoint.interval", default: "15m",
         allowed: "a duration; 0 also turns off checkpoints of an idle server",
@@ -36,9 +43,6 @@ extension Configuration {
         let configured = value(Settings.memoryBudget)
         return configured > 0 ? Int(clamping: configured) : MemoryLimits.current / 2
     }
-
-    /// Whether the few hundred MiB of freed memory that the C library may keep could end the process.
-    package var hasLittleMemory: Bool { memoryBudget <= 512 << 20 }
 
     /// nil when spilling is turned off.
     func openSpillDirectory() throws(GraphError) -> SpillDirectory? {

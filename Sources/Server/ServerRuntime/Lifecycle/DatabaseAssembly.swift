@@ -88,6 +88,7 @@ extension Store.Options {
         self.init()
         checkpointByteCount = min(
             Int(clamping: configuration.value(Settings.checkpointThreshold)), configuration.memoryBudget / 8)
+        memory = configuration.memory
         checkpointInterval = configuration.value(Settings.checkpointInterval)
         createsReferenceNode = configuration.value(Settings.referenceNode) == .true
         defersReferenceNode = configuration.value(Settings.referenceNode) == .auto

@@ -54,7 +54,8 @@ extension Server {
         options.messageByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         options.security = security
         options.routesAtServer = configuration.value(Settings.router) == .server
-        options.connectionCountMaximum = configuration.value(Settings.boltConnectionLimit)
+        let ownLimit = configuration.value(Settings.boltConnectionLimit)
+        options.connectionCountMaximum = ownLimit > 0 ? ownLimit : configuration.value(Settings.connectionLimit)
         options.receiveTimeout = configuration.value(Settings.boltReceiveTimeout)
         options.tlsLevel = configuration.value(Settings.boltTLSLevel)
         guard security == nil else { return options }

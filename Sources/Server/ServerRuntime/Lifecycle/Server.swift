@@ -77,7 +77,6 @@ public final class Server: Sendable {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
         }
         try configuration.prepareStart()
-        MemoryBudget.process.limit = configuration.memoryBudget
         let spill = try configuration.openSpillDirectory()
         let requestLog = try openRequestLog()
         let security: ServerSecurity
@@ -86,12 +85,16 @@ public final class Server: Sendable {
             throw error
         }
         let assembly: DatabaseAssembly
-        do throws(GraphError) { assembly = try await factory(configuration, logger) } catch {
+        let memory = embedding.database?.context.memory ?? MemoryBudget(limit: configuration.memoryBudget)
+        var withMemory = configuration
+        withMemory.memory = memory
+        do throws(GraphError) { assembly = try await factory(withMemory, logger) } catch {
             security.close()
             requestLog?.close()
             throw error
         }
-        let database = makeDatabase(assembly, embedding, security, spill)
+        let database = makeDatabase(assembly, embedding, security, memory)
+        database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in logger.warning("\($0)") }
         logSlowQueries(of: database, configuration)
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
         let authenticator = security.makeAuthenticator(database)
@@ -110,14 +113,16 @@ public final class Server: Sendable {
     }
 
     private func makeDatabase(
-        _ assembly: DatabaseAssembly, _ embedding: Embedding, _ security: ServerSecurity, _ spill: SpillDirectory?
+        _ assembly: DatabaseAssembly, _ embedding: Embedding, _ security: ServerSecurity, _ memory: MemoryBudget
     ) -> Database {
         var options = Database.Options(configuration)
         options.operations.extensions = embedding.extensions
-        let database = embedding.database ?? Database(assembly.pipeline, options: options)
+        let database =
+            embedding.database
+            ?? Database(assembly.pipeline, options: options, in: ServerContext(memory: memory, options))
         database.change { options in
             security.complete(&options)
-            (options.spill, options.settings) = (spill, configuration.descriptions)
+            options.settings = configuration.descriptions
             if assembly.isClustered, let id = configuration.value(Settings.serverID) { options.serverName = "\(id)" }
             options.operations.changeSetting = { [weak self] key, text, client throws(GraphError) in
                 try self?.changeSetting(key, to: text, for: client)

@@ -1,0 +1,58 @@
+internal import FileSystem
+package import GraphModel
+package import QueryEngine
+internal import Synchronization
+
+/// What the databases of one server share: the memory budget with its caches, the query threads and the spill directory.
+///
+/// A database that a program opens by itself has a context of its own. A context closes with its last database.
+package final class ServerContext: Sendable {
+    package let memory: MemoryBudget
+    let workers: WorkerPool
+    private let spillDirectory = AtomicLazyReference<SpillDirectory>()
+    private let databases = Mutex<[RunningQueries]>([])
+    private let guardThread = PeriodicThread(name: "martlet-memory", isUrgent: true)
+
+    /// - Parameter options: for the threads.
+    package init(memory: MemoryBudget, _ options: Database.Options) {
+        self.memory = memory
+        let threadCount = options.queryThreadCount == 0 ? max(2, processorCount()) : options.queryThreadCount
+        workers = WorkerPool(threadCount: threadCount, niceness: options.queryNiceness, options.admission, memory)
+    }
+
+    /// Takes the rows that do not fit in memory; without it such queries are refused.
+    package var spill: SpillDirectory? { spillDirectory.load() }
+
+    /// Makes it the context of a server: its budget gets a limit, and a ``MemoryGuard`` watches it. Call it once.
+    ///
+    /// - Parameter note: gets lines for the operator.
+    package func serve(budget: Int, spill: SpillDirectory?, note: @escaping @Sendable (String) -> Void) {
+        memory.limit = budget
+        if let spill { _ = spillDirectory.storeIfNil(spill) }
+        let gauge = MemoryGauge()
+        let watcher = Monitor(MemoryGuard(memory))
+        guardThread.start { [self] in
+            let reading = gauge.read()
+            watcher.withLock { $0.look(at: reading, now: monotonicNanoseconds(), holders: memoryHolders, note: note) }
+            return MemoryGuard.pauseNanoseconds(after: reading)
+        }
+    }
+
+    private func memoryHolders() -> [MemoryHolder] { databases.withLock { $0 }.flatMap(\.memoryHolders) }
+
+    func add(_ database: RunningQueries) { databases.withLock { $0.append(database) } }
+
+    func remove(_ database: RunningQueries) {
+        let wasLast = databases.withLock { databases in
+            databases.removeAll { $0 === database }
+            return databases.isEmpty
+        }
+        if wasLast { close() }
+    }
+
+    /// Lets the jobs that wait finish, and ends the threads.
+    package func close() {
+        workers.close()
+        guardThread.stop()
+    }
+}
