@@ -10,10 +10,25 @@ package struct ChunkReader: Sendable {
     /// Longest message in bytes.
     package var byteCountMaximum: Int
 
-    package init(byteCountMaximum: Int) { self.byteCountMaximum = byteCountMaximum }
+    /// Counts ``gathered``.
+    private var meter: MemoryMeter
+    /// Set while the rest of a message is skipped for which there was no room.
+    private var refusal: GraphError?
+    private var skippedByteCount = 0
+
+    package init(byteCountMaximum: Int, in budget: MemoryBudget? = nil) {
+        self.byteCountMaximum = byteCountMaximum
+        meter = MemoryMeter(.requests, in: budget)
+    }
+
+    /// What the last message has of the budget. The caller keeps it for as long as that is in memory.
+    package mutating func takeReservation() -> MemoryReservation? {
+        defer { meter.release() }
+        return meter.reservation
+    }
 
     /// Whether the client is in the middle of a message.
-    package var isWithinMessage: Bool { incoming.readableBytes > 0 || gathered != nil }
+    package var isWithinMessage: Bool { incoming.readableBytes > 0 || gathered != nil || refusal != nil }
 
     package mutating func append(_ bytes: inout ByteBuffer) {
         guard incoming.readableBytes > 0 else { return incoming = bytes }
@@ -27,22 +42,28 @@ package struct ChunkReader: Sendable {
     /// The next whole message; nil while there is none. Chunks without content between messages say only that the client is
     /// there.
     ///
-    /// - Throws: `.invalidRequest` for a message that is too long.
+    /// - Throws: `.invalidRequest` for a message that is too long. `.memoryBudget` at the end of one for which there was
+    ///   no room; the next one can be read.
     package mutating func next() throws(GraphError) -> ByteBuffer? {
         while let length = incoming.getInteger(at: incoming.readerIndex, as: UInt16.self).map(Int.init) {
             guard length > 0 else {
                 incoming.moveReaderIndex(forwardBy: 2)
+                skippedByteCount = 0
+                if let refusal = refusal.take() { throw refusal }
                 if let message = gathered.take() { return message }
                 continue
             }
-            let known = gathered?.readableBytes ?? 0
+            let known = gathered?.readableBytes ?? skippedByteCount
             guard known + length <= byteCountMaximum else {
                 throw GraphError(.invalidRequest, "a message has more than \(byteCountMaximum) bytes")
             }
             guard incoming.readableBytes >= 2 + length else { return nil }
             incoming.moveReaderIndex(forwardBy: 2)
             guard var chunk = incoming.readSlice(length: length) else { return nil }
-            if gathered == nil {
+            if gathered != nil { reserve(known + length) }
+            if refusal != nil {
+                skippedByteCount = known + length
+            } else if gathered == nil {
                 // Most messages are one chunk: it is not copied.
                 if incoming.getInteger(at: incoming.readerIndex, as: UInt16.self) == 0 {
                     incoming.moveReaderIndex(forwardBy: 2)
@@ -56,5 +77,15 @@ package struct ChunkReader: Sendable {
         // An idle connection holds no memory.
         if incoming.readableBytes == 0 { incoming = ByteBuffer() }
         return nil
+    }
+
+    private mutating func reserve(_ byteCount: Int) {
+        // The capacity of a buffer is a power of two.
+        let capacity = 1 << (Int.bitWidth - byteCount.leadingZeroBitCount)
+        do throws(GraphError) { try meter.resize(to: capacity) } catch {
+            refusal = error
+            gathered = nil
+            meter.release()
+        }
     }
 }

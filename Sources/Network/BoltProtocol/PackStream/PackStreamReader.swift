@@ -19,7 +19,11 @@ package struct PackStreamReader {
     /// For clients: gives a substitute for a well-formed value that Martlet cannot hold, such as one in an unknown time zone.
     package var replaceUnsupported: ((GraphError) -> Value)?
 
-    package init(_ bytes: ByteBuffer, usesUTC: Bool = true) {
+    private var meter: GrowthMeter
+
+    /// - Parameter meter: is told of the memory of values before they are made.
+    package init(_ bytes: ByteBuffer, usesUTC: Bool = true, meter: GrowthMeter = GrowthMeter()) {
+        self.meter = meter
         self.bytes = bytes
         self.usesUTC = usesUTC
     }
@@ -91,17 +95,20 @@ package struct PackStreamReader {
 
     private mutating func text(byteCount: Int) throws(GraphError) -> String {
         try require(byteCount, "a string of \(byteCount) bytes")
+        try meter.add(ValueFootprint.text(byteCount: byteCount))
         do { return try bytes.readUTF8ValidatedString(length: byteCount) ?? "" } catch {
             throw Self.error("a string is not valid UTF-8")
         }
     }
 
     private mutating func string(byteCount: Int) throws(GraphError) -> StringValue {
-        StringValue(try text(byteCount: byteCount))
+        try meter.add(ValueFootprint.object)
+        return StringValue(try text(byteCount: byteCount))
     }
 
     private mutating func data(byteCount: Int) throws(GraphError) -> [UInt8] {
         try require(byteCount, "data of \(byteCount) bytes")
+        try meter.add(ValueFootprint.container + byteCount)
         return bytes.readBytes(length: byteCount) ?? []
     }
 
@@ -116,6 +123,7 @@ package struct PackStreamReader {
         // Each element takes a byte at least.
         try require(count, "a list of \(count) elements")
         try enter()
+        try meter.add(ValueFootprint.container + count * ValueFootprint.element)
         var elements: [Value] = []
         elements.reserveCapacity(count)
         for _ in 0..<count { elements.append(try value()) }
@@ -126,6 +134,8 @@ package struct PackStreamReader {
     private mutating func map(count: Int) throws(GraphError) -> MapValue {
         try require(2 * count, "a map of \(count) entries")
         try enter()
+        // A large map also has a table of its keys.
+        try meter.add(ValueFootprint.container + count * ValueFootprint.entry * (count > 16 ? 3 : 1))
         var entries: [(key: String, value: Value)] = []
         entries.reserveCapacity(count)
         var keys = KnownKeys()
@@ -182,9 +192,18 @@ package struct PackStreamReader {
         fields.reserveCapacity(fieldCount)
         for _ in 0..<fieldCount { fields.append(try value()) }
         depth -= 1
+        try meter.add(ValueFootprint.container)
+        if structure == .vector, case .bytes(let packed)? = fields.last {
+            try meter.add(packed.bytes.count * ValueFootprint.element / Self.coordinateByteCount(fields[0]))
+        }
         do throws(GraphError) { return try structure.value(of: fields, usesUTC: usesUTC) } catch {
             guard error.code == .argumentError, let replaceUnsupported else { throw error }
             return replaceUnsupported(error)
         }
+    }
+
+    private static func coordinateByteCount(_ marker: Value) -> Int {
+        guard case .bytes(let type) = marker else { return 1 }
+        return type.bytes.first.flatMap(CoordinateType.init(rawValue:))?.byteCount ?? 1
     }
 }

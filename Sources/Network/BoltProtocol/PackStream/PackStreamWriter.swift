@@ -16,6 +16,8 @@ package struct PackStreamWriter: Sendable {
     private var messageStart = 0
     private var entriesStart = 0
     private var entryCount: UInt8 = 0
+    /// Counts the buffer for callers of ``makeRoom(for:)``.
+    package var meter = MemoryMeter(.results, in: nil)
 
     private static let chunkByteCountMaximum = 0xFFFF
 
@@ -27,11 +29,28 @@ package struct PackStreamWriter: Sendable {
         byteCount = 0
         capacity = nextCapacity
         if bytes.count > 2 * nextCapacity { bytes = [] }
+        meter.release()
         return taken
     }
 
     /// Adds messages that another writer has finished.
     package mutating func append(_ messages: ByteBuffer) { messages.withUnsafeReadableBytes { put(contentsOf: $0) } }
+
+    /// Reserves memory for what is written and for so many bytes more. After false the message is of no use: the caller
+    /// leaves out what it was about to write, and ``requireRoom(for:)`` throws.
+    package mutating func makeRoom(for moreByteCount: Int) -> Bool {
+        let needed = addSaturating(byteCount, moreByteCount)
+        // What fits in a piece of a streamed result is not worth counting.
+        if needed < MemoryReservation.granule, meter.refusal == nil { return true }
+        // The buffer grows by doubling, and is copied when it is divided and when it is taken.
+        let copyCount = 4
+        return meter.admits(min(needed, .max / copyCount) * copyCount)
+    }
+
+    /// The same. Throws `.memoryBudget`, also when there was no room before.
+    package mutating func requireRoom(for moreByteCount: Int = 0) throws(GraphError) {
+        if !makeRoom(for: moreByteCount), let refusal = meter.refusal { throw refusal }
+    }
 
     // MARK: Bytes
 

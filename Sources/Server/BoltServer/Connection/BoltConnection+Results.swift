@@ -36,6 +36,7 @@ extension BoltConnection {
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
         settings = try TransactionSettings(query.transaction)
         var statement = Statement(query.text, parameters: query.parameters)
+        statement.memory = query.memory
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
         statement.request.bookmark = query.transaction.bookmark
         statement.request.isolation = settings.isolation

@@ -8,8 +8,9 @@ internal import Storage
 /// A transaction that the client has begun and will end.
 struct OpenTransaction {
     enum Work {
-        /// The snapshot is nil at read committed. `refusal`: what statements that write are refused with.
-        case reads(Snapshot?, refusal: GraphError, ListedTransaction)
+        /// The listed transaction has the snapshot, unless the level is read committed. `refusal`: what statements that
+        /// write are refused with.
+        case reads(refusal: GraphError, ListedTransaction)
         case writes(DetachedTransaction)
     }
     let work: Work
@@ -31,7 +32,7 @@ struct OpenTransaction {
 
     /// Throws `.executionLimit` once its time is over, and `.terminated`.
     func requireTime() throws(GraphError) {
-        if case .reads(_, _, let listed) = work { try listed.requireNotTerminated() }
+        if case .reads(_, let listed) = work { try listed.requireNotTerminated() }
         if let deadline, monotonicNanoseconds() >= deadline {
             throw GraphError(.executionLimit, "the transaction did not end within its time limit")
         }
@@ -75,7 +76,8 @@ extension BoltConnection {
         if let refusal = request.isReadOnly ? .writeInReadMode : database.refusalToWrite {
             let (snapshot, level) = (try database.snapshot(), settings.isolation ?? database.defaultIsolation)
             let listed = ListedTransaction(in: database.engine.running, origin: origin)
-            work = .reads(level == .readCommitted ? nil : snapshot, refusal: refusal, listed)
+            if level != .readCommitted { listed.snapshot = snapshot }
+            work = .reads(refusal: refusal, listed)
         } else {
             var options = Database.RequestOptions()
             (options.origin, options.isolation) = (origin, settings.isolation)
@@ -103,15 +105,18 @@ extension BoltConnection {
         guard let transaction else { throw GraphError(.transactionClosed, "there is no transaction") }
         try transaction.requireTime()
         var statement = Statement(query.text, parameters: query.parameters)
+        statement.memory = query.memory
         statement.request.origin = current(transaction.origin)
         if let deadline = transaction.deadline {
             let now = monotonicNanoseconds()
             statement.request.timeout = Milliseconds((deadline - min(now, deadline)) / 1_000_000 + 1)
         }
         switch transaction.work {
-        case .reads(let snapshot, let refusal, let listed):
+        case .reads(let refusal, let listed):
             statement.refusalToWrite = refusal
-            statement.request.snapshot = snapshot
+            statement.request.snapshot = listed.snapshot
+            // A termination just now would have taken the snapshot away.
+            try listed.requireNotTerminated()
             guard let ready = try runAtOnce(statement, queryID: queryID) else { return .done }
             listed.control = ready.control
             return start(ready.control, queryID: queryID, keepsWritten: false) {
@@ -127,6 +132,7 @@ extension BoltConnection {
             self.transaction?.hasRun = true
             let control = backend.database.makeControl(statement.request)
             statement.control = control
+            backend.database.chooseLane(for: statement.text, control)
             return start(control, queryID: queryID, keepsWritten: false) {
                 [backend, statement] pipe, makeEncoder throws(GraphError) in
                 await previous?.value

@@ -29,7 +29,9 @@ final class BoltConnection: @unchecked Sendable {
     /// Nil until both sides have agreed on a version.
     private var session: BoltSession?
     private(set) var version = BoltVersion(5, 0)
-    private var chunks = ChunkReader(byteCountMaximum: 64 << 10)
+    private var chunks: ChunkReader
+    /// Whether a large message is being decoded on another thread. Those behind it wait.
+    private var isDecoding = false
     /// Memory for the actions of the next event.
     private var spareActions: [BoltSession.Action] = []
     private var isReadHeld = false
@@ -68,10 +70,11 @@ final class BoltConnection: @unchecked Sendable {
         executor = EventLoopExecutor.of(eventLoop)
         self.backend = backend
         self.name = name
+        chunks = ChunkReader(byteCountMaximum: 64 << 10, in: backend.database.context.memory)
     }
 
     /// Whether the client has nothing open here and waits for nothing.
-    var isIdle: Bool { session?.isIdle ?? true }
+    var isIdle: Bool { !isDecoding && session?.isIdle ?? true }
 
     // MARK: What happens on the channel
 
@@ -93,7 +96,7 @@ final class BoltConnection: @unchecked Sendable {
 
     /// Whether more may be read now; if not, it is once some of what came has been carried out.
     func mayRead() -> Bool {
-        isReadHeld = session?.isFull ?? false
+        isReadHeld = isDecoding || session?.isFull ?? false
         return !isReadHeld
     }
 
@@ -128,15 +131,30 @@ final class BoltConnection: @unchecked Sendable {
     }
 
     private func readRequests() {
-        while !isClosing, session?.isFull == false {
-            var isFramed = false
+        while !isClosing, !isDecoding, session?.isFull == false {
             do throws(GraphError) {
-                guard let message = try chunks.next() else { return }
-                isFramed = true
-                let request = try BoltRequest(message, version, usesUTC: form.usesUTC)
-                handle(.received(request, byteCount: message.readableBytes))
+                guard let bytes = try chunks.next() else { return }
+                let message = ReceivedMessage(bytes: bytes, memory: chunks.takeReservation())
+                if message.isLarge {
+                    decodeElsewhere(message)
+                } else {
+                    handle(message.event(version, usesUTC: form.usesUTC, in: backend.database.context.memory))
+                }
             } catch {
-                handle(isFramed && error.code != .invalidRequest ? .receivedInvalid(error) : .receivedMalformed(error))
+                handle(BoltSession.Event(unreadable: error))
+            }
+        }
+    }
+
+    /// The event loop has other connections to serve, those between members too.
+    private func decodeElsewhere(_ message: ReceivedMessage) {
+        isDecoding = true
+        keepAlive()
+        Task.detached { [self, version, usesUTC = form.usesUTC] in
+            let event = message.event(version, usesUTC: usesUTC, in: backend.database.context.memory)
+            eventLoop.execute { [self] in
+                isDecoding = false
+                if !isClosing { proceed(after: event) }
             }
         }
     }
@@ -159,8 +177,10 @@ final class BoltConnection: @unchecked Sendable {
     }
 
     /// Told when an action has ended that took a while.
-    func ended(_ ending: BoltSession.Ending) {
-        handle(.ended(ending))
+    func ended(_ ending: BoltSession.Ending) { proceed(after: .ended(ending)) }
+
+    private func proceed(after event: BoltSession.Event) {
+        handle(event)
         readRequests()
         flush()
         if isReadHeld, mayRead() { context?.read() }
@@ -299,7 +319,7 @@ final class BoltConnection: @unchecked Sendable {
         keepAliveTimer = eventLoop.scheduleTask(in: .milliseconds(backend.receiveTimeoutSeconds * 200)) { [weak self] in
             guard let self else { return }
             keepAliveTimer = nil
-            guard session?.isBusy ?? false else { return }
+            guard isDecoding || session?.isBusy ?? false else { return }
             output.keepAlive()
             flush()
             keepAlive()

@@ -6,17 +6,27 @@ package import NIOCore
 extension BoltRequest {
     /// Reads one message.
     ///
-    /// - Throws: `.invalidRequest` for what is no message of this version, `.invalidBookmark`, `.forbidden`.
-    package init(_ message: ByteBuffer, _ version: BoltVersion, usesUTC: Bool) throws(GraphError) {
-        var reader = PackStreamReader(message, usesUTC: usesUTC)
+    /// - Throws: `.invalidRequest` for what is no message of this version, `.invalidBookmark`, `.forbidden`,
+    ///   `.memoryBudget`.
+    package init(
+        _ message: ByteBuffer, _ version: BoltVersion, usesUTC: Bool, in budget: MemoryBudget? = nil
+    ) throws(GraphError) {
+        let isSmall = message.readableBytes * Self.growthFactorMaximum < MemoryReservation.granule
+        let memory = isSmall ? nil : budget.map { MemoryReservation(.requests, in: $0) }
+        var reader = PackStreamReader(message, usesUTC: usesUTC, meter: memory.map(GrowthMeter.init) ?? GrowthMeter())
         let (tag, fieldCount) = try reader.message()
         var fields = MessageFields(tag: tag)
         for _ in 0..<fieldCount { fields.values.append(try reader.value()) }
         guard reader.isAtEnd else { throw PackStreamReader.error("bytes follow its last field") }
-        self = try Self.request(fields, version)
+        self = try Self.request(fields, version, memory)
     }
 
-    private static func request(_ fields: MessageFields, _ version: BoltVersion) throws(GraphError) -> BoltRequest {
+    /// An empty list has one byte in a message, and so many in memory.
+    private static var growthFactorMaximum: Int { ValueFootprint.container + ValueFootprint.element }
+
+    private static func request(_ fields: MessageFields, _ version: BoltVersion, _ memory: MemoryReservation?)
+        throws(GraphError) -> BoltRequest
+    {
         switch fields.tag {
         case 0x01: return .hello(try Greeting(try fields.map(0), hasCredentials: !version.hasLogon))
         case 0x02: return .goodbye
@@ -26,7 +36,7 @@ extension BoltRequest {
             return .run(
                 Query(
                     text: try fields.checkedString(0), parameters: try parameters.queryParameters(),
-                    transaction: try TransactionRequest(try fields.map(2))))
+                    transaction: try TransactionRequest(try fields.map(2)), memory: memory))
         case 0x11: return .begin(try TransactionRequest(try fields.map(0)))
         case 0x12: return .commit
         case 0x13: return .rollBack

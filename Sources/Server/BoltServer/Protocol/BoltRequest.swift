@@ -86,8 +86,13 @@ package struct Query: Sendable {
     package var parameters: [String: Value]
     /// Means nothing within a transaction.
     package var transaction: TransactionRequest
+    /// What the parameters have of the budget.
+    let memory: MemoryReservation?
 
-    package init(text: String, parameters: [String: Value], transaction: TransactionRequest) {
+    package init(
+        text: String, parameters: [String: Value], transaction: TransactionRequest, memory: MemoryReservation? = nil
+    ) {
+        self.memory = memory
         self.text = text
         self.parameters = parameters
         self.transaction = transaction

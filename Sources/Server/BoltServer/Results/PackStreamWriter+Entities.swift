@@ -3,9 +3,10 @@ package import GraphModel
 package import Storage
 
 extension PackStreamWriter {
-    /// Writes any value; entities as the transaction sees them.
+    /// Writes any value; entities as the transaction sees them. Call `requireRoom` afterwards.
     package mutating func value(_ value: Value, _ form: ValueForm, in transaction: Transaction) {
         self.value(value, form) { writer, entity in
+            guard writer.makeRoom(for: 0) else { return }
             switch entity {
             case .node(let id): writer.node(id, form, in: transaction)
             case .relationship(let id): writer.relationship(id, form, in: transaction)
@@ -25,6 +26,7 @@ extension PackStreamWriter {
     private mutating func properties(
         _ properties: [(key: TokenID, value: Value)], _ form: ValueForm, in transaction: Transaction
     ) {
+        guard makeRoom(for: properties.reduce(0) { $0 + $1.value.byteCount }) else { return }
         map(count: properties.count)
         for (key, value) in properties {
             string(transaction.name(.propertyKey, key))

@@ -24,7 +24,8 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     /// How many changes the transaction had before this statement.
     private var firstChange = 0
     private var lastSent: UInt64 = 0
-    private var reservation: MemoryReservation?
+    /// Counts ``kept``.
+    private var meter = MemoryMeter(.results, in: nil)
     package private(set) var kept = RecordQueue()
     package private(set) var summary = ResultSummary()
 
@@ -49,6 +50,8 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     }
 
     package mutating func begin(columns: [String], in transaction: Transaction) {
+        meter = MemoryMeter(.results, in: transaction.memory)
+        writer.meter = meter
         summary.snapshot = transaction.snapshotTransactionID
         firstChange = transaction.changeCount
         summary.notifications.removeAll { !$0.subject.holds(in: transaction) }
@@ -84,8 +87,11 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         writer.beginMessage(0x71, fieldCount: 1)
         writer.list(count: batch.columnCount)
         for column in 0..<batch.columnCount {
-            writer.value(batch.value(row: row, column: column), form, in: transaction)
+            let value = batch.value(row: row, column: column)
+            try writer.requireRoom(for: value.byteCount)
+            writer.value(value, form, in: transaction)
         }
+        try writer.requireRoom()
         writer.endMessage()
         recordCount += 1
         if writer.byteCount >= Self.pieceByteCount { try flush() }
@@ -111,7 +117,9 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         recordCount = 0
         if isKept, !keepsWritten, let pipe, kept.byteCount + writer.byteCount > byteCountMaximum {
             pipe.send(kept)
-            (kept, isKept, reservation) = (RecordQueue(), false, nil)
+            kept = RecordQueue()
+            isKept = false
+            meter.release()
         }
         if !isKept, let pipe {
             try pipe.send(writer.take(nextCapacity: Self.pieceByteCount + 4096), count: count)
@@ -119,7 +127,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
             return
         }
         kept.append(writer.take(), count: count)
-        try reservation.resize(to: kept.byteCount, for: .results)
+        try meter.resize(to: kept.byteCount)
         if kept.byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory,

@@ -22,15 +22,8 @@ package final class RecordPipe: Sendable {
     package typealias Outcome = Result<ResultSummary, GraphError>
 
     private struct State {
-        var records = RecordQueue() {
-            didSet {
-                if reservation == nil, records.byteCount >= MemoryReservation.granule {
-                    reservation = MemoryReservation(.results)
-                }
-                reservation?.force(to: records.byteCount)
-            }
-        }
-        var reservation: MemoryReservation?
+        var records = RecordQueue() { didSet { meter.force(to: records.byteCount) } }
+        var meter: MemoryMeter
         var mode = Mode.streamed
         /// Known once the query runs.
         var beginning: ResultSummary?
@@ -46,7 +39,7 @@ package final class RecordPipe: Sendable {
         var hasSentRecords = false
     }
 
-    private let state = Monitor(State())
+    private let state: Monitor<State>
     package let control: ExecutionControl
     private let waiting: WaitingResults
     private let whileBlocked: @Sendable (() -> Void) -> Void
@@ -63,6 +56,7 @@ package final class RecordPipe: Sendable {
         _ control: ExecutionControl, _ waiting: WaitingResults, whileBlocked: @escaping @Sendable (() -> Void) -> Void,
         tellNews: @escaping @Sendable () -> Void
     ) {
+        state = Monitor(State(meter: MemoryMeter(.results, in: control.budget)))
         self.control = control
         self.waiting = waiting
         self.whileBlocked = whileBlocked
@@ -107,7 +101,7 @@ package final class RecordPipe: Sendable {
         // A streamed result is short, and waits instead.
         try state.withLock { state throws(GraphError) in
             guard case .gathered = state.mode else { return }
-            try state.reservation?.resize(to: state.records.byteCount + bytes.readableBytes)
+            try state.meter.resize(to: state.records.byteCount + bytes.readableBytes)
         }
         let (isNews, isFull) = state.withLock { state in
             if case .dropped = state.mode { return (false, false) }
