@@ -10,6 +10,8 @@ package struct HTTPLimits: Sendable {
     package var idleTimeout: Milliseconds = 300_000
     /// The most bytes of an unwanted body that are read, so that the connection can continue.
     package var discardedByteCount = 8 << 20
+    /// Further connections to the same port are closed at once; 0 is no limit.
+    package var connectionCountMaximum = 0
 
     package init() {}
 

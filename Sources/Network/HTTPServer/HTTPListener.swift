@@ -18,7 +18,7 @@ package final class HTTPListener: Sendable {
         host: String, port: Int, limits: HTTPLimits, prepare: (@Sendable (any Channel) throws -> Void)? = nil,
         isDraining: @escaping @Sendable () -> Bool, responder: @escaping HTTPConnection.Responder
     ) async throws(GraphError) {
-        let connections = OpenConnections()
+        let connections = OpenConnections(countMaximum: limits.connectionCountMaximum)
         // A client may close its side of the connection and wait for the answer.
         channel = try await listen(host: host, port: port, [.allowsHalfClosure]) { channel in
             let connection = HTTPConnection(channel.eventLoop, limits) { isDraining() || connections.isStopping }
@@ -60,6 +60,10 @@ private final class OpenConnections: Sendable {
     }
     private let state = Mutex(State())
     private let hasStopBegun = Atomic(false)
+    private let countMaximum: Int
+
+    /// - Parameter countMaximum: 0 is no limit.
+    init(countMaximum: Int) { self.countMaximum = countMaximum > 0 ? countMaximum : .max }
 
     /// True for all connections at the same moment, although their event loops are told one after the other.
     var isStopping: Bool { hasStopBegun.load(ordering: .acquiring) }
@@ -67,7 +71,7 @@ private final class OpenConnections: Sendable {
     /// Answers the requests of a new connection until it is closed. Called on its event loop.
     func serve(_ connection: HTTPConnection, _ responder: @escaping HTTPConnection.Responder) {
         state.withLock { state in
-            if isStopping { return connection.close() }
+            if isStopping || state.connections.count >= countMaximum { return connection.close() }
             // The task only begins when the event loop has nothing else to do. By then it is in the list.
             let task = Task(executorPreference: connection.executor) {
                 await connection.serve(responder)

@@ -21,7 +21,7 @@ extension RESTService {
         // Not before the client has taken the answer: a stop would cut it off.
         defer { if isWork { underWay.end() } }
         let (found, caller) = await identify(head, admitted, connection)
-        var incoming = Incoming()
+        var incoming = Incoming(body: RequestBody(in: database.context.memory))
         if case .success(let found) = found, found.takesBody { incoming = try await read(head, connection) }
         let origin = Origin(connection: connection, isSecure: isSecure, caller: caller)
         let result = await answer(head, found, incoming, origin)
@@ -142,15 +142,16 @@ extension RESTService {
                     "Accept is \"\(head.headerFields[.accept] ?? "")\", but only application/json is offered")
             }
             if let error = incoming.error { throw error }
-            let body = try await Compression.unpacked(
+            let unpacked = try await Compression.unpacked(
                 incoming.body, head.headerFields, maximum: options.bodyByteCountMaximum)
+            let body = unpacked.bytes
             if !body.isEmpty && !resource.takesAnyBody && !isTyped(.contentType) {
                 try ContentNegotiation.requireJSON(head.headerFields)
             }
             var request = try Database.RequestOptions(head, body)
             request.origin = origin.caller
             let call = Call(
-                head: head, target: found.target, parameters: found.parameters, body: body,
+                head: head, target: found.target, parameters: found.parameters, body: body, memory: unpacked.memory,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
                 connection: origin.connection)
             if database.reservesReferenceNode, found.target.expectsReferenceNode(head.method) {
@@ -208,14 +209,15 @@ extension RESTService {
     // MARK: Reading
 
     private struct Incoming {
-        var body: [UInt8] = []
+        var body: RequestBody
         var error: GraphError?
     }
 
     private func read(_ head: HTTPRequest, _ connection: HTTPConnection) async throws(ConnectionEnds) -> Incoming {
         let maximum = options.bodyByteCountMaximum
+        let empty = RequestBody(in: database.context.memory)
         var tooLarge: Incoming {
-            Incoming(error: GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes"))
+            Incoming(body: empty, error: GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes"))
         }
         let announced = head.headerFields[.contentLength].flatMap { Int($0) } ?? 0
         // A client that asks before it sends is spared the body.
@@ -224,14 +226,19 @@ extension RESTService {
             return tooLarge
         }
         connection.acceptBody()
-        var incoming = Incoming()
-        incoming.body.reserveCapacity(min(announced, maximum, 1 << 20))
+        var incoming = Incoming(body: empty)
+        var byteCount = 0
         while let part = try await connection.nextBodyPart() {
-            if incoming.body.count + part.readableBytes > maximum {
+            byteCount += part.readableBytes
+            if byteCount > maximum {
                 try await connection.discardBody()
                 return tooLarge
             }
-            incoming.body.append(contentsOf: part.readableBytesView)
+            // After a refusal the rest is read, so that the client gets to see it.
+            guard incoming.error == nil else { continue }
+            do throws(GraphError) { try incoming.body.append(part.readableBytesView, expectedCount: announced) } catch {
+                incoming = Incoming(body: empty, error: error)
+            }
         }
         return incoming
     }

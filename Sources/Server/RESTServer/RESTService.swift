@@ -51,6 +51,8 @@ public final class RESTService: Sendable {
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
         package var routes: [CustomRoute] = []
+        /// For each port; 0 is no limit.
+        package var connectionCountMaximum = 0
         /// Gets a line for each request, in the Common Log Format; nil: nobody does.
         public var logRequest: (@Sendable (String) -> Void)?
         /// Whether these lines also have the page that led to the request, and the client's program.
@@ -136,7 +138,8 @@ public final class RESTService: Sendable {
         SchemaRoutes().add(to: &table)
         TraversalRoutes(database: database).add(to: &table)
         PathRoutes(database: database).add(to: &table)
-        PagedTraversalRoutes(database: database, traversals: PagedTraversals(options.pagedTraversals)).add(to: &table)
+        let traversals = PagedTraversals(options.pagedTraversals, in: database.context.memory)
+        PagedTraversalRoutes(database: database, traversals: traversals).add(to: &table)
         BatchRoutes(
             database: database, jobCountMaximum: options.batchJobCountMaximum, table: table, access: access
         ).add(to: &table)
@@ -227,6 +230,7 @@ public final class RESTService: Sendable {
     private func listen(on port: Int, _ security: TLSServer?) async throws(GraphError) -> HTTPListener {
         var limits = HTTPLimits()
         limits.idleTimeout = options.idleTimeout
+        limits.connectionCountMaximum = options.connectionCountMaximum
         let isSecure = security != nil
         let draining = draining
         return try await HTTPListener(

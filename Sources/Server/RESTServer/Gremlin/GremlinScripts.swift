@@ -154,13 +154,15 @@ private struct GremlinAnswer: GremlinOutput {
 
     init(writer: RepresentationWriter, byteCountMaximum: Int) {
         (self.writer, self.byteCountMaximum) = (writer, byteCountMaximum)
+        self.writer.json.meter = MemoryMeter(.results, in: writer.transaction.memory)
     }
 
     var bytes: [UInt8] { writer.json.bytes }
 
     private var placement: Placement { depth == 0 ? .alone : .listed }
 
-    private func check() throws(GraphError) {
+    private mutating func check() throws(GraphError) {
+        try writer.json.requireRoom()
         if byteCountMaximum > 0 && writer.json.byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory, "the result takes more than \(byteCountMaximum) bytes: ask for less, or in parts")

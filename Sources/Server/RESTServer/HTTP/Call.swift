@@ -14,6 +14,8 @@ struct Call: Sendable {
     var parameters: [String]
     /// Empty when the request had none.
     var body: [UInt8]
+    /// What the body and its value have of the budget; nil for a short body.
+    let memory: MemoryReservation?
     /// What the body says, for work on the graph; nil when there is none.
     var input: Value?
     /// What ends a larger transaction that this is a part of.
@@ -77,18 +79,20 @@ struct Call: Sendable {
 
     /// The body as a value. A long one is parsed away from the event loop, which has other connections to serve.
     func parsedBody() async throws(GraphError) -> Value {
-        if body.count <= Self.inlineByteCountMaximum { return try ClientJSON.parse(body) }
+        if body.count <= Self.inlineByteCountMaximum { return try ClientJSON.parse(body, in: memory) }
         let body = body
         let result = await withTaskExecutorPreference(globalConcurrentExecutor) {
-            await Self.parseElsewhere(body)
+            await Self.parseElsewhere(body, in: memory)
         }
         return try result.get()
     }
 
     private static let inlineByteCountMaximum = 64 << 10
 
-    private static func parseElsewhere(_ body: [UInt8]) async -> Result<Value, GraphError> {
-        Result { () throws(GraphError) -> Value in try ClientJSON.parse(body) }
+    private static func parseElsewhere(_ body: [UInt8], in memory: MemoryReservation?) async -> Result<
+        Value, GraphError
+    > {
+        Result { () throws(GraphError) -> Value in try ClientJSON.parse(body, in: memory) }
     }
 
     /// ``map()`` for handlers of their own.
@@ -109,7 +113,7 @@ struct Call: Sendable {
         var entries: [(key: String, value: Value)] = []
         for (name, text) in try Target.parameters(form[...]) {
             if codeUnitsEqual(name, "params") {
-                if !text.isEmpty { entries.append((name, try ClientJSON.parse(Array(text.utf8)))) }
+                if !text.isEmpty { entries.append((name, try ClientJSON.parse(Array(text.utf8), in: memory))) }
             } else {
                 entries.append((name, .string(text)))
             }

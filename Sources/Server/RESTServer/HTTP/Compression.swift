@@ -96,38 +96,41 @@ enum Compression {
     // MARK: Requests
 
     /// The body as the client meant it. Throws `.mediaType` for an encoding that is not known, `.bodyTooLarge` when it is
-    /// longer than `maximum` once unpacked, `.invalidRequest` when it is damaged.
-    static func unpacked(_ body: [UInt8], _ fields: HTTPFields, maximum: Int) async throws(GraphError) -> [UInt8] {
-        guard let encoding = fields[.contentEncoding]?.lowercased(), encoding != "identity", !body.isEmpty else {
+    /// longer than `maximum` once unpacked, `.invalidRequest` when it is damaged, and `.memoryBudget`.
+    static func unpacked(_ body: RequestBody, _ fields: HTTPFields, maximum: Int) async throws(GraphError)
+        -> RequestBody
+    {
+        guard let encoding = fields[.contentEncoding]?.lowercased(), encoding != "identity", !body.bytes.isEmpty else {
             return body
         }
         guard encoding == "gzip" || encoding == "x-gzip" else {
             throw GraphError(.mediaType, "the body is encoded as \(encoding); only gzip is understood here")
         }
-        if body.count <= inlineByteCountMaximum / 8 { return try unpack(body, maximum) }
+        if body.bytes.count <= inlineByteCountMaximum / 8 { return try unpack(body, maximum) }
         let result = await withTaskExecutorPreference(globalConcurrentExecutor) { await unpackElsewhere(body, maximum) }
         return try result.get()
     }
 
-    private static func unpackElsewhere(_ body: [UInt8], _ maximum: Int) async -> Result<[UInt8], GraphError> {
-        Result { () throws(GraphError) -> [UInt8] in try unpack(body, maximum) }
+    private static func unpackElsewhere(_ body: RequestBody, _ maximum: Int) async -> Result<RequestBody, GraphError> {
+        Result { () throws(GraphError) -> RequestBody in try unpack(body, maximum) }
     }
 
-    private static func unpack(_ body: [UInt8], _ maximum: Int) throws(GraphError) -> [UInt8] {
+    private static func unpack(_ packed: RequestBody, _ maximum: Int) throws(GraphError) -> RequestBody {
+        let body = packed.bytes
         // zlib counts in 32 bits.
         if body.count > Int(UInt32.max) {
             throw GraphError(.bodyTooLarge, "a compressed body of \(body.count) bytes is too long")
         }
         let inflater = Inflater()
         inflater.give(body, body.count)
-        var plain: [UInt8] = []
+        var plain = RequestBody(in: packed.budget)
         var piece = [UInt8](repeating: 0, count: 64 << 10)
         while !inflater.needsInput {
             switch piece.withUnsafeMutableBytes(inflater.inflate(into:)) {
-            case .bytes(let count): plain.append(contentsOf: piece[..<count])
+            case .bytes(let count): try plain.append(piece[..<count], expectedCount: maximum)
             case .failure(let what): throw GraphError(.invalidRequest, "the body is not gzip: \(what)")
             }
-            if plain.count > maximum {
+            if plain.bytes.count > maximum {
                 throw GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes once decompressed")
             }
         }

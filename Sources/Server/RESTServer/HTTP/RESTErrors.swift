@@ -96,8 +96,8 @@ extension GraphError {
         json.string(code.name)
         json.string(request)
         json.endList()
-        // Here clients of the transactional endpoint look for it.
-        if code.isOfSecurity {
+        // Here clients of the transactional endpoint look for it. These errors come before a route has the request.
+        if code.isOfSecurity || code == .memoryBudget {
             json.key("errors")
             json.beginList()
             json.beginObject()

@@ -87,7 +87,8 @@ struct MetricsPage: Sendable {
         page.counter(
             "martlet_open_transactions_expired_total", "Open transactions rolled back after their idle timeout",
             UInt64(transactions.expired))
-        let (budget, spill) = (MemoryBudget.process, database.options.spill)
+        let budget = database.context.memory
+        let spill = database.context.spill
         page.gauge("martlet_memory_budget_bytes", "The memory budget", UInt64(budget.limit))
         page.head("martlet_memory_reserved_bytes", "gauge", "What is in use of the memory budget, by use")
         for use in MemoryBudget.Use.allCases {

@@ -29,6 +29,8 @@ enum QueryFormat: Sendable {
     // MARK: Writing
 
     func write(_ value: Value, to json: inout JSONWriter, _ transaction: Transaction) {
+        // Typed JSON takes several times the memory of its values.
+        guard json.makeRoom(for: 0) else { return }
         if self == .plain { return writeContent(value, to: &json, transaction) }
         if self == .typedWithVectors, case .list(let list) = value, let type = list.coordinateType {
             return writeVector(list.elements, type, to: &json)
@@ -68,6 +70,7 @@ enum QueryFormat: Sendable {
             json.endObject()
         }
         func entity(_ id: String, _ properties: [(key: TokenID, value: Value)], fields: (inout JSONWriter) -> Void) {
+            guard json.makeRoom(for: properties.reduce(0) { $0 + $1.value.byteCount }) else { return }
             json.beginObject()
             json.field(isTyped ? "_element_id" : "elementId", id)
             fields(&json)

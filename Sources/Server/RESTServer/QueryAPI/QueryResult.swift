@@ -9,19 +9,17 @@ struct QueryResult: EncodedResult {
     private let format: QueryFormat
     private let includesCounters: Bool
     private let byteCountMaximum: Int
-    private var json = JSONWriter(.compact)
-    private var reservation: MemoryReservation?
+    private(set) var json = JSONWriter(.compact)
     private var query: PreparedQuery?
 
     init(_ format: QueryFormat, includesCounters: Bool, byteCountMaximum: Int) {
         (self.format, self.includesCounters, self.byteCountMaximum) = (format, includesCounters, byteCountMaximum)
     }
 
-    var bytes: [UInt8] { json.bytes }
-
     mutating func prepare(for query: PreparedQuery) { self.query = query }
 
     mutating func begin(columns: [String], in transaction: Transaction) {
+        json.meter = MemoryMeter(.results, in: transaction.memory)
         json.beginObject()
         json.key("data")
         json.beginObject()
@@ -35,10 +33,12 @@ struct QueryResult: EncodedResult {
         for row in 0..<batch.rowCount {
             json.beginList()
             for column in 0..<batch.columnCount {
-                format.write(batch.value(row: row, column: column), to: &json, transaction)
+                let value = batch.value(row: row, column: column)
+                try json.requireRoom(for: value.byteCount)
+                format.write(value, to: &json, transaction)
             }
             json.endList()
-            try Self.reserve(json.byteCount, of: byteCountMaximum, &reservation)
+            try json.requireResult(atMost: byteCountMaximum)
         }
     }
 

@@ -159,11 +159,13 @@ package struct RepresentationWriter {
     // MARK: Properties and values
 
     mutating func properties(of entity: EntityID) {
+        if json.meter.refusal != nil { return }
         let properties =
             switch entity {
             case .node(let id): transaction.properties(ofNode: id)
             case .relationship(let id): transaction.properties(ofRelationship: id)
             }
+        guard json.makeRoom(for: properties.reduce(0) { $0 + $1.value.byteCount }) else { return }
         json.beginObject()
         for (key, value) in properties {
             json.key(transaction.name(.propertyKey, key))
@@ -231,6 +233,7 @@ package struct RepresentationWriter {
     }
 
     package mutating func value(_ value: Value) {
+        if json.meter.refusal != nil { return }
         switch value {
         case .null: json.null()
         case .boolean(let value): json.value(value)

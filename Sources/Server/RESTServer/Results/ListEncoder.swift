@@ -10,13 +10,14 @@ struct ListEncoder {
     private(set) var elementCount = 0
     /// Bytes that were written.
     private var sentByteCount = 0
-    private var reservation: MemoryReservation?
+    private var meter: MemoryMeter
 
     private static let pieceByteCount = 64 << 10
 
     init(_ call: Call, in transaction: Transaction, _ output: PipedWork.Output) {
         writer = RepresentationWriter(call.layout, base: call.base, transaction: transaction)
         self.output = output
+        meter = MemoryMeter(.results, in: transaction.memory)
         writer.json.beginList()
     }
 
@@ -33,7 +34,7 @@ struct ListEncoder {
         case .pipe(let pipe): try pipe.send(piece)
         case .kept(let byteCountMaximum):
             kept.append(ByteBuffer(bytes: piece))
-            try reservation.resize(to: sentByteCount, for: .results)
+            try meter.resize(to: sentByteCount)
             if sentByteCount > byteCountMaximum && byteCountMaximum > 0 {
                 throw GraphError(
                     .queryMemory,

@@ -46,7 +46,7 @@ struct PipedWork: Sendable {
 extension Database {
     /// The limits of a query for a traversal.
     func traversalControl(_ control: ExecutionControl) -> TraversalControl {
-        TraversalControl(byteCountMaximum: options.queryByteCountMaximum) { () throws(GraphError) in
+        TraversalControl(byteCountMaximum: options.queryByteCountMaximum, in: context.memory) { () throws(GraphError) in
             try control.check()
         }
     }

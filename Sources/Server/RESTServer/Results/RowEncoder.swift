@@ -17,6 +17,8 @@ package struct RowEncoder: ResultConsumer, Sendable {
     private var isKept = false
     /// Finished pieces that did not go through the pipe.
     package private(set) var kept: [ByteBuffer] = []
+    private var keptByteCount = 0
+    private var keptMeter = MemoryMeter(.results, in: nil)
 
     private static let pieceByteCount = 64 << 10
 
@@ -29,6 +31,8 @@ package struct RowEncoder: ResultConsumer, Sendable {
 
     package mutating func begin(columns: [String], in transaction: Transaction) throws(GraphError) {
         isKept = !transaction.isReadOnly
+        keptMeter = MemoryMeter(.results, in: transaction.memory)
+        json.meter = keptMeter
         json.beginObject()
         json.field("columns", columns)
         json.key("data")
@@ -41,8 +45,13 @@ package struct RowEncoder: ResultConsumer, Sendable {
         json = JSONWriter(layout)
         for row in 0..<batch.rowCount {
             writer.json.beginList()
-            for column in 0..<batch.columnCount { writer.value(batch.value(row: row, column: column)) }
+            for column in 0..<batch.columnCount {
+                let value = batch.value(row: row, column: column)
+                try writer.json.requireRoom(for: value.byteCount)
+                writer.value(value)
+            }
             writer.json.endList()
+            try writer.json.requireRoom()
             if writer.json.byteCount >= Self.pieceByteCount { try finishPiece(&writer.json) }
         }
         json = writer.json
@@ -57,7 +66,11 @@ package struct RowEncoder: ResultConsumer, Sendable {
 
     private mutating func finishPiece(_ json: inout JSONWriter) throws(GraphError) {
         let piece = json.take()
-        if let pipe, !isKept { try pipe.send(piece) } else { kept.append(ByteBuffer(bytes: piece)) }
+        if let pipe, !isKept { return try pipe.send(piece) }
+        let buffer = ByteBuffer(bytes: piece)
+        keptByteCount += buffer.capacity
+        try keptMeter.resize(to: keptByteCount)
+        kept.append(buffer)
     }
 }
 

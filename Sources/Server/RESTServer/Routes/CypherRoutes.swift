@@ -49,6 +49,17 @@ struct CypherRoutes: Sendable {
         }
     }
 
+    private func dialect(of text: String) throws(GraphError) -> Dialect {
+        if let configured = database.options.dialect { return configured }
+        if Parser.byteCountMaximum(forTextOf: text.utf8.count) < MemoryReservation.granule { return .detect(in: text) }
+        var meter = MemoryMeter(.requests, in: database.context.memory)
+        let dialect = Dialect.detect(in: text, preferring: .cypher18) { byteCount throws(GraphError) in
+            if !meter.admits(byteCount), let refusal = meter.refusal { throw refusal }
+        }
+        if let refusal = meter.refusal { throw refusal }
+        return dialect
+    }
+
     private func statement(_ body: MapValue, _ call: Call) throws(GraphError) -> (Statement, ExecutionControl) {
         guard let query = body["query"] else {
             throw GraphError(.invalidRequest, "You have to provide the 'query' parameter.")
@@ -56,8 +67,8 @@ struct CypherRoutes: Sendable {
         guard case .string(let text) = query else {
             throw GraphError(.invalidRequest, "\"query\" must be a string, not \(query.kindName)")
         }
-        var statement = Statement(
-            text.text, dialect: database.options.dialect ?? Dialect.detect(in: text.text))
+        var statement = Statement(text.text, dialect: try dialect(of: text.text))
+        statement.memory = call.memory
         switch body["params"] {
         case nil, .null?: break
         case .map(let map)?: statement.parameters = try map.queryParameters()

@@ -86,7 +86,8 @@ struct PagedTraversalRoutes: Sendable {
         client.onLeaving { control.cancel() }
         defer { client.onLeaving(nil) }
         let limits = traversals.limits
-        let walk = TraversalControl(byteCountMaximum: limits.byteCountMaximum) { () throws(GraphError) in
+        let walk = TraversalControl(byteCountMaximum: limits.byteCountMaximum, in: database.context.memory) {
+            () throws(GraphError) in
             try control.check()
         }
         do throws(GraphError) {

@@ -6,24 +6,20 @@ internal import GraphModel
 
 /// Keeps the result of one statement as JSON.
 protocol EncodedResult: ResultConsumer, Sendable {
-    var bytes: [UInt8] { get }
+    var json: JSONWriter { get }
 }
 
-extension EncodedResult {
-    static func reserve(_ byteCount: Int, of byteCountMaximum: Int, _ reservation: inout MemoryReservation?)
-        throws(GraphError)
-    {
-        // The buffer grows by doubling, and is copied into the response.
-        try reservation.resize(to: 3 * byteCount, for: .results)
+extension JSONWriter {
+    /// Called after each row of a result that is kept whole.
+    mutating func requireResult(atMost byteCountMaximum: Int) throws(GraphError) {
+        try requireRoom()
         if byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory,
                 "the results of this request take more than \(byteCountMaximum) bytes: ask for fewer rows")
         }
     }
-}
 
-extension JSONWriter {
     /// Writes the field `notifications`, if the query has any.
     mutating func notifications(of query: PreparedQuery?, _ statistics: QueryStatistics, in transaction: Transaction) {
         guard let query else { return }

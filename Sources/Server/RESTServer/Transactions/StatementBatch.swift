@@ -1,6 +1,7 @@
 internal import Cypher
 internal import Database
 internal import GraphModel
+internal import JSON
 internal import QueryEngine
 internal import Storage
 internal import Synchronization
@@ -14,7 +15,8 @@ final class StatementBatch: Sendable {
     private let makeResult: @Sendable (StatementInput, _ byteCountMaximum: Int) -> any EncodedResult
     /// Whether statements that write are refused.
     let isReadOnly: Bool
-    private let finished = Mutex<[[UInt8]]>([])
+    /// Each keeps its memory reserved.
+    private let finished = Mutex<[JSONWriter]>([])
     /// Of the statements, as far as they were looked at; nil for what is no statement.
     private let plans = Mutex<[PreparedQuery?]>([])
     /// The rules that existed before, if the transaction has created a constraint.
@@ -32,17 +34,18 @@ final class StatementBatch: Sendable {
         self.makeResult = makeResult
         self.isReadOnly = isReadOnly
         self.options = options
+        if statements.count == 1 { database.chooseLane(for: statements[0].text, control) }
     }
 
     /// The results of the last run, of a failed one those before the failure.
-    var results: [[UInt8]] { finished.withLock { $0 } }
+    var results: [[UInt8]] { finished.withLock { $0.map(\.bytes) } }
 
     /// The last transaction that the last run saw.
     var snapshot: TransactionID? { seen.withLock { $0 } }
 
     /// Begins, runs and commits: such a transaction can run again where another one was faster. Returns the last commit.
     func autoCommit() async throws(GraphError) -> TransactionID? {
-        let result = try await database.readOrWrite(options) {
+        let result = try await database.readOrWrite(options, isUrgent: control.isUrgent) {
             [self] transaction throws(GraphError) -> Database.FirstLook<TransactionID?, Void> in
             if !isReadOnly, writes(transaction) { return .writes(()) }
             return .read(try runAlone(in: transaction))
@@ -106,7 +109,7 @@ final class StatementBatch: Sendable {
             statement.request = options
             let result = makeResult(statements[0], maximum > 0 ? maximum : .max)
             let run = try database.runAlone(query, statement, control, result, in: transaction)
-            finished.withLock { $0 = [run.consumer.bytes] }
+            finished.withLock { $0 = [run.consumer.json] }
             return run.transactionID
         }
     }
@@ -130,12 +133,12 @@ final class StatementBatch: Sendable {
                 if isReadOnly { statement.refusalToWrite = .writeInReadMode }
                 let result = makeResult(input, left)
                 let firstChange = transaction.changeCount
-                let bytes = try database.run(
+                let json = try database.run(
                     statement, plan: number < plans.count ? plans[number] : nil, result, in: transaction
-                ).bytes
+                ).json
                 if isExplicit { try transaction.checkUniqueness(since: firstChange) }
-                left -= bytes.count
-                finished.withLock { $0.append(bytes) }
+                left -= json.byteCount
+                finished.withLock { $0.append(json) }
             }
         }
     }

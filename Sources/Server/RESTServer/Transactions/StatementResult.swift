@@ -11,8 +11,7 @@ struct StatementResult: EncodedResult {
     private let layout: JSONWriter.Layout
     private let showsMetadata: Bool
     private let byteCountMaximum: Int
-    private var json: JSONWriter
-    private var reservation: MemoryReservation?
+    private(set) var json: JSONWriter
     private var query: PreparedQuery?
     private var rowCount = 0
 
@@ -28,11 +27,10 @@ struct StatementResult: EncodedResult {
         json = JSONWriter(layout)
     }
 
-    var bytes: [UInt8] { json.bytes }
-
     mutating func prepare(for query: PreparedQuery) { if input.includesNotifications { self.query = query } }
 
     mutating func begin(columns: [String], in transaction: Transaction) {
+        json.meter = MemoryMeter(.results, in: transaction.memory)
         json.beginObject()
         json.field("columns", columns)
         json.key("data")
@@ -48,8 +46,10 @@ struct StatementResult: EncodedResult {
         for row in 0..<min(batch.rowCount, max(0, input.rowCountMaximum - rowCount)) {
             values.removeAll(keepingCapacity: true)
             for column in 0..<batch.columnCount { values.append(batch.value(row: row, column: column)) }
+            let byteCount = values.reduce(0) { addSaturating($0, $1.byteCount) }
+            try writer.json.requireRoom(for: min(byteCount, 1 << 48) * input.contents.count)
             self.row(values, &writer)
-            try Self.reserve(writer.json.byteCount, of: byteCountMaximum, &reservation)
+            try writer.json.requireResult(atMost: byteCountMaximum)
         }
         json = writer.json
     }

@@ -39,7 +39,8 @@ package final class PagedTraversals: Sendable {
     }
     private struct Table: Sendable {
         var entries: [String: Entry] = [:]
-        var byteCount = 0
+        var byteCount = 0 { didSet { memory.force(to: byteCount) } }
+        var memory: MemoryMeter
 
         mutating func remove(_ token: String) {
             byteCount -= entries[token]?.byteCount ?? 0
@@ -48,12 +49,18 @@ package final class PagedTraversals: Sendable {
     }
 
     let limits: PagedTraversalLimits
-    private let table = Mutex(Table())
+    private let table: Mutex<Table>
     private let now: @Sendable () -> UInt64
 
     /// - Parameter now: the time on a monotonic clock in nanoseconds, for tests.
-    package init(_ limits: PagedTraversalLimits, now: @escaping @Sendable () -> UInt64 = { monotonicNanoseconds() }) {
+    package init(
+        _ limits: PagedTraversalLimits, in budget: MemoryBudget = MemoryBudget(),
+        now: @escaping @Sendable () -> UInt64 = { monotonicNanoseconds() }
+    ) {
+        var limits = limits
+        limits.totalByteCountMaximum = min(limits.totalByteCountMaximum, budget.limit / 4)
         self.limits = limits
+        table = Mutex(Table(memory: MemoryMeter(.results, in: budget)))
         self.now = now
     }
 
