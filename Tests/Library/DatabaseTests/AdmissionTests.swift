@@ -55,7 +55,7 @@ import Testing
     @Test func eachDatabaseHasABudgetOfItsOwn() async throws {
         let (small, other) = (try TestDatabase(), try TestDatabase())
         small.database.context.memory.limit = 16 << 20
-        let large = "UNWIND range(1, 500000) AS i RETURN size(collect('row ' + i))"
+        let large = "UNWIND range(1, 500000) AS i RETURN collect('row ' + i)"
         #expect(await start(large, small.database).value == .queryMemory)
         #expect(await start(large, other.database).value == nil)
         #expect(small.store.memory === small.database.context.memory)
