@@ -31,7 +31,6 @@ import Testing
         "WITH reduce(s = 'x', i IN range(1, 15) | s + s) AS s RETURN size(split(s, ''))",
         "RETURN size(COLLECT { UNWIND range(1, 100000) AS x RETURN x })",
         "RETURN size(reduce(m = {a: 'x'}, i IN range(1, 45) | {a: m, b: m}))",
-        "UNWIND range(1, 100) AS x RETURN range(1, 2000) AS list",
         "UNWIND range(1, 100) AS x RETURN collect(range(1, 2000)) AS lists",
     ])
     func largeValuesAreRefused(query: String) throws {
@@ -119,6 +118,8 @@ import Testing
         "UNWIND range(1, 1000) AS i WITH size(COLLECT { UNWIND range(1, 500) AS x RETURN x }) AS n RETURN sum(n)",
         "UNWIND range(1, 100000) AS x RETURN x ORDER BY x DESC LIMIT 10",
         "UNWIND range(1, 100000) AS x WITH 'text ' + x AS x ORDER BY x SKIP 5 LIMIT 10 RETURN count(*)",
+        // Large rows pass in slices.
+        "UNWIND range(1, 100) AS x RETURN range(x, 2000) AS list",
     ])
     func whatIsGivenBackDoesNotCount(query: String) throws {
         #expect(error(try Graph(), query) == nil)
@@ -126,7 +127,7 @@ import Testing
 
     @Test(arguments: [
         "UNWIND range(1, 100000) AS x RETURN x ORDER BY x LIMIT 90000",
-        "UNWIND range(1, 100) AS x WITH x, range(1, 2000) AS list ORDER BY x LIMIT 1000 RETURN count(list)",
+        "UNWIND range(1, 100) AS x WITH x, range(x, 2000) AS list ORDER BY x LIMIT 1000 RETURN count(list)",
         "UNWIND range(1, 1000) AS i CALL { WITH i UNWIND range(1, 200) AS x RETURN x } WITH DISTINCT i, x RETURN count(*)",
     ])
     func whatIsKeptCounts(query: String) throws {
