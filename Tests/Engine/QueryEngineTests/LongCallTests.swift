@@ -1,21 +1,33 @@
 import GraphModel
 import QueryEngine
+import Synchronization
 import Testing
 
 /// A query can be cancelled within one call of a function.
 @Suite struct LongCallTests {
     private let parameters: [String: Value] = [
-        "text": .string(String(repeating: "ab, Cé ", count: 10_000)),
-        "list": .list((0..<20_000).map { .integer($0 * 7919 % 20_000) }),
+        "text": .string(String(repeating: "ab, Cé ", count: 50_000)),
+        "list": .list((0..<100_000).map { .integer($0 * 7919 % 100_000) }),
     ]
 
-    /// The query is cancelled at its first check. A call that runs to its end leads to a division by zero.
-    private func errorCode(_ call: String) throws -> ErrorCode? {
-        let graph = try Graph()
+    /// Counts how often a query asks whether it must end.
+    private final class Checks: Sendable {
         let control = ExecutionControl()
-        control.whenLong(afterNanoseconds: 1) { control.cancel() }
-        let query = "RETURN 1 / (size(\(call)) * 0)"
-        return #expect(throws: GraphError.self) { try graph.run(query, parameters, control: control) }?.code
+        let count = Mutex(0)
+
+        func awaitNext() {
+            control.whenLong(afterNanoseconds: 0) { [unowned self] in
+                count.withLock { $0 += 1 }
+                awaitNext()
+            }
+        }
+    }
+
+    private func checkCount(_ call: String) throws -> Int {
+        let checks = Checks()
+        checks.awaitNext()
+        try Graph().run("RETURN size(\(call))", parameters, control: checks.control)
+        return checks.count.withLock { $0 }
     }
 
     @Test(arguments: [
@@ -23,16 +35,12 @@ import Testing
         "apoc.text.snakeCase($text)", "apoc.text.toUpperCase($text)", "apoc.text.slug($text)",
         "apoc.text.format($text, [])", "apoc.coll.sort($list)", "apoc.coll.shuffle($list)",
     ])
-    func aLongCallEnds(call: String) throws {
-        #expect(try errorCode(call) == .executionLimit)
-    }
-
-    @Test func aShortCallComesToItsEnd() throws {
-        #expect(try errorCode("apoc.text.slug(left($text, 5))") != .executionLimit)
+    func aLongCallAsksManyTimes(call: String) throws {
+        #expect(try checkCount(call) >= checkCount("apoc.text.slug('a b')") + 10)
     }
 
     @Test func piecesOfALongTextAreJoinedWhole() throws {
-        let rows = try Graph().run("RETURN toUpper($text) = apoc.text.repeat('AB, CÉ ', 10000)", parameters).lines
+        let rows = try Graph().run("RETURN toUpper($text) = apoc.text.repeat('AB, CÉ ', 50000)", parameters).lines
         #expect(rows == ["true"])
     }
 }
