@@ -31,12 +31,15 @@ def test_work_beyond_the_budget_spills_or_is_refused():
         assert client.rows(sort) == [["row 999999"]]
         assert metric(server, "martlet_spilled_bytes_total") > 0 == metric(server, "martlet_spill_bytes")
 
-        create = {"statements": [{"statement": "UNWIND range(1, 50000) AS i CREATE ({i: i})"}]}
-        first = json.loads(client.ask("/db/neo4j/tx", create)[1])
-        assert first["errors"] == []
-        assert max(client.rows("SHOW TRANSACTIONS YIELD estimatedUsedHeapMemory"))[0] > 8 << 20
-        assert "TransientError.General.MemoryPoolOutOfMemoryError" in client.ask("/db/neo4j/tx", create)[1]
-        client.ask(first["commit"].removeprefix(server.url).removesuffix("/commit"), method="DELETE")
+        # Clients have 12 MiB. That is room for one commit with its copies, but not for four open transactions.
+        create = {"statements": [{"statement": "UNWIND range(1, 15000) AS i CREATE ({i: i})"}]}
+        answers = [json.loads(client.ask("/db/neo4j/tx", create)[1]) for _ in range(4)]
+        assert answers[0]["errors"] == []
+        assert max(client.rows("SHOW TRANSACTIONS YIELD estimatedUsedHeapMemory"))[0] > 3 << 20
+        assert "TransientError.General.MemoryPoolOutOfMemoryError" in answers[-1]["errors"][0]["code"]
+        for answer in answers:
+            if not answer["errors"]:
+                client.ask(answer["commit"].removeprefix(server.url).removesuffix("/commit"), method="DELETE")
         until("all is returned", lambda: metric(server, 'martlet_memory_reserved_bytes{use="transactions"}') == 0)
         assert json.loads(client.ask("/db/neo4j/tx/commit", create)[1])["errors"] == []
 
