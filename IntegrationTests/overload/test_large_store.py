@@ -63,7 +63,8 @@ def test_four_times_the_limit_are_written_compacted_backed_up_and_copied(tmp_pat
             expected = [[7001, 7001, 40_004, count // 5 * 3]]
             assert rows(master, FIND) == expected
 
-            backup = [PROGRAM, "backup", "--from", f"single://127.0.0.1:{master.backup}", "--to", tmp_path / "backups"]
+            source = f"single://127.0.0.1:{master.backup}"
+            backup = [PROGRAM, "backup", "--full", "--from", source, "--to", tmp_path / "backups"]
             done = subprocess.run([*launcher(LIMIT), *backup], capture_output=True, text=True)
             assert done.returncode == 0, done.stderr
 
