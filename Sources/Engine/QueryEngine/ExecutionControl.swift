@@ -51,6 +51,12 @@ public final class ExecutionControl: Sendable, Interruptible {
         get { urgent.load(ordering: .relaxed) }
         set { urgent.store(newValue, ordering: .relaxed) }
     }
+    private let statement = Atomic<UInt64>(0)
+    /// See ``RunningQueries/beginStatement(_:)``; 0 outside of one.
+    var statementNumber: UInt64 {
+        get { statement.load(ordering: .relaxed) }
+        set { statement.store(newValue, ordering: .relaxed) }
+    }
 
     /// - Parameters:
     ///   - deadlineNanoseconds: when the query must end, on the monotonic clock (`monotonicNanoseconds()`); nil for no

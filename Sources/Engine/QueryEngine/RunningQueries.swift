@@ -25,14 +25,38 @@ public final class RunningQueries: Sendable {
         let text: String
         let start: UInt64
         let control: ExecutionControl
-        let snapshot: Snapshot?
+        var snapshot: Snapshot?
+        /// False while its statement waits for its run, its commit or its next try.
+        var isActive = true
     }
 
     private struct State {
         var last: UInt64 = 0
-        /// There is about one for each thread, so a search through them is short.
+        /// There is one for each thread and each commit under way, so a search through them is short.
         var queries: ContiguousArray<Running> = []
         var transactions: [UInt64: Open] = [:]
+
+        func index(of number: UInt64) -> Int? { queries.lastIndex { $0.number == number } }
+
+        mutating func nextNumber() -> UInt64 {
+            last += 1
+            return last
+        }
+
+        /// The number of the control's statement, unless that runs already: a query within it gets one of its own.
+        mutating func claimNumber(for control: ExecutionControl) -> UInt64 {
+            let number = control.statementNumber
+            guard number != 0 else { return nextNumber() }
+            guard let index = index(of: number) else { return number }
+            if queries[index].isActive { return nextNumber() }
+            remove(at: index)
+            return number
+        }
+
+        mutating func remove(at index: Int) {
+            queries.swapAt(index, queries.count - 1)
+            queries.removeLast()
+        }
     }
     private struct Open {
         weak var transaction: ListedTransaction?
@@ -53,29 +77,42 @@ public final class RunningQueries: Sendable {
     ) throws(Failure) -> R {
         let start = monotonicNanoseconds()
         let number = state.withLock { state in
-            state.last += 1
+            let number = state.claimNumber(for: control)
             state.queries.append(
-                Running(number: state.last, text: text, start: start, control: control, snapshot: snapshot))
-            return state.last
+                Running(number: number, text: text, start: start, control: control, snapshot: snapshot))
+            return number
         }
         defer {
             state.withLock { state in
-                guard let index = state.queries.lastIndex(where: { $0.number == number }) else { return }
-                state.queries.swapAt(index, state.queries.count - 1)
-                state.queries.removeLast()
+                guard let index = state.index(of: number) else { return }
+                guard number == control.statementNumber else { return state.remove(at: index) }
+                state.queries[index].isActive = false
+                state.queries[index].snapshot = nil
             }
         }
         return try body()
     }
 
-    static func name(_ number: UInt64) -> String { "query-\(number)" }
+    /// Keeps a statement listed under one name, from its planning through each try at running it. So whoever has seen it
+    /// can end it.
+    ///
+    /// - Returns: the input of ``endStatement(_:_:)``, which must follow.
+    package func beginStatement(_ control: ExecutionControl) -> UInt64 {
+        let number = nextNumber()
+        control.statementNumber = number
+        return number
+    }
 
-    func nextNumber() -> UInt64 {
+    package func endStatement(_ number: UInt64, _ control: ExecutionControl) {
+        control.statementNumber = 0
         state.withLock { state in
-            state.last += 1
-            return state.last
+            if let index = state.index(of: number), !state.queries[index].isActive { state.remove(at: index) }
         }
     }
+
+    static func name(_ number: UInt64) -> String { "query-\(number)" }
+
+    func nextNumber() -> UInt64 { state.withLock { $0.nextNumber() } }
 
     func add(_ transaction: ListedTransaction) {
         state.withLock { $0.transactions[transaction.number] = Open(transaction: transaction) }
@@ -120,7 +157,7 @@ public final class RunningQueries: Sendable {
     package var memoryHolders: [MemoryHolder] {
         let now = monotonicNanoseconds()
         let state = state.withLock { $0 }
-        let queries = state.queries.filter { !$0.control.isCancelled }.map { query in
+        let queries = state.queries.filter { $0.isActive && !$0.control.isCancelled }.map { query in
             MemoryHolder(
                 name: Self.name(query.number), byteCount: query.control.reservedByteCount,
                 runningNanoseconds: now - min(now, query.start), snapshot: query.snapshot

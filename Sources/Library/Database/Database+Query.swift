@@ -70,6 +70,8 @@ extension Database {
         _ ready: ReadyStatement, _ makeConsumer: @escaping @Sendable () -> Consumer
     ) async throws(GraphError) -> (consumer: Consumer, transactionID: TransactionID?) {
         let (statement, control, engine, workers) = (ready.statement, ready.control, engine, workers)
+        let number = engine.running.beginStatement(control)
+        defer { engine.running.endStatement(number, control) }
         if ready.plan == nil, statement.expectsReferenceNode { await createReferenceNode() }
         let write: @Sendable (Transaction, PreparedQuery) throws(GraphError) -> Consumer = {
             [self] transaction, plan throws(GraphError) in

@@ -1,6 +1,7 @@
 import Database
 import GraphModel
 import QueryEngine
+import Storage
 import TestSupport
 import Testing
 
@@ -50,6 +51,50 @@ import Testing
         release.arrive()
         for job in jobs { try await job.value }
         await database.close()
+    }
+
+    /// Calls a closure between the planning of a statement and its run, and another within the run.
+    private struct Onlooker: ResultConsumer, Sendable {
+        var whenPlanned: @Sendable () -> Void
+        var whenRunning: @Sendable () -> Void = {}
+
+        func begin(columns: [String], in transaction: Transaction) { whenPlanned() }
+        func rows(_ batch: ResultBatch, in transaction: Transaction) { whenRunning() }
+        func end(_ statistics: QueryStatistics, in transaction: Transaction) {}
+    }
+
+    @Test(arguments: ["RETURN 1", "CREATE (n) RETURN n"])
+    func aStatementKeepsItsNameFromItsPlanningOn(text: String) async throws {
+        let test = try TestDatabase()
+        let (running, names) = (test.database.engine.running, Notes())
+        let look: @Sendable () -> Void = { names.note(running.list().map(\.name).joined(separator: " ")) }
+        _ = try await test.database.query(Statement(text)) { Onlooker(whenPlanned: look, whenRunning: look) }
+        // The first write starts again when it has got ids.
+        #expect(Set(names.all) == ["query-1"])
+        #expect(running.list().isEmpty)
+        await test.database.close()
+    }
+
+    @Test func aStatementCanBeEndedBetweenItsPlanningAndItsRun() async throws {
+        let test = try TestDatabase()
+        let (database, running) = (test.database, test.database.engine.running)
+        let onlooker = Onlooker(whenPlanned: { #expect(running.terminate("query-1")) })
+        let long = Statement("UNWIND range(1, 10000000) AS i RETURN sum(i)")
+        let error = await code { () async throws(GraphError) in try await database.query(long) { onlooker } }
+        #expect(error == .executionLimit)
+        await database.close()
+    }
+
+    @Test func aStatementThatIsRefusedAfterItsPlanningIsNotListed() async throws {
+        let test = try TestDatabase()
+        var statement = Statement("CREATE ()")
+        statement.refusalToWrite = GraphError(.forbidden, "no writes")
+        let error = await code { [statement] () async throws(GraphError) in
+            try await test.database.query(statement) { RowCollector() }
+        }
+        #expect(error == .forbidden)
+        #expect(test.database.engine.running.list().isEmpty)
+        await test.database.close()
     }
 
     @Test func eachDatabaseHasABudgetOfItsOwn() async throws {
