@@ -50,13 +50,12 @@ def test_large_values_in_many_rows_stream(server):
     last = "MATCH (n:Doc) WITH n.text AS text ORDER BY text DESC LIMIT 3 RETURN left(text, 4)"
     assert rows(server, last) == [["2499"], ["2498"], ["2497"]]
 
-    # These copy the texts of a whole batch of nodes at once.
+    # These keep all texts, so they spill or are refused.
     rows(server, "CALL db.checkpoint()")
+    assert rows(server, "MATCH (n:Doc) RETURN count(DISTINCT n.text)") == [[1500]]
+    assert rows(server, "MATCH (n:Doc) UNWIND [n.text, 'x'] AS text RETURN sum(size(text))") == [[1500 * 400_005]]
     for rest in [
-        "RETURN count(DISTINCT n.text)",
-        "WITH DISTINCT n.text AS text, n.k AS k RETURN count(*)",
         "WITH n.k AS k, max(n.text) AS text RETURN sum(size(text))",
-        "UNWIND [n.text, n.text] AS text RETURN sum(size(text))",
         "RETURN collect([n.text, n.k])[1000][1]",
         "MATCH (m:Doc) WHERE m.text = n.text RETURN count(*)",
     ]:

@@ -25,6 +25,27 @@ import Testing
         #expect(try run(query, byteCountMaximum: 8 << 20) == run(query, byteCountMaximum: 0))
     }
 
+    /// The optimizer lets these operators read properties themselves. One batch of them is three times the limit.
+    @Test(
+        arguments: [
+            "RETURN count(DISTINCT n.text)",
+            "RETURN n.k % 3, count(DISTINCT toLower(n.text)), count(*), size(max(DISTINCT n.text))",
+            "RETURN count(DISTINCT [n.text, n.k]), count(DISTINCT properties(n))",
+            "WITH n.text AS text, count(*) AS c RETURN max(c), sum(size(text))",
+            "WITH n.k % 2 AS k, n.text AS text, sum(n.k) AS s RETURN k, left(text, 5), s",
+            "WITH DISTINCT n.text AS text, n.k % 2 AS k RETURN count(*)",
+            "UNWIND [n.text, n.k] AS value RETURN sum(size(toString(value)))",
+        ], [false, true])
+    func storedTextsSpill(rest: String, isMerged: Bool) throws {
+        let graph = try Graph()
+        try graph.run("UNWIND range(1, 500) AS k CREATE (:Doc {k: k, text: k % 450 + left($text, 50000)})", parameters)
+        if isMerged { try graph.store.checkpoint() }
+        let memory = QueryMemory(spill: try .inMemory())
+        let little = ExecutionControl(byteCountMaximum: 8 << 20, statementInstant: nil, memory: memory)
+        let query = "MATCH (n:Doc) " + rest
+        #expect(try graph.run(query, control: little).lines == graph.lines(query))
+    }
+
     /// Operators behind a projection gather rows again. No batch at the end may have more than a few of the large ones.
     @Test(arguments: [
         made + "RETURN t", made + "UNWIND [1] AS j RETURN t, j", made + "MATCH (a:A)-->(b) RETURN t, b",

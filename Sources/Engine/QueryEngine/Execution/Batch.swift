@@ -71,20 +71,6 @@ final class Batch {
         }
     }
 
-    /// A batch with some of its rows, in all columns that are filled.
-    func slice(_ rows: Range<Int>) -> Batch {
-        let part = Batch(slotCount: 0)
-        part.rowCount = rows.count
-        part.indexedColumn = indexedColumn
-        part.columns = columns
-        for (index, column) in columns.stored.enumerated() {
-            part.columns.stored[index] = Column(
-                ids: column.ids.count >= rowCount ? ContiguousArray(column.ids[rows]) : [],
-                values: column.values.count >= rowCount ? ContiguousArray(column.values[rows]) : [])
-        }
-        return part
-    }
-
     /// Keeps the first rows of all columns.
     func truncate(to count: Int) {
         rowCount = count

@@ -91,11 +91,13 @@ struct RowFilter {
             vectors, answers throws(GraphError) in
             answers.removeAll(keepingCapacity: true)
             if let truths = vectors.evaluate(condition.predicate.vector, frame), truths.kind == .boolean {
-                return answers.append(count: truths.cells.count) { Int(truths.cells.words[$0]) }
+                answers.append(count: truths.cells.count) { Int(truths.cells.words[$0]) }
+                return true
             }
             for row in 0..<frame.batch.rowCount {
                 answers.append(try condition.predicate.test(frame, row) == .true ? 1 : 0)
             }
+            return true
         }
         guard hasCodes else { return false }
         var count = 0

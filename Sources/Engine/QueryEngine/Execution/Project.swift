@@ -1,10 +1,7 @@
 internal import GraphModel
 internal import Storage
 
-/// Computes the values of expressions, as new columns.
-///
-/// Where these would take more than ``Frame/batchByteCount``, it starts again with slices of the batch. Expressions change
-/// nothing, so what it has computed can be dropped.
+/// Computes the values of expressions, as new columns. Large ones for a slice of the batch at a time.
 struct ProjectPlan: OperatorPlan {
     /// Later ones may read the columns of earlier ones. All are in one operator, because a query may have thousands of
     /// them.
@@ -26,8 +23,6 @@ private final class ProjectOperator: Operator {
     private let isLast: Bool
     private var failedRow = 0
     private var vectors = VectorEvaluator()
-    /// The most rows that it computes at once. It follows the size of their values.
-    private var sliceRowCount = Int.max
     /// When the values of a batch take more bytes than this, their memory is accounted for until the batch has been
     /// passed on.
     private static let largeByteCount = 1 << 20
@@ -53,27 +48,17 @@ private final class ProjectOperator: Operator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        if batch.rowCount <= sliceRowCount, let wantsMore = try pushIfLight(batch) { return wantsMore }
-        var start = 0
-        while start < batch.rowCount {
-            let rows = start..<start + min(sliceRowCount, batch.rowCount - start)
-            guard let wantsMore = try pushIfLight(batch.slice(rows)) else { continue }
-            if !wantsMore { return false }
-            start = rows.upperBound
-        }
-        return true
+        try batch.offerInSlices { rows, _ throws(GraphError) in try take(rows) }
     }
 
-    /// Returns nil, with a lower ``sliceRowCount`` and nothing passed on, when the values are too large for one batch.
-    private func pushIfLight(_ batch: Batch) throws(GraphError) -> Bool? {
+    private func take(_ batch: Batch) throws(GraphError) -> SliceOutcome {
         frame.batch = batch
         var weight = Weight()
         defer { frame.release(weight.heldByteCount) }
         do throws(GraphError) {
             for part in parts where try !compute(part, batch, &weight) {
                 dropValues(of: batch)
-                sliceRowCount = max(1, batch.rowCount / 4)
-                return nil
+                return .tooHeavy
             }
         } catch {
             // The client gets the rows before the one that fails, as if rows were computed one by one.
@@ -84,8 +69,7 @@ private final class ProjectOperator: Operator {
             }
             throw error
         }
-        if batch.rowCount == sliceRowCount, weight.byteCount < frame.batchByteCount / 4 { sliceRowCount *= 2 }
-        return try pass(batch) ? drainIfHeavy(adding: weight.byteCount) : false
+        return .taken(wantsMore: try pass(batch) ? drainIfHeavy(adding: weight.byteCount) : false)
     }
 
     private func dropValues(of batch: Batch) {
@@ -93,7 +77,6 @@ private final class ProjectOperator: Operator {
     }
 
     override func reset() {
-        sliceRowCount = .max
         vectors.reset()
         super.reset()
     }
@@ -101,7 +84,7 @@ private final class ProjectOperator: Operator {
     /// Returns false when it has stopped because the values are too large.
     private func compute(_ items: [Item], _ batch: Batch, _ weight: inout Weight) throws(GraphError) -> Bool {
         vectors.begin()
-        let byteCountMaximum = batch.rowCount > 1 ? frame.batchByteCount : .max
+        let byteCountMaximum = frame.byteCountMaximum(for: batch)
         for item in items {
             if batch.indexedColumn == item.target, batch.columns[item.target].values.count == batch.rowCount {
                 continue

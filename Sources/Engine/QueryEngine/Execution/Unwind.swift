@@ -69,12 +69,21 @@ private final class UnwindPartsOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        try batch.offerInSlices { rows, _ throws(GraphError) in
+            var values: ContiguousArray<Value> = []
+            values.reserveCapacity(rows.rowCount * plan.list.parts.count)
+            frame.batch = rows
+            vectors.begin()
+            let byteCountMaximum = frame.byteCountMaximum(for: rows)
+            let areMade = try plan.list.forEachPart(frame, &vectors, byteCountMaximum: byteCountMaximum) {
+                values.append($1)
+            }
+            return areMade ? .taken(wantsMore: try emit(values, rows)) : .tooHeavy
+        }
+    }
+
+    private func emit(_ values: ContiguousArray<Value>, _ batch: Batch) throws(GraphError) -> Bool {
         let count = plan.list.parts.count
-        var values: ContiguousArray<Value> = []
-        values.reserveCapacity(batch.rowCount * count)
-        frame.batch = batch
-        vectors.begin()
-        try plan.list.forEachPart(frame, &vectors) { values.append($1) }
         var row = 0
         while row < batch.rowCount {
             let rowCount = min(batch.rowCount - row, max(1, (frame.batchRowCount - output.rowCount) / count))

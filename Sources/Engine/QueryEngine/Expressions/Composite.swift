@@ -44,10 +44,13 @@ struct Composite: Sendable {
     }
 
     /// Calls `take` with each part of each row of the frame's batch, row after row. Leaves out rows that are null.
+    ///
+    /// - Returns: false when it has stopped because the parts take more than `byteCountMaximum`.
     @inline(__always)
     func forEachPart(
-        _ frame: Frame, _ vectors: inout VectorEvaluator, _ take: (_ row: Int, Value) -> Void
-    ) throws(GraphError) {
+        _ frame: Frame, _ vectors: inout VectorEvaluator, byteCountMaximum: Int = .max,
+        _ take: (_ row: Int, Value) -> Void
+    ) throws(GraphError) -> Bool {
         // The evaluator keeps the vectors.
         let columns = parts.map { part in
             part.vector?.isGiven ?? true ? nil : vectors.evaluate(part.vector, frame).map { ($0.cells, $0.kind) }
@@ -55,6 +58,7 @@ struct Composite: Sendable {
         let subjects = subject.map { frame.batch.columns[$0.index].ids }
         var byteCount = 0
         for row in 0..<frame.batch.rowCount where subjects?[row] != noID {
+            if byteCount > byteCountMaximum { return false }
             for index in columns.indices {
                 if let (cells, kind) = columns[index] {
                     if kind == .text {
@@ -70,6 +74,7 @@ struct Composite: Sendable {
                 take(row, value)
             }
         }
+        return true
     }
 }
 

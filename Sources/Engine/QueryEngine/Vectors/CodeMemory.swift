@@ -27,7 +27,8 @@ struct CodeMemory {
     }
 
     /// Replaces the numbers by an answer for each row of the frame's batch. A negative answer is not remembered.
-    typealias Computation = (inout VectorEvaluator, inout ContiguousArray<Int>) throws(GraphError) -> Void
+    /// Returns false when it gives up.
+    typealias Computation = (inout VectorEvaluator, inout ContiguousArray<Int>) throws(GraphError) -> Bool
 
     /// What the codes stand for.
     private enum Meaning: Equatable {
@@ -55,7 +56,7 @@ struct CodeMemory {
     /// Replaces `numbers` by an answer for each row of the frame's batch.
     ///
     /// - Parameter compute: gets a batch with the first row of each new code, and with the rows that have no code.
-    /// - Returns: false, and no answers, when codes would not save work.
+    /// - Returns: false, and no answers, when codes would not save work or `compute` gives up.
     mutating func answer(
         _ expression: VectorExpression?, _ frame: Frame, into numbers: inout ContiguousArray<Int>,
         _ compute: Computation
@@ -70,10 +71,10 @@ struct CodeMemory {
         if parts.waitingCount == 0 { return true }
         frame.batch = parts.unknown
         parts.vectors.begin()
-        do throws(GraphError) { try compute(&parts.vectors, &parts.computed) } catch {
-            meaning = nil
-            throw error
-        }
+        var isComputed = false
+        defer { if !isComputed { meaning = nil } }
+        isComputed = try compute(&parts.vectors, &parts.computed)
+        guard isComputed else { return false }
         let (computed, waiting) = (parts.computed, parts.waiting[..<parts.waitingCount])
         numbers.withUnsafeMutableBufferPointer { numbers in
             for row in waiting { numbers[row] = computed[-2 &- numbers[row]] }

@@ -66,23 +66,40 @@ struct RowNumbering {
     mutating func number(
         _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, _ frame: Frame, _ vectors: inout VectorEvaluator
     ) throws(GraphError) {
+        _ = try number(keys, within: groups, byteCountMaximum: .max, frame, &vectors)
+    }
+
+    /// The same, unless the values that it has to compute for one key take more than so many bytes. Then it returns false,
+    /// and has numbered no combination.
+    mutating func number(
+        _ keys: [Compiled], within groups: ContiguousArray<Int>? = nil, byteCountMaximum: Int, _ frame: Frame,
+        _ vectors: inout VectorEvaluator
+    ) throws(GraphError) -> Bool {
         var countBefore = count
         sources.removeAll(keepingCapacity: true)
         if let groups { numbers = groups }
         for (place, key) in keys.enumerated() {
             let index = groups == nil ? place : place + 1
             if index == 0 {
-                sources.append(try Self.number(key, &tables[0], &memories[0], frame, &vectors, into: &numbers))
+                let source = try Self.number(
+                    key, &tables[0], &memories[0], byteCountMaximum, frame, &vectors, into: &numbers)
+                guard let source else { return false }
+                sources.append(source)
                 if keys.count > 1, sources[0].makesStrings {
                     firsts.removeAll(keepingCapacity: true)
                     firsts += numbers
                 }
             } else {
-                sources.append(
-                    try Self.number(
-                        key, &tables[2 * index - 1], &memories[index], frame, &vectors, into: &others[index - 1]))
+                let source = try Self.number(
+                    key, &tables[2 * index - 1], &memories[index], byteCountMaximum, frame, &vectors,
+                    into: &others[index - 1])
+                guard let source else { return false }
+                sources.append(source)
                 if groups != nil, keys.count == 1, !hasBitsEnded {
-                    if findNewRowsByBits(frame) { return try holdTables(frame) }
+                    if findNewRowsByBits(frame) {
+                        try holdTables(frame)
+                        return true
+                    }
                     countBefore = count
                 }
                 let counts = (
@@ -92,7 +109,7 @@ struct RowNumbering {
             }
         }
         newRows.removeAll(keepingCapacity: true)
-        guard count > countBefore else { return }
+        guard count > countBefore else { return true }
         newRows.overwrite(count: count - countBefore) { [numbers] newRows in
             numbers.withUnsafeBufferPointer { numbers in
                 guard let first = numbers.baseAddress else { return }
@@ -105,6 +122,7 @@ struct RowNumbering {
             }
         }
         try holdTables(frame)
+        return true
     }
 
     /// Returns false when the bits would take too much memory. It then moves their pairs into the last table.
@@ -132,10 +150,11 @@ struct RowNumbering {
         try frame.hold(byteCount - heldByteCount)
     }
 
+    /// Returns nil, with the table unchanged, when the values are too large.
     private static func number(
-        _ key: Compiled, _ table: inout ValueNumbering, _ memory: inout CodeMemory, _ frame: Frame,
-        _ vectors: inout VectorEvaluator, into numbers: inout ContiguousArray<Int>
-    ) throws(GraphError) -> Source {
+        _ key: Compiled, _ table: inout ValueNumbering, _ memory: inout CodeMemory, _ byteCountMaximum: Int,
+        _ frame: Frame, _ vectors: inout VectorEvaluator, into numbers: inout ContiguousArray<Int>
+    ) throws(GraphError) -> Source? {
         if case .slot(let slot) = key.shape {
             let column = frame.batch.columns[slot.index]
             numbers.overwrite(count: frame.batch.rowCount) { numbers in
@@ -155,15 +174,16 @@ struct RowNumbering {
             return .codes(key.evaluate)
         }
         let hasCodes = try memory.answer(key.vector, frame, into: &numbers) { vectors, numbers throws(GraphError) in
-            _ = try compute(key, &table, frame, &vectors, into: &numbers)
+            try compute(key, &table, byteCountMaximum, frame, &vectors, into: &numbers) != nil
         }
-        return hasCodes ? .codes(key.evaluate) : try compute(key, &table, frame, &vectors, into: &numbers)
+        if hasCodes { return .codes(key.evaluate) }
+        return try compute(key, &table, byteCountMaximum, frame, &vectors, into: &numbers)
     }
 
     private static func compute(
-        _ key: Compiled, _ table: inout ValueNumbering, _ frame: Frame, _ vectors: inout VectorEvaluator,
-        into numbers: inout ContiguousArray<Int>
-    ) throws(GraphError) -> Source {
+        _ key: Compiled, _ table: inout ValueNumbering, _ byteCountMaximum: Int, _ frame: Frame,
+        _ vectors: inout VectorEvaluator, into numbers: inout ContiguousArray<Int>
+    ) throws(GraphError) -> Source? {
         // The table copies new texts. Where these may be large, the frame counts each before it is copied, until
         // `holdTables` takes over.
         let byteCountBefore = table.byteCount
@@ -176,8 +196,9 @@ struct RowNumbering {
 
         if let vector = vectors.evaluate(key.vector, frame) {
             let cells = vector.cells
-            guard vector.kind == .text, cells.rows.reduce(0, { $0 &+ cells.lengths[$1] }) > Self.uncountedByteCount
-            else {
+            let byteCount = vector.kind == .text ? cells.rows.reduce(0) { $0 &+ cells.lengths[$1] } : 0
+            if byteCount > byteCountMaximum { return nil }
+            if byteCount <= Self.uncountedByteCount {
                 table.number(vector, into: &numbers)
                 return .vector(vector)
             }
@@ -190,16 +211,18 @@ struct RowNumbering {
         }
         var values: ContiguousArray<Value> = []
         var byteCount = 0
-        numbers.removeAll(keepingCapacity: true)
         for row in 0..<frame.batch.rowCount {
             values.append(try key.evaluate(frame, row))
-            let valueByteCount = values[row].byteCount
-            byteCount = addSaturating(byteCount, valueByteCount)
-            if byteCount > Self.uncountedByteCount, case .string = values[row] {
-                try makeRoom(for: valueByteCount, in: table)
-            }
+            byteCount = addSaturating(byteCount, values[row].byteCount)
+            if byteCount > byteCountMaximum { return nil }
             try frame.requireRoom(forValueOf: byteCount)
-            numbers.append(table.number(values[row]))
+        }
+        numbers.removeAll(keepingCapacity: true)
+        for value in values {
+            if byteCount > Self.uncountedByteCount, case .string = value {
+                try makeRoom(for: value.byteCount, in: table)
+            }
+            numbers.append(table.number(value))
         }
         return .values(values)
     }

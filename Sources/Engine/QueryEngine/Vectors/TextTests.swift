@@ -27,6 +27,7 @@ struct TextTests {
                     answers[row] = truths.map { $0.isNull[row] ? 2 : Int($0.words[row]) } ?? -1
                 }
             }
+            return true
         }
         guard hasCodes == true else { return false }
         return answers.withUnsafeBufferPointer { answers in

@@ -75,31 +75,36 @@ private final class AggregateOperator: BatchingOperator, Gathering {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         try total.add(batch)
-        if let overflow {
-            try push(batch, or: overflow)
-            return true
-        }
+        return try batch.offerInSlices { rows, _ throws(GraphError) in try take(rows) }
+    }
+
+    private func take(_ batch: Batch) throws(GraphError) -> SliceOutcome {
         let before = frame.heldByteCount
         let numbers: Groups
-        if let nodeGroups, nodeGroups.isWorthwhile(for: batch, frame) {
+        if overflow == nil, let nodeGroups, nodeGroups.isWorthwhile(for: batch, frame) {
             numbers = try nodeGroups.group(batch, frame) { nodes throws(GraphError) in
                 try group(nodes, by: keys, keyParts) ?? []
             }
             vectors.begin()
         } else {
-            numbers = try group(batch, by: keys, keyParts)
+            guard try number(batch, keyParts, byteCountMaximum: frame.byteCountMaximum(for: batch)) else {
+                return .tooHeavy
+            }
+            numbers = try makeNewGroups(of: batch, by: keys)
+        }
+        if let overflow {
+            try accumulate(batch, numbers ?? [], or: overflow)
+            return .taken(wantsMore: true)
         }
         for (aggregator, _) in aggregators { try aggregator.accumulate(frame, numbers, &vectors) }
         heldByteCount += frame.heldByteCount - before
         if let directory = spillDirectory(adding: 0) { try beginOverflow(in: directory) }
-        return true
+        return .taken(wantsMore: true)
     }
 
     private func spillDirectory(adding byteCount: Int) -> SpillDirectory? {
-        guard plan.maySpill, !keys.isEmpty,
-            let directory = frame.spillDirectory(holding: heldByteCount + byteCount, counted: heldByteCount)
-        else { return nil }
-        return keys.contains(where: \.isRandom) ? nil : directory
+        guard plan.maySpill, !keys.isEmpty else { return nil }
+        return frame.spillDirectory(holding: heldByteCount + byteCount, counted: heldByteCount)
     }
 
     private func beginOverflow(in directory: SpillDirectory) throws(GraphError) {
@@ -117,9 +122,10 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     }
 
     /// Accumulates the rows of known groups, and spills the others.
-    private func push(_ batch: Batch, or overflow: HashOverflow) throws(GraphError) {
+    private func accumulate(_ batch: Batch, _ numbers: ContiguousArray<Int>, or overflow: HashOverflow)
+        throws(GraphError)
+    {
         batch.runs?.expand(into: batch)
-        let numbers = try group(batch, by: keys, keyParts) ?? []
         try overflow.add(rowsWithout: numbers, weight: total.weight)
         let known = Batch(slotCount: frame.slotCount)
         known.append(numbers.indices.filter { numbers[$0] >= 0 }[...], of: batch, plan.argumentSlots)
@@ -136,14 +142,23 @@ private final class AggregateOperator: BatchingOperator, Gathering {
     }
 
     /// The group of each row; nil when there are no keys. Makes the groups that are new.
-    private func group(_ batch: Batch, by keys: [Compiled], _ parts: [Compiled]) throws(GraphError) -> ContiguousArray<
-        Int
-    >? {
+    private func group(_ batch: Batch, by keys: [Compiled], _ parts: [Compiled]) throws(GraphError) -> Groups {
+        _ = try number(batch, parts, byteCountMaximum: .max)
+        return try makeNewGroups(of: batch, by: keys)
+    }
+
+    /// Returns false when the keys of these rows are too large.
+    private func number(_ batch: Batch, _ parts: [Compiled], byteCountMaximum: Int) throws(GraphError) -> Bool {
         frame.batch = batch
         try frame.checkControl()
         vectors.begin()
+        if keys.isEmpty { return true }
+        return try numbering.number(parts, byteCountMaximum: byteCountMaximum, frame, &vectors)
+    }
+
+    /// The group of each row that was numbered last.
+    private func makeNewGroups(of batch: Batch, by keys: [Compiled]) throws(GraphError) -> Groups {
         if keys.isEmpty { return nil }
-        try numbering.number(parts, frame, &vectors)
         if numbering.newRows.isEmpty { return numbering.numbers }
         try frame.hold(numbering.newRows.count * (16 * keys.count + 48 * aggregators.count))
         let (target, rows) = (room(for: numbering.newRows.count), numbering.newRows)

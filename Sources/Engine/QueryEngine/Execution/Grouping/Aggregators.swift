@@ -90,11 +90,12 @@ private final class ValueAggregator<State: Accumulation>: Aggregator {
         guard let argument = aggregate.argument else { return }
         if let parameter = aggregate.parameter { try readParameters(parameter, frame, groups) }
         if aggregate.isDistinct {
-            try seen.add(argument, within: groups, frame, &vectors)
-            let values = argument.isKeyOfParts ? nil : seen.table.newValues(ofKey: 0, frame)
-            for (place, row) in seen.table.newRows.enumerated() {
-                let value = if let values { values[place] } else { try argument.evaluate(frame, row) }
-                try add(value, groups?[row] ?? 0, frame)
+            try seen.add(argument, within: groups, frame, &vectors) { table, groups throws(GraphError) in
+                let values = argument.isKeyOfParts ? nil : table.newValues(ofKey: 0, frame)
+                for (place, row) in table.newRows.enumerated() {
+                    let value = if let values { values[place] } else { try argument.evaluate(frame, row) }
+                    try add(value, groups?[row] ?? 0, frame)
+                }
             }
         } else if State.keepsValues, case .slot(let slot) = argument.shape, slot.isID {
             try hold(frame.batch.rowCount * MemoryLayout<Value>.stride, frame)
@@ -210,13 +211,14 @@ private final class Counter: Aggregator {
             return count(rows, groups) { _ in true }
         }
         if aggregate.isDistinct {
-            try seen.add(argument, within: groups, frame, &vectors)
-            if case .slot(let slot) = argument.shape, slot.isID {
-                let ids = frame.batch.columns[slot.index].ids
-                count(seen.table.newRows, groups) { ids[$0] != noID }
-            } else {
-                let isNeverNull = argument.isKeyOfParts || !seen.table.hasNull(key: 0)
-                count(seen.table.newRows, groups) { isNeverNull || !seen.table.isNull(key: 0, $0, frame) }
+            try seen.add(argument, within: groups, frame, &vectors) { table, groups in
+                if case .slot(let slot) = argument.shape, slot.isID {
+                    let ids = frame.batch.columns[slot.index].ids
+                    count(table.newRows, groups) { ids[$0] != noID }
+                } else {
+                    let isNeverNull = argument.isKeyOfParts || !table.hasNull(key: 0)
+                    count(table.newRows, groups) { isNeverNull || !table.isNull(key: 0, $0, frame) }
+                }
             }
         } else if let slot = aggregate.argumentSlot, slot.isID {
             let ids = frame.batch.columns[slot.index].ids

@@ -27,7 +27,7 @@ final class CompositeCollector: Aggregator {
         let groups = groups ?? ContiguousArray(repeating: 0, count: frame.batch.rowCount)
         try parts.withUnsafeMutableBufferPointer { parts throws(GraphError) in
             try groups.withUnsafeBufferPointer { groups throws(GraphError) in
-                try composite.forEachPart(frame, &vectors) { row, value in
+                _ = try composite.forEachPart(frame, &vectors) { row, value in
                     byteCount = addSaturating(byteCount, value.byteCount - MemoryLayout<Value>.stride)
                     parts[groups[row]].append(value)
                 }

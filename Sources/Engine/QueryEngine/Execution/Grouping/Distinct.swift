@@ -29,9 +29,16 @@ private final class DistinctOperator: Operator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
-        frame.batch = batch
-        vectors.begin()
-        try numbering.number(keys, frame, &vectors)
+        try batch.offerInSlices { rows, _ throws(GraphError) in
+            frame.batch = rows
+            vectors.begin()
+            let isNumbered = try numbering.number(
+                keys, byteCountMaximum: frame.byteCountMaximum(for: rows), frame, &vectors)
+            return isNumbered ? .taken(wantsMore: try take(numbered: rows)) : .tooHeavy
+        }
+    }
+
+    private func take(numbered batch: Batch) throws(GraphError) -> Bool {
         if let overflow {
             try overflow.add(rowsWithout: numbering.numbers)
             return true

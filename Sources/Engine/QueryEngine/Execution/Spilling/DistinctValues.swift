@@ -5,8 +5,7 @@ internal import GraphModel
 /// Once memory is short, its table takes no more. Pairs of a group and a value that it lacks go to a ``HashOverflow``,
 /// which gives each of them back once, in the order of their first rows. The aggregate has had none of them before.
 struct DistinctValues {
-    /// After ``add(_:within:_:_:)``, its new rows are those that the aggregate must take now.
-    var table: RowNumbering
+    private var table: RowNumbering
     private var overflow: Overflow?
 
     private struct Overflow {
@@ -20,17 +19,47 @@ struct DistinctValues {
         table = RowNumbering(keyCount: aggregate.isDistinct ? count + (isGrouped ? 1 : 0) : 0)
     }
 
-    /// Takes the rows of the frame's batch.
+    /// Takes the rows of the frame's batch, in slices where their values are large.
+    ///
+    /// - Parameter takeNew: gets a table whose new rows the aggregate must take now, and their groups. The frame's batch is
+    ///   the slice.
     mutating func add(
-        _ argument: Compiled, within groups: Groups, _ frame: Frame, _ vectors: inout VectorEvaluator
+        _ argument: Compiled, within groups: Groups, _ frame: Frame, _ vectors: inout VectorEvaluator,
+        takeNew: (inout RowNumbering, Groups) throws(GraphError) -> Void
     ) throws(GraphError) {
+        let whole = frame.batch
+        _ = try whole.offerInSlices { batch, rows throws(GraphError) in
+            if batch === whole { return try take(argument, within: groups, frame, &vectors, takeNew) }
+            frame.batch = batch
+            vectors.begin()
+            defer {
+                frame.batch = whole
+                vectors.begin()
+            }
+            return try take(argument, within: groups.map { ContiguousArray($0[rows]) }, frame, &vectors, takeNew)
+        }
+    }
+
+    private mutating func take(
+        _ argument: Compiled, within groups: Groups, _ frame: Frame, _ vectors: inout VectorEvaluator,
+        _ takeNew: (inout RowNumbering, Groups) throws(GraphError) -> Void
+    ) throws(GraphError) -> SliceOutcome {
         if overflow == nil, !argument.isRandom,
             let directory = frame.spillDirectory(holding: table.heldByteCount, counted: table.heldByteCount)
         {
             try beginOverflow(in: directory, frame)
         }
-        try table.number(argument.keyParts, within: groups, frame, &vectors)
-        guard let overflow else { return }
+        let byteCountMaximum = frame.byteCountMaximum(for: frame.batch)
+        guard try table.number(argument.keyParts, within: groups, byteCountMaximum: byteCountMaximum, frame, &vectors)
+        else { return .tooHeavy }
+        if let overflow { try spillUnknown(argument, within: groups, to: overflow, frame) }
+        try takeNew(&table, groups)
+        return .taken(wantsMore: true)
+    }
+
+    private func spillUnknown(_ argument: Compiled, within groups: Groups, to overflow: Overflow, _ frame: Frame)
+        throws(GraphError)
+    {
         let unknown = Batch(slotCount: 0)
         var byteCount = 0
         for row in table.numbers.indices where table.numbers[row] < 0 {

@@ -50,11 +50,13 @@ final class HashOverflow {
     /// Takes the rows of the frame's batch that have no group. Their keys are computed again, so none may be random.
     func add(rowsWithout groups: ContiguousArray<Int>, weight: Int = 1) throws(GraphError) {
         let (batch, taken) = (frame.batch, Batch(slotCount: frame.slotCount))
+        var byteCount = 0
         for row in groups.indices where groups[row] < 0 {
             var hasher = Hasher()
             for (key, slot) in keys {
                 let value = try key.evaluate(frame, row)
                 hasher.combine(value)
+                byteCount = addSaturating(byteCount, value.byteCount)
                 taken.columns[slot.index].values.append(value)
             }
             taken.append(row, of: batch, inputs)
@@ -62,8 +64,12 @@ final class HashOverflow {
             taken.columns[hash.index].values.append(.integer(Int64(hasher.finalize() >> 32)))
             taken.columns[self.weight.index].values.append(.integer(Int64(weight)))
             (taken.rowCount, rowCount) = (taken.rowCount + 1, rowCount + 1)
+            guard byteCount >= frame.batchByteCount else { continue }
+            try rows.add(taken)
+            taken.truncate(to: 0)
+            byteCount = 0
         }
-        try rows.add(taken)
+        if taken.rowCount > 0 { try rows.add(taken) }
     }
 
     /// Computes the results. That reads the graph, so it comes before any row of the table is passed on.
