@@ -86,7 +86,7 @@ def test_values_that_grow_while_they_are_built_or_encoded_are_refused(server):
     + ["apoc.cypher.runFirstColumnSingle($s, {})", "date.realtime($s)"],
 )
 def test_a_function_of_large_arguments_ends_with_a_short_error(server, call):
-    error = once(Bolt, server, f"RETURN {call} IS NULL", {"s": "ab, Cé " * 1_500_000}).error
+    error = once(Bolt, server, f"RETURN {call} IS NULL", {"s": "ab, Cé " * 3000 * LIMIT}).error
     assert error.startswith("Neo.") and len(error) < 2000
 
 
