@@ -19,7 +19,11 @@ extension RaftCore {
 
     mutating func advanceCommit(_ now: Instant, _ actions: inout [Action]) {
         guard case .leader(var leader) = role, commitIndex < hard.entry.index else { return }
-        guard hasMajority(leader, where: { $0.matchIndex >= hard.entry.index }) else { return }
+        let holderCount = voters.count { voter in
+            let index = voter == address ? durableIndex : leader.peers[voter]?.matchIndex ?? 0
+            return index >= hard.entry.index
+        }
+        guard holderCount >= majority else { return }
         commitIndex = hard.entry.index
         committed = hard.entry.register
         if let writer = leader.writer {
@@ -97,7 +101,7 @@ extension RaftCore {
     /// Makes the next entry. The present one must be committed.
     mutating func replicate(_ register: ClusterRegister, voters: [String]?, _ now: Instant, _ actions: inout [Action]) {
         hard.hold(RaftEntry(index: hard.entry.index + 1, term: hard.term, register: register, voters: voters))
-        actions.append(.persist(hard))
+        persist(&actions)
         broadcast(now, &actions)
         advanceCommit(now, &actions)
     }

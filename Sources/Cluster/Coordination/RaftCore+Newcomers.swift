@@ -79,7 +79,7 @@ extension RaftCore {
         guard isNewcomer, nonces[address] == hard.nonce else { return }
         hard.nonce = 0
         hard.founders = nonces
-        actions.append(.persist(hard))
+        persist(&actions)
         actions.append(.note(.info, "all \(others.count + 1) coordinators are new: they begin with an empty register"))
         postponeElection(now)
         // The coordinator with the lowest address need not wait for its election timeout.
@@ -101,7 +101,7 @@ extension RaftCore {
         hard.nonce = 0
         hard.votedFor = sender
         hard.hold(entry)
-        actions.append(.persist(hard))
+        persist(&actions)
         actions.append(
             .note(
                 .info,

@@ -8,7 +8,8 @@ public import GraphModel
 /// term. So everything that it sends replaces what the receivers have.
 ///
 /// This is a value without a clock, I/O or threads. ``step(_:now:into:)`` takes an event and the time, and appends
-/// actions. The caller must carry them out in order, and `persist` must be durable before the next one.
+/// actions. Nothing waits for a `persist`: the caller reports it with ``Event/persisted(_:after:)``, and
+/// `RaftCore+Disk.swift` says what depends on that.
 public struct RaftCore: Sendable {
     public struct Options: Sendable {
         public var heartbeatInterval: Milliseconds = 75
@@ -17,6 +18,8 @@ public struct RaftCore: Sendable {
         public var electionTimeout: Milliseconds = 400
         /// Lets tests break a rule: a coordinator without a state file counts at once.
         package var countsWithoutState = false
+        /// Another one: it votes and acknowledges before its disk has that.
+        package var answersBeforeSync = false
         public init() {}
     }
 
@@ -24,6 +27,8 @@ public struct RaftCore: Sendable {
         case tick
         case received(RaftMessage, from: String)
         case request(RegisterRequest, from: String)
+        /// The state of a `persist` is on disk, which took so long. Earlier ones may be left out.
+        case persisted(RaftHardState, after: Milliseconds)
     }
 
     public enum Action: Sendable, Equatable {
@@ -39,7 +44,7 @@ public struct RaftCore: Sendable {
     enum Role: Sendable {
         case follower
         case preCandidate(granted: Set<String>)
-        case candidate(granted: Set<String>)
+        case candidate
         case leader(Leader)
     }
 
@@ -65,6 +70,11 @@ public struct RaftCore: Sendable {
     let options: Options
     private var generator: SplitMix
     var hard: RaftHardState
+    var disk: Disk
+    /// Who has voted for this coordinator in the present term. A vote counts even if it comes after the election timeout.
+    var votes: Set<String> = []
+    /// The elections that this coordinator has begun since it last knew a leader.
+    var candidacyCount = 0
     var role = Role.follower
     var leaderAddress: String?
     var electionAt: Instant
@@ -93,6 +103,7 @@ public struct RaftCore: Sendable {
         self.options = options
         generator = SplitMix(seed: seed)
         hard = hardState
+        disk = Disk(durable: hardState, wanted: hardState)
         committed = ClusterRegister()
         electionAt = now
         introducesAt = now
@@ -116,8 +127,8 @@ public struct RaftCore: Sendable {
         return isNewcomer ? introducesAt : electionAt
     }
 
-    mutating func postponeElection(_ now: Instant) {
-        let timeout = options.electionTimeout.rawValue
+    mutating func postponeElection(_ now: Instant, timeout: Milliseconds? = nil) {
+        let timeout = (timeout ?? options.electionTimeout).rawValue
         electionAt = now + Milliseconds(timeout + generator.next() % (timeout + 1))
     }
 
@@ -140,6 +151,7 @@ public struct RaftCore: Sendable {
         case .tick: tick(now, &actions)
         case .received(let message, let sender): received(message, sender, now, &actions)
         case .request(let request, let client): handle(request, client, now, &actions)
+        case .persisted(let state, let syncTime): persisted(state, after: syncTime, now, &actions)
         }
     }
 
@@ -153,7 +165,7 @@ public struct RaftCore: Sendable {
         } else if now >= electionAt {
             postponeElection(now)
             leaderAddress = nil
-            guard voters.contains(address), group.abstainsUntil.map({ now >= $0 }) ?? true else { return }
+            guard !disk.isBusy, voters.contains(address), group.abstainsUntil.map({ now >= $0 }) ?? true else { return }
             role = .preCandidate(granted: [address])
             if majority == 1 { return startElection(now, &actions) }
             for peer in others {
@@ -176,6 +188,7 @@ public struct RaftCore: Sendable {
             }
         }
         role = .follower
+        votes = []
         leaderAddress = leader
         postponeElection(now)
     }
@@ -184,23 +197,28 @@ public struct RaftCore: Sendable {
         newcomersAtElection = newcomers
         hard.term += 1
         hard.votedFor = address
-        actions.append(.persist(hard))
-        role = .candidate(granted: [address])
-        if majority == 1 { return becomeLeader(now, &actions) }
-        for peer in others {
-            actions.append(
-                .send(.vote(term: hard.term, lastTerm: hard.entry.term, lastIndex: hard.entry.index), to: peer))
-        }
+        persist(&actions)
+        role = .candidate
+        votes = []
+        candidacyCount += 1
+    }
+
+    /// Counts a vote for this coordinator. Its own is the first.
+    mutating func count(voteOf voter: String, _ now: Instant, _ actions: inout [Action]) {
+        votes.insert(voter)
+        if votes.count >= majority { becomeLeader(now, &actions) }
     }
 
     private mutating func becomeLeader(_ now: Instant, _ actions: inout [Action]) {
+        votes = []
+        candidacyCount = 0
         var peers: [String: Leader.Peer] = [:]
         for peer in receivers { peers[peer] = Leader.Peer(lastContact: now) }
         role = .leader(Leader(peers: peers, nextHeartbeatAt: now))
         leaderAddress = nil
         // Nothing earlier counts as committed before an entry of this term is.
         (hard.entry.index, hard.entry.term) = (hard.entry.index + 1, hard.term)
-        actions.append(.persist(hard))
+        persist(&actions)
         broadcast(now, &actions)
         advanceCommit(now, &actions)
     }
@@ -217,7 +235,8 @@ public struct RaftCore: Sendable {
         if case .preVote(let term, let lastTerm, let lastIndex) = message {
             let hearsLeader =
                 isLeader || heardLeaderAt.map { now.milliseconds(since: $0) < options.electionTimeout } ?? false
-            let granted = !hearsLeader && term > hard.term && mayVote(lastTerm, lastIndex)
+            // While its disk is busy it cannot vote, and the election that it is writing down may still succeed.
+            let granted = !hearsLeader && !disk.isBusy && term > hard.term && mayVote(lastTerm, lastIndex)
             actions.append(.send(.preVoteReply(term: granted ? term : hard.term, granted: granted), to: sender))
             return
         }
@@ -231,7 +250,7 @@ public struct RaftCore: Sendable {
         if message.term > hard.term {
             hard.term = message.term
             hard.votedFor = nil
-            actions.append(.persist(hard))
+            persist(&actions)
             becomeFollower(now, leader: nil, &actions)
         }
         guard message.term == hard.term else {
@@ -249,15 +268,16 @@ public struct RaftCore: Sendable {
             let granted = (hard.votedFor == nil || hard.votedFor == sender) && mayVote(lastTerm, lastIndex)
             if granted && hard.votedFor == nil {
                 hard.votedFor = sender
-                actions.append(.persist(hard))
+                persist(&actions)
             }
             if granted { postponeElection(now) }
-            actions.append(.send(.voteReply(term: hard.term, granted: granted), to: sender))
+            // Otherwise the answer leaves when the vote is on disk.
+            if !granted || durableVote == sender {
+                actions.append(.send(.voteReply(term: hard.term, granted: granted), to: sender))
+            }
         case .voteReply(_, let isGranted):
-            guard isGranted, voters.contains(sender), case .candidate(var granted) = role else { return }
-            granted.insert(sender)
-            role = .candidate(granted: granted)
-            if granted.count >= majority { becomeLeader(now, &actions) }
+            guard isGranted, voters.contains(sender), votes.contains(address) else { return }
+            count(voteOf: sender, now, &actions)
         case .append(_, let entry, let commitIndex, let heartbeat, _):
             accept(entry, commitIndex, heartbeat, from: sender, now, &actions)
         case .appendReply(_, let matchIndex, let heartbeat):
@@ -283,19 +303,17 @@ public struct RaftCore: Sendable {
     ) {
         becomeFollower(now, leader: sender, &actions)
         heardLeaderAt = now
+        candidacyCount = 0
         if let entry, (entry.term, entry.index) > (hard.entry.term, hard.entry.index) {
             hard.hold(entry)
-            actions.append(.persist(hard))
+            persist(&actions)
         }
         let matches = hard.entry.term == hard.term
         if matches && commitIndex >= hard.entry.index {
             self.commitIndex = hard.entry.index
             committed = hard.entry.register
         }
-        actions.append(
-            .send(
-                .appendReply(term: hard.term, matchIndex: matches ? hard.entry.index : 0, heartbeat: heartbeat),
-                to: sender))
+        actions.append(.send(.appendReply(term: hard.term, matchIndex: durableIndex, heartbeat: heartbeat), to: sender))
     }
 }
 

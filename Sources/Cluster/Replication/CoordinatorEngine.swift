@@ -3,12 +3,29 @@ public import FileSystem
 public import GraphModel
 
 /// A coordinator with its disk: carries out what ``RaftCore`` decides. Used by one thread at a time; the network is the
-/// caller's, so that the simulator and the server drive the same code.
+/// caller's, and so is the thread that writes the state file. So the simulator and the server drive the same code.
 public final class CoordinatorEngine {
+    /// A state that has to go to the disk. Any thread may carry that out.
+    public struct Write: Sendable {
+        fileprivate let state: RaftHardState
+        fileprivate let path: String
+        fileprivate let fileSystem: any FileSystem
+        fileprivate let begunAt: Instant
+
+        public func perform() throws(GraphError) {
+            do throws(FileError) { try fileSystem.replace(path, with: state.encode()) } catch {
+                throw GraphError(error)
+            }
+        }
+    }
+
     public let address: String
     private let fileSystem: any FileSystem
     private let path: String
     private var core: RaftCore
+    /// The newest state that no ``Write`` has. It replaces earlier ones, since each is whole.
+    private var unwritten: RaftHardState?
+    private var isWriting = false
     private let send: (_ frame: [UInt8], _ address: String) -> Void
     private let note: (NoteLevel, String) -> Void
 
@@ -60,26 +77,36 @@ public final class CoordinatorEngine {
     package var newest: ClusterRegister { core.newest }
     package var isNewcomer: Bool { core.isNewcomer }
 
-    public func tick(now: Instant) throws(GraphError) { try step(.tick, now) }
+    public func tick(now: Instant) { step(.tick, now) }
+
+    /// The next write, unless one is under way. Ask after each event, and report it to ``finish(_:now:)``. After a write
+    /// that has failed the coordinator must not go on.
+    public func beginWrite(now: Instant) -> Write? {
+        guard !isWriting, let state = unwritten.take() else { return nil }
+        isWriting = true
+        return Write(state: state, path: path, fileSystem: fileSystem, begunAt: now)
+    }
+
+    public func finish(_ write: Write, now: Instant) {
+        isWriting = false
+        step(.persisted(write.state, after: now.milliseconds(since: write.begunAt)), now)
+    }
 
     /// Takes a frame; what cannot be read or is not for a coordinator is dropped.
-    public func receive(_ frame: ClusterFrame, now: Instant) throws(GraphError) {
+    public func receive(_ frame: ClusterFrame, now: Instant) {
         switch frame {
-        case .raft(let message, let sender): try step(.received(message, from: sender), now)
-        case .registerRequest(let request, let client): try step(.request(request, from: client), now)
+        case .raft(let message, let sender): step(.received(message, from: sender), now)
+        case .registerRequest(let request, let client): step(.request(request, from: client), now)
         case .member, .registerReply: break
         }
     }
 
-    private func step(_ event: RaftCore.Event, _ now: Instant) throws(GraphError) {
+    private func step(_ event: RaftCore.Event, _ now: Instant) {
         var actions: [RaftCore.Action] = []
         core.step(event, now: now, into: &actions)
         for action in actions {
             switch action {
-            case .persist(let hard):
-                do throws(FileError) { try fileSystem.replace(path, with: hard.encode()) } catch {
-                    throw GraphError(error)
-                }
+            case .persist(let hard): unwritten = hard
             case .send(let message, let peer): send(ClusterFrame.raft(message, from: address).encode(), peer)
             case .reply(let reply, let client): send(ClusterFrame.registerReply(reply).encode(), client)
             case .note(let level, let line): note(level, line)

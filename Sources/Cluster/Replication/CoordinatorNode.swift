@@ -3,10 +3,12 @@ public import FileSystem
 public import GraphModel
 internal import Synchronization
 
-/// A coordinator in a real process: ``CoordinatorEngine`` on a thread of its own, which owns the state file.
+/// A coordinator in a real process: ``CoordinatorEngine`` on a thread of its own, and another that writes its state file.
 public final class CoordinatorNode: Sendable {
     private struct Queue {
         var frames: [[UInt8]] = []
+        /// The outcome of the write that was under way.
+        var written: Result<CoordinatorEngine.Write, GraphError>?
         var isClosed = false
     }
     private let queue = Monitor(Queue())
@@ -50,22 +52,38 @@ public final class CoordinatorNode: Sendable {
     }
 
     private func run(_ engine: CoordinatorEngine) throws(GraphError) {
+        var writer: DedicatedThread?
+        defer { writer?.join() }
         while true {
-            let work = queue.wait(untilNanoseconds: engine.nextTickAt.nanoseconds) {
-                queue -> (frames: [[UInt8]], isClosed: Bool)? in
-                guard !queue.frames.isEmpty || queue.isClosed else { return nil }
-                defer { queue.frames = [] }
-                return (queue.frames, queue.isClosed)
+            let work = queue.wait(untilNanoseconds: engine.nextTickAt.nanoseconds) { queue -> Queue? in
+                guard !queue.frames.isEmpty || queue.written != nil || queue.isClosed else { return nil }
+                return exchange(&queue, with: Queue(isClosed: queue.isClosed))
             }
             if work?.isClosed ?? false { return }
+            if let write = try work?.written?.get() {
+                writer.take()?.join()
+                engine.finish(write, now: .now)
+            }
             for frame in work?.frames ?? [] {
                 // A frame that cannot be read comes from another version or from nowhere: it is dropped.
                 guard let decoded = try? ClusterFrame(decoding: frame) else { continue }
-                try engine.receive(decoded, now: .now)
+                engine.receive(decoded, now: .now)
             }
-            try engine.tick(now: .now)
+            engine.tick(now: .now)
+            if let write = engine.beginWrite(now: .now) { writer = start(write) }
             leading.store(engine.isLeader, ordering: .relaxed)
         }
+    }
+
+    /// Writes are rare, so each gets a thread. Where the system has none to give, the caller waits for the disk.
+    private func start(_ write: CoordinatorEngine.Write) -> DedicatedThread? {
+        let body: @Sendable () -> Void = { [queue] in
+            let outcome = Result { () throws(GraphError) in try write.perform() }
+            queue.change { $0.written = outcome.map { write } }
+        }
+        if let thread = DedicatedThread(ifPossible: "martlet-raft-io", body) { return thread }
+        body()
+        return nil
     }
 
     /// Ends the thread.

@@ -25,6 +25,8 @@ import Testing
         private var group: [String]
         private var wish: GroupChange?
         var changeCount = 0
+        /// What the disks are writing, if anything. A crash loses it.
+        private var writes: [String: RaftHardState] = [:]
 
         init(_ seed: UInt64, count: Int, spareCount: Int = 0, breaksRule: Bool) {
             generator = SeededGenerator(seed: seed)
@@ -40,6 +42,7 @@ import Testing
         func start(_ name: String) {
             let hard = disks[name] ?? (breaksRule ? RaftHardState() : RaftHardState(newcomer: generator.next()))
             disks[name] = hard
+            writes[name] = nil
             cores[name] = RaftCore(
                 address: name, coordinators: group, hardState: hard, seed: generator.next(), now: now)
         }
@@ -49,7 +52,7 @@ import Testing
             cores[name]?.step(event, now: now, into: &actions)
             for action in actions {
                 switch action {
-                case .persist(let hard): disks[name] = hard
+                case .persist(let hard): writes[name] = hard
                 case .send(let message, let target):
                     var writer = ByteWriter()
                     message.encode(into: &writer)
@@ -78,6 +81,13 @@ import Testing
             leaders[core.term] = name
         }
 
+        private func syncByChance(_ name: String) {
+            guard cores[name] != nil, let hard = writes[name], below(4) > 0 else { return }
+            writes[name] = nil
+            disks[name] = hard
+            step(name, .persisted(hard, after: 10))
+        }
+
         private func mayLose(_ name: String) -> Bool {
             let groups = [group] + cores.values.filter(\.isLeader).map(\.voters)
             return groups.allSatisfy { $0.count { $0 != name && disks[$0]?.nonce == 0 } > $0.count / 2 }
@@ -87,6 +97,7 @@ import Testing
             for _ in 0..<stepCount {
                 now = now + 5
                 for name in names { step(name, .tick) }
+                for name in names { syncByChance(name) }
                 let due = messages.filter { $0.at <= now }
                 messages.removeAll { $0.at <= now }
                 for (_, message, source, target) in due { step(target, .received(message, from: source)) }
@@ -126,7 +137,7 @@ import Testing
     @Test(arguments: [3, 4, 5])
     func lostStatesLoseNoDecision(count: Int) {
         var decisions = 0, losses = 0
-        for seed in 1...400 as ClosedRange<UInt64> {
+        for seed in 1...480 as ClosedRange<UInt64> {
             let world = World(seed, count: count, breaksRule: false)
             world.run()
             if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }

@@ -129,7 +129,11 @@ import Testing
         #expect(table.cores["c1"]?.isNewcomer == false)
         #expect(table.disks["c1"]?.nonce == 0)
         #expect(table.disks["c1"]?.votedFor == "c2")
-        #expect(table.messagesButLists.first == .appendReply(term: 3, matchIndex: 4, heartbeat: 1))
+        // It answers the heartbeat at once, and acknowledges the entry when that is on its disk.
+        #expect(
+            table.messagesButLists == [
+                .appendReply(term: 3, matchIndex: 0, heartbeat: 1), .appendReply(term: 3, matchIndex: 4, heartbeat: 0),
+            ])
     }
 
     /// What was said before the youngest of them began says nothing: another may have held a register meanwhile.

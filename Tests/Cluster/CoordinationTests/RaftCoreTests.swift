@@ -32,14 +32,18 @@ import Testing
         func step(_ name: String, _ event: RaftCore.Event) {
             var actions: [RaftCore.Action] = []
             cores[name]?.step(event, now: now, into: &actions)
+            var written: RaftHardState?
             for action in actions {
                 switch action {
-                case .persist(let hard): disks[name] = hard
+                case .persist(let hard):
+                    disks[name] = hard
+                    written = hard
                 case .send(let message, let target): messages.append((message, name, target))
                 case .reply(let reply, _): replies.append(reply)
                 case .committed, .note: break
                 }
             }
+            if let written { step(name, .persisted(written, after: 0)) }
         }
 
         /// Lets time pass; delivers what both ends may say to one another.
