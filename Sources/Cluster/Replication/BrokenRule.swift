@@ -1,5 +1,5 @@
 /// One rule of the protocol that tests switch off, to prove that the simulator notices. The functions that ask for it are all
-/// in `MemberCore+Rules.swift`, except for the coordinators' one, `countsWithoutState`.
+/// in `MemberCore+Rules.swift`, except for the coordinators' two, which are in `RaftCore.Options`.
 package enum BrokenRule: String, CaseIterable, Sendable {
     /// The candidate makes itself master without comparing log positions.
     case electionIgnoresPositions
@@ -59,4 +59,20 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case admitsNamesakes
     /// A master that is to commit in two zones is content with a quorum in its own.
     case ignoresZones
+    /// A commit that has waited during a switchover goes to the next master, although its locks are gone.
+    case forwardsLockedCommits
+    /// A coordinator votes and acknowledges before its disk has that.
+    case answersBeforeSync
+    /// An election ends after half a lease, whatever the disks take.
+    case electsInFixedTime
+    /// A master stays, however slow its disk is.
+    case keepsSlowMaster
+    /// A master that no quorum answers goes on sending heartbeats to all.
+    case rulesWithoutQuorum
+    /// The preferred member gets the mastership whenever it answers the master.
+    case failsBackBlindly
+    /// A commit whose frame or answer was lost is never sent again.
+    case sendsCommitsOnce
+    /// The large work of any member stops the time limits of all.
+    case waitsForEveryMember
 }

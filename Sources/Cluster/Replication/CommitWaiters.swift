@@ -7,7 +7,8 @@ struct CommitWaiters {
 
     /// Who asked for a transaction.
     enum Owner {
-        case local(Completion)
+        /// `lockedIn`: the mastership of this member under which the transaction has locks; nil when it has none.
+        case local(Completion, lockedIn: Epoch?)
         case member(MemberID, id: UInt64)
     }
 
@@ -22,8 +23,18 @@ struct CommitWaiters {
     }
     struct Forwarded {
         let completion: Completion
-        let deadline: Instant
+        var deadline: Instant
         var inquiry: CommitInquiry?
+        var repetition: Repetition?
+    }
+    /// What it takes to send a forwarded commit again.
+    struct Repetition: Sendable {
+        let writeSet: [UInt8]
+        let lockSession: UInt64
+        let epoch: Epoch
+        /// nil for a large one: it is sent again only when the connection has broken.
+        var dueAt: Instant?
+        var count = 0
     }
     /// A request that waits for a mastership to begin.
     struct Held {
@@ -91,6 +102,12 @@ struct CommitWaiters {
         if ordered.startIndex > 4096 { ordered = ArraySlice(Array(ordered)) }
     }
 
+    mutating func takeOrdered(upTo transactionID: TransactionID) -> ArraySlice<Ordered> {
+        let taken = ordered.prefix { $0.transactionID <= transactionID }
+        ordered.removeFirst(taken.count)
+        return taken
+    }
+
     mutating func failOrdered(_ error: GraphError, _ reply: (Owner, Result<TransactionID, GraphError>) -> Void) {
         let all = ordered
         ordered = []
@@ -98,13 +115,15 @@ struct CommitWaiters {
     }
 
     mutating func failForwarded(_ error: GraphError) {
-        let commits = forwarded
-        let reserves = forwardedReserves
-        forwarded = [:]
-        forwardedReserves = [:]
+        let commits = exchange(&forwarded, with: [:])
         for id in commits.keys.sorted() { commits[id]?.completion(.failure(error)) }
+        failReserves(because: error.message)
+    }
+
+    mutating func failReserves(because reason: String) {
+        let reserves = exchange(&forwardedReserves, with: [:])
         for id in reserves.keys.sorted() {
-            reserves[id]?.completion(GraphError(.masterChanged, "no ids could be reserved: \(error.message)"))
+            reserves[id]?.completion(GraphError(.masterChanged, "no ids could be reserved: \(reason)"))
         }
     }
 

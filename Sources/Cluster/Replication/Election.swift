@@ -21,4 +21,11 @@ struct Election: Sendable {
     /// Somebody still hears a master.
     var isContested = false
     var givesUpAt: Instant
+    /// When those who have not promised yet are asked again.
+    var asksAgainAt: Instant?
+
+    /// Whether members have begun to write it down.
+    var isUnderWay: Bool {
+        if case .preVote = phase { false } else { true }
+    }
 }

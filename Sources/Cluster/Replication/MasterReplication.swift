@@ -64,7 +64,9 @@ struct MasterReplication: Sendable {
     struct Handover: Sendable {
         /// nil: the best one.
         let target: MemberID?
-        let deadline: Instant
+        var deadline: Instant
+        /// Set when this master's disk is the reason. Afterwards it names a successor without that.
+        var awaitsOwnDiskUntil: Instant?
         /// Since when this master claims no lease any more: readers hear of it before the register is asked.
         var withdrawnAt: Instant?
         var isProposed = false
@@ -88,6 +90,10 @@ struct MasterReplication: Sendable {
     /// When this master's disk last took something, or had taken all there was.
     var ownMovedAt: Instant
     var nextHeartbeatAt: Instant
+    /// When a heartbeat last went to all members.
+    var calledAllAt = Instant(nanoseconds: 0)
+    /// How long a quorum has waited for this master's slow disk.
+    var behindFor: Milliseconds = 0
     /// Whether this mastership has had its lease, and since when it has not.
     var hasHadLease = false
     var leaseLostAt: Instant?

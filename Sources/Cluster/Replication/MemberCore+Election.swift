@@ -60,13 +60,18 @@ extension MemberCore {
     private mutating func giveUp(_ election: Election, _ now: Instant, _ actions: inout [Action]) {
         noteMissingVotes(election, now, &actions)
         if takeOverUntil != nil, election.isContested { contestedCount += 1 }
+        if election.isUnderWay { patience.failedCount += 1 }
         self.election = nil
         electionAt = now + jitter(options.heartbeatInterval)
+        // Perhaps only this member cannot reach the coordinators: its voters get a turn.
+        if case .decided = election.phase { electionAt = electionAt + options.leaseTime * 2 }
     }
 
     /// A master is there.
     mutating func endElections() {
         election = nil
+        patience.failedCount = 0
+        patience.awaitsOutcomeUntil = nil
         takeOverUntil = nil
         contestedCount = 0
         waitsForVotesSince = nil
@@ -91,6 +96,7 @@ extension MemberCore {
             giveUp(election, now, &actions)
         }
         if let limit = takeOverUntil, now >= limit { takeOverUntil = nil }
+        if let askAt = election?.asksAgainAt, now >= askAt { askForPromises(now, &actions) }
         if takesWhoAnswers {
             continueAfterPreVote(log, now, &actions)
             decide(now, &actions)
@@ -114,7 +120,7 @@ extension MemberCore {
     private func wouldAgree(to epoch: Epoch, _ now: Instant) -> Bool {
         guard mayVote, let register, epoch > register.epoch, epoch > hard.promised else { return false }
         if case .master(let master) = role, master.hasLease(now: now, leaseTime: options.leaseTime) { return false }
-        return now >= silentUntil
+        return now >= silentUntil && !abstains(now)
     }
 
     mutating func answerPreVote(
@@ -124,7 +130,8 @@ extension MemberCore {
         tellRegister(to: sender, ifNewerThan: revision, &actions)
         // Who cannot vote says nothing against it either, unless it still owes a master its lease.
         if !mayVote, isOptimistic || now >= silentUntil { return }
-        actions.append(.send(.preVoteReply(epoch: epoch, agrees: wouldAgree(to: epoch, now)), to: sender))
+        let agrees = wouldAgree(to: epoch, now) && !awaitsOutcome(now)
+        actions.append(.send(.preVoteReply(epoch: epoch, agrees: agrees), to: sender))
     }
 
     private func tellRegister(to member: MemberID, ifNewerThan revision: UInt64, _ actions: inout [Action]) {
@@ -157,18 +164,26 @@ extension MemberCore {
         else {
             return
         }
-        // This member's own answer: from here on it refuses older epochs too.
         if case .slave = role { becomePendingForElection(now) }
-        promise(election.epoch, &actions)
         election.phase = .prepare(positions: [id: log.durable])
         election.phaseSince = now
-        if takesWhoAnswers { election.givesUpAt = now + Milliseconds(options.leaseTime.rawValue / 2) }
+        election.givesUpAt = deadline(of: election, after: options.leaseTime / 2, now)
         self.election = election
         actions.append(.note("no master heard: electing one for \(election.epoch)"))
-        for member in electorate where member != id {
-            actions.append(.send(.prepare(epoch: election.epoch, revision: register.revision), to: member))
-        }
+        // A question promises nothing, so the voters' disks may work while this one does.
+        askForPromises(now, &actions)
+        // This member's own answer: from here on it refuses older epochs too.
+        promise(election.epoch, &actions)
         decide(now, &actions)
+    }
+
+    /// Asking again for the same epoch costs a voter no further sync.
+    private mutating func askForPromises(_ now: Instant, _ actions: inout [Action]) {
+        guard let election, case .prepare(let positions) = election.phase, let register else { return }
+        self.election?.asksAgainAt = now + options.heartbeatInterval * 2
+        for member in electorate(register) where positions[member] == nil {
+            actions.append(.send(.prepare(epoch: election.epoch, revision: election.revision), to: member))
+        }
     }
 
     private mutating func becomePendingForElection(_ now: Instant) {
@@ -199,6 +214,7 @@ extension MemberCore {
             becomePending(now, &actions)
             if ongoing?.epoch == epoch { election = ongoing }
             electionAt = now + options.leaseTime + jitter(options.leaseTime)
+            patience.awaitsOutcomeUntil = now + options.leaseTime
         }
         promise(epoch, &actions)
         actions.append(.send(.prepareReply(epoch: epoch, outcome: .promised(durable: log.durable)), to: sender))
@@ -241,6 +257,8 @@ extension MemberCore {
             let winner = winner(of: answers)
         else { return }
         election.phase = .decided
+        // The coordinators may have to elect a leader first.
+        election.givesUpAt = deadline(of: election, after: options.leaseTime + patience.syncTime * 2, now)
         self.election = election
         var next = register
         next.begin(election.epoch, master: winner.id, at: winner.position)

@@ -7,7 +7,7 @@ extension MemberCore {
     static let withdrawalTime: Milliseconds = 2
 
     /// The members of the sync set that may be master and that this one has heard within the lease.
-    private func answering(_ master: MasterReplication, _ now: Instant) -> [MemberID] {
+    func answering(_ master: MasterReplication, _ now: Instant) -> [MemberID] {
         master.syncSet.filter { other in
             guard other != id, !master.slaveOnly.contains(other), let peer = master.peers[other],
                 peer.contact == .unbroken, let at = peer.lastContact
@@ -48,27 +48,46 @@ extension MemberCore {
         handOver(to: nil, now, &actions)
     }
 
-    private func best(of members: [MemberID]) -> MemberID? {
-        members.max { (placement[$0].preference, $0) < (placement[$1].preference, $1) }
+    /// Of the fit ones, if there are any.
+    private func best(of members: [MemberID], _ master: MasterReplication, _ now: Instant) -> MemberID? {
+        let fit = members.filter { isFit($0, master, now) }
+        return (fit.isEmpty ? members : fit).max { (placement[$0].preference, $0) < (placement[$1].preference, $1) }
     }
 
-    /// Hands over to a member with a higher priority. The delay keeps an unstable one from getting the mastership each time that
-    /// it returns, and spaces out the attempts.
+    /// Hands over to a fit member with a higher priority. The delay keeps an unstable one from getting the mastership each time
+    /// that it returns, and spaces out the attempts.
     mutating func failBack(_ now: Instant, _ actions: inout [Action]) {
         let target: MemberID?? = withMaster { core, master in
             let own = core.placement[core.id]
-            guard master.handover == nil, let best = core.best(of: core.answering(master, now)),
-                core.placement[best].preference > own.preference
+            guard master.handover == nil, let best = core.best(of: core.answering(master, now), master, now),
+                core.placement[best].preference > own.preference, own.isDrained || core.isFit(best, master, now)
             else {
                 master.preferred = nil
                 return nil
             }
             if master.preferred?.member != best { master.preferred = (best, now) }
-            let delay = own.isDrained ? core.options.leaseTime : core.options.failbackDelay
-            return now.milliseconds(since: master.preferred?.since ?? now) >= delay
-                && master.followsClosely(best, now: now) ? best : nil
+            let failedCount = core.failedFailbackCount(to: best, since: master.startedAt)
+            let delay = own.isDrained ? core.options.leaseTime : core.failbackDelay(after: failedCount)
+            guard now.milliseconds(since: master.preferred?.since ?? now) >= delay,
+                master.followsClosely(best, now: now)
+            else { return nil }
+            if !own.isDrained { core.health.failbacks[best] = (now, failedCount) }
+            return best
         }
         if case let target?? = target { handOver(to: target, now, &actions) }
+    }
+
+    private func failbackDelay(after failedCount: Int) -> Milliseconds {
+        let doublingCountMaximum = 6
+        return options.failbackDelay.doubled(failedCount, atMost: doublingCountMaximum)
+    }
+
+    /// How many failbacks to a member in a row did not last. One has lasted if this member became master again only after
+    /// three times its delay.
+    private func failedFailbackCount(to member: MemberID, since masteredAt: Instant) -> Int {
+        guard choosesFitSuccessors, let last = health.failbacks[member] else { return 0 }
+        let hasLasted = masteredAt.milliseconds(since: last.at) >= failbackDelay(after: last.failedCount) * 3
+        return hasLasted ? 0 : last.failedCount + 1
     }
 
     /// Calls a switchover off that cannot succeed any more. Once proposed it may be in force already: then only the register
@@ -91,10 +110,12 @@ extension MemberCore {
         withMaster { core, master in
             guard var handover = master.handover, !handover.isProposed, master.proposal == nil else { return }
             let last = log.last
-            guard core.mayNameSuccessor(master, log), !core.backlog.isSequencing, core.backlog.appliedThrough == nil
-            else { return }
+            let awaitsOwnDisk = handover.awaitsOwnDiskUntil.map { now < $0 } ?? true
+            if awaitsOwnDisk, log.durable < last || core.backlog.appliedThrough != nil { return }
+            guard core.mayNameSuccessor(master, log), !core.backlog.isSequencing else { return }
             let ready = core.answering(master, now).filter { core.hasEverything($0, master, last) }
-            guard let next = handover.target.map({ ready.contains($0) ? $0 : nil }) ?? core.best(of: ready) else {
+            guard let next = handover.target.map({ ready.contains($0) ? $0 : nil }) ?? core.best(of: ready, master, now)
+            else {
                 return
             }
             guard let withdrawnAt = handover.withdrawnAt, now.milliseconds(since: withdrawnAt) >= Self.withdrawalTime

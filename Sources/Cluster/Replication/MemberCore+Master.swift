@@ -36,7 +36,9 @@ extension MemberCore {
             if isBeat {
                 master.nextHeartbeatAt = now + core.options.heartbeatInterval
                 core.noteLease(&master, now, &actions)
-                for peer in master.peers.keys.sorted() { core.sendHeartbeat(to: peer, &master, log, now, &actions) }
+                for peer in core.heartbeatReceivers(&master, now) {
+                    core.sendHeartbeat(to: peer, &master, log, now, &actions)
+                }
             }
             core.endVainHandover(&master, now, &actions)
             return isBeat
@@ -45,6 +47,7 @@ extension MemberCore {
         if isDue, !hasProposal, !isHandingOver { announce(log, now, &actions) }
         if isDue {
             resignAsSlaveOnly(now, &actions)
+            leaveIfSlow(now, &actions)
             failBack(now, &actions)
         }
         if isDue || hasProposalToSend { changeSyncSet(now, &actions) }

@@ -44,7 +44,10 @@ extension MemberCore {
     mutating func notice(
         _ register: ClusterRegister, _ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]
     ) {
-        if let known = self.register, register.epoch > known.epoch { newMasterNamedAt = now }
+        if let known = self.register {
+            if register.epoch > known.epoch { newMasterNamedAt = now }
+            endWaiting(for: register, namesNewMaster: register.epoch > known.epoch, now)
+        }
         forgetBooks(of: movedMembers(in: register), now)
         self.register = register
         if let election, election.revision != register.revision { self.election = nil }
@@ -120,8 +123,9 @@ extension MemberCore {
         guard register.epoch == epoch else {
             guard yields(epoch, to: register.epoch) else { return }
             actions.append(.note("deposed: \(describe(register))"))
-            promise(register.epoch, &actions)
+            // Its clients are told before it waits for its disk.
             becomePending(now, &actions)
+            promise(register.epoch, &actions)
             return awaitMaster(of: register, now)
         }
         if hard.isOptimistic != (register.commitMode == .optimistic) {
@@ -152,6 +156,8 @@ extension MemberCore {
 
     /// A master that was awaited will not come.
     mutating func awaitMasterNoLonger(_ now: Instant) {
+        guard register?.epoch == hard.promised else { return }
+        patience.awaitsOutcomeUntil = nil
         electionAt = min(electionAt, max(silentUntil, now + jitter(Milliseconds(options.leaseTime.rawValue / 2))))
     }
 
@@ -165,6 +171,7 @@ extension MemberCore {
         hard.isOptimistic = register.commitMode == .optimistic
         actions.append(.persist(hard))
         endElections()
+        patience.awaitsOutcomeUntil = now + options.leaseTime / 2
         var master = MasterReplication(
             epoch: register.epoch, ownID: id, startedAt: now, startPosition: register.startPosition.transactionID,
             syncSet: register.syncSet,

@@ -1,7 +1,7 @@
 internal import Coordination
 internal import GraphModel
 
-// The rules that keep a cluster from losing a commit, from applying one twice and from having two masters. Each is a function
+// The rules that keep a cluster from losing a commit, from applying one twice, from having two masters, and from standing still. Each is a function
 // that says it in its comment. Tests break them one at a time (`BrokenRule`), here and nowhere else, and the simulator has to
 // notice each.
 
@@ -135,14 +135,17 @@ extension MemberCore {
     /// A new master knows from its log which requests were ordered before it.
     var remembersRequests: Bool { !breaks(.forgetsRequests) }
 
+    /// Locks end with the mastership that has granted them. A commit that has waited beyond it is not passed on.
+    func hasKeptLocks(of epoch: Epoch) -> Bool { epoch == masterEpoch || breaks(.forwardsLockedCommits) }
+
     // MARK: Handing over
 
     /// While a master hands over, nothing new gets into its log.
     var mayOrderNow: Bool { !isHandingOver || breaks(.ordersDuringHandover) }
 
-    /// A master names another one only after everything in its log is committed and on its disk.
+    /// A master names another one only after everything in its log is committed. Optimistic commits rest on the successor alone.
     func mayNameSuccessor(_ master: MasterReplication, _ log: any ReplicatedLog) -> Bool {
-        master.commitPoint == log.last.transactionID && log.durable == log.last || breaks(.handsOverTooEarly)
+        master.commitPoint == log.last.transactionID || master.commitMode == .optimistic || breaks(.handsOverTooEarly)
     }
 
     /// The next master has all that this one has.
@@ -156,6 +159,30 @@ extension MemberCore {
     ) -> LogPosition {
         guard breaks(.handsOverTooEarly) else { return log.last }
         return log.knownPosition(of: master.acknowledged(next)) ?? log.last
+    }
+
+    // MARK: Going on during a fault
+
+    /// An election gets the time that its disks need: `MemberCore+Patience.swift`.
+    var waitsForDisks: Bool { !breaks(.electsInFixedTime) }
+
+    /// A master whose disk is much slower than a quorum's hands over.
+    var leavesWhenSlow: Bool { !breaks(.keepsSlowMaster) }
+
+    /// A master that no quorum answers does not keep the others from electing.
+    var fallsSilentWithoutQuorum: Bool { !breaks(.rulesWithoutQuorum) }
+
+    /// The mastership fails back only to a member that can keep it, and more rarely after it could not.
+    var choosesFitSuccessors: Bool { !breaks(.failsBackBlindly) }
+
+    /// A commit without an answer is sent again.
+    var sendsCommitsAgain: Bool { !breaks(.sendsCommitsOnce) }
+
+    /// Whether commits here wait for the work of a member. Only then may that work stop their time limits.
+    func waits(for member: MemberID) -> Bool {
+        if breaks(.waitsForEveryMember) { return true }
+        guard case .master(let master) = role else { return followed == member }
+        return master.sets.contains { $0.contains(member) }
     }
 }
 

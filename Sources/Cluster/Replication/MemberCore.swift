@@ -9,81 +9,6 @@ public import GraphModel
 /// which are carried out in order; `persist` is durable before the next one. Entries become durable later and are
 /// reported by an event.
 public struct MemberCore: Sendable {
-    public enum Event: Sendable {
-        case tick
-        /// Everything at hand has been handled: what was put together may leave.
-        case flush
-        case received(ReplicationMessage, from: MemberID)
-        case registerObserved(ClusterRegister)
-        /// The connection to a member's process ended.
-        case linkDown(MemberID)
-        /// A new connection to a member was refused by its machine: no process listens there.
-        case connectionRefused(MemberID)
-        /// The log is on disk up to its durable position.
-        case durable
-        /// The entry that begins this member's epoch is in its log.
-        case epochStarted(TransactionID)
-        /// Entries up to here were sent to a member.
-        case shipped(to: MemberID, through: TransactionID, byteCount: Int)
-        /// The log no longer holds what the member needs next.
-        case shipImpossible(to: MemberID)
-        /// A member has taken a part of large entries.
-        case transferAdvanced(to: MemberID)
-        /// A member's client waits until it can read this transaction.
-        case awaited(TransactionID, by: MemberID)
-        case storeCopyFinished
-        /// `isBack`: the store that was to be replaced is in use again.
-        case storeCopyFailed(isBack: Bool)
-        /// The store was created for a cluster that this member founds.
-        case storeCreated
-        /// Somebody asks for another master; nil: any.
-        case handOver(to: MemberID?)
-        /// A transaction was ordered for a client of that member, which wants it without waiting for its next pull.
-        case ordered(TransactionID, for: MemberID)
-        /// Reading came upon damage in the store.
-        case storeDamaged
-        /// An operator takes a member out of the cluster.
-        case removeMember(MemberID)
-        /// An operator says that the members which do not answer are gone for good.
-        case takeOver
-        /// The log is to hold what needs this version of the protocol.
-        case versionWanted(UInt16)
-    }
-
-    public enum Action: Sendable, Equatable {
-        case persist(MemberHardState)
-        /// Write down, without waiting for the disk, that this was acknowledged: it outlives the process, and a log that ends
-        /// earlier then has lost something.
-        case noteAcknowledged(LogPosition)
-        case send(ReplicationMessage, to: MemberID)
-        /// To a process whose id is this member's own.
-        case sendTo(String, ReplicationMessage)
-        /// Read the entries after a transaction and send them with this envelope; then report `shipped`.
-        case ship(to: MemberID, after: TransactionID, ReplicationMessage.Append, maximumByteCount: Int)
-        case truncate(after: TransactionID)
-        case append([LogRecord])
-        case apply(upTo: TransactionID)
-        /// Clients may be told that everything up to here is committed.
-        case acknowledge(upTo: TransactionID)
-        case compareAndSet(expected: UInt64, ClusterRegister)
-        case becameMaster(Epoch, commitPoint: TransactionID)
-        /// Whatever this member ordered and did not acknowledge has an unknown outcome.
-        case steppedDown(Epoch)
-        case following(MemberID, Epoch)
-        /// Create an empty store with this id; then report `storeCreated`.
-        case createStore(StoreID)
-        /// Replace the store by a copy of that member's. `setAside`: it has what the cluster has not, and is kept.
-        case startStoreCopy(from: MemberID, setAside: Bool)
-        /// This process does not belong to the cluster; the text names both values.
-        case refuse(String)
-        /// One line for the operator.
-        case note(NoteLevel, String)
-        /// A state that the protocol excludes: a fault in this code. The simulator stops there.
-        case impossible(String)
-
-        static func note(_ line: String) -> Action { .note(.info, line) }
-    }
-
     /// Whether this member knows what it promised.
     enum Memory: Sendable {
         case whole
@@ -127,6 +52,9 @@ public struct MemberCore: Sendable {
     /// An operator has just said that this member counts with what it has.
     let hasOperatorsWord: Bool
     var election: Election?
+    var patience = Patience()
+    var disk = DiskWatch()
+    var health = PeerHealth()
     /// Before this time the member answers no election: it acknowledged a heartbeat, or has just started and may have.
     var silentUntil: Instant
     /// Until when elections do without those who do not answer, because an operator said so.
@@ -251,6 +179,7 @@ public struct MemberCore: Sendable {
         case .awaited(let transactionID, let member):
             withMaster { _, master in master.peers[member]?.demand(transactionID) }
         case .durable: durable(log, now, &actions)
+        case .persisted(let syncTime): allow(forSyncOf: syncTime)
         case .epochStarted(let transactionID):
             let begun: Void? = withMaster { _, master in
                 master.epochStart = transactionID
@@ -280,6 +209,7 @@ public struct MemberCore: Sendable {
     }
 
     private mutating func tick(_ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]) {
+        disk.look(durable: log.durable.transactionID, last: log.last.transactionID, now: now)
         switch role {
         case .master: masterTick(log, now, &actions)
         case .slave, .pending:
@@ -301,7 +231,9 @@ public struct MemberCore: Sendable {
         case .storeCopyNeeded(let epoch, let isDiverged):
             storeCopyNeeded(epoch, isDiverged: isDiverged, from: sender, log, &actions)
         case .pull(let id): answerPull(id, from: sender, log, &actions)
-        case .preVote(let epoch, let revision): answerPreVote(epoch, revision, from: sender, log, now, &actions)
+        case .preVote(let epoch, let revision):
+            health.heardAt[sender] = now
+            answerPreVote(epoch, revision, from: sender, log, now, &actions)
         case .preVoteReply(let epoch, let agrees): accept(preVote: agrees, epoch, from: sender, log, now, &actions)
         case .prepare(let epoch, let revision): answerPrepare(epoch, revision, from: sender, log, now, &actions)
         case .prepareReply(let epoch, let outcome): accept(outcome, epoch, from: sender, now, &actions)
@@ -309,13 +241,16 @@ public struct MemberCore: Sendable {
             // Who has lost its memory needs a value that was read after that.
             if !isMemoryLost, self.register != nil { observe(register, log, now, &actions) }
         case .profile(let profile):
+            health.heardAt[sender] = now
             placement.profiles[sender] = profile
             withMaster { core, master in master.placement = core.placement }
+        case .vitals(let vitals): health.vitals[sender] = vitals
         case .takeOver: goOnWithoutTheSilent(now)
         case .namesakeQuestion(let address): if sender == id { answerNamesake(at: address, &actions) }
         case .namesakeAnswer(let address): if sender == id { namesakeAnswered(at: address, &actions) }
         // Requests of clients are the shell's: it holds the write sets and who waits for them.
-        case .commit, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock, .lockCheck,
+        case .commit, .commitAgain, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock,
+            .lockCheck,
             .graphChecksum, .graphChecksumWanted, .graphChecksumFailed, .lockWaiting, .capabilities, .chunk,
             .chunkReply:
             break
@@ -376,7 +311,10 @@ public struct MemberCore: Sendable {
 
     /// Leaves whatever role it had.
     mutating func becomePending(_ now: Instant, _ actions: inout [Action]) {
-        if case .master(let master) = role { actions.append(.steppedDown(master.epoch)) }
+        if case .master(let master) = role {
+            let handedOver = master.handover?.isProposed == true ? master.commitPoint : .zero
+            actions.append(.steppedDown(master.epoch, handedOver: handedOver))
+        }
         role = .pending
         election = nil
         electionAt = now + options.heartbeatInterval + jitter(options.heartbeatInterval)

@@ -9,8 +9,11 @@ extension MemberEngine {
         switch action {
         case .persist(let hard):
             do throws(FileError) {
-                try fileSystem.replace(hardStatePath, with: hard.encode())
+                let syncTime = try host.waitForDisk { () throws(FileError) in
+                    try fileSystem.replace(hardStatePath, with: hard.encode())
+                }
                 try acknowledged.reset(to: hard.acknowledged)
+                coreStep(.persisted(after: syncTime), now + syncTime)
             } catch {
                 throw GraphError(error)
             }
@@ -35,11 +38,12 @@ extension MemberEngine {
                 client.compareAndSet(expected: expected, register, now: now, into: &actions)
             }
         case .becameMaster(let epoch, let commitPoint): try beginMastership(epoch, commitPoint, now)
-        case .steppedDown(let epoch):
+        case .steppedDown(let epoch, let handedOver):
             sequencer = nil
             background.endMastership()
             bulk.cancelAll()
             reserve.removeAll()
+            for ordered in waiters.takeOrdered(upTo: handedOver) { tellOfHandedOver(ordered, in: epoch) }
             waiters.failOrdered(
                 GraphError(
                     core.codeOfLostOrders,
@@ -48,9 +52,12 @@ extension MemberEngine {
                 reply)
             releaseAllLocks()
             loseLocks("this member lost the mastership of \(epoch)")
+            // Other members' requests need not wait for this one's disk to learn of it.
+            if core.followed == nil { resumeHeldRequests(now) }
         case .following(let master, let epoch):
             bulk.cancelAll()
             reserve.removeAll()
+            capabilities.masterChanged()
             shortenForwarded(now)
             loseLocks("member \(master.rawValue) became master of \(epoch)")
         case .createStore(let id):
@@ -63,6 +70,16 @@ extension MemberEngine {
         }
     }
 
+    /// A master that has left because of its disk has commits that a quorum has, and that it cannot read yet.
+    private func tellOfHandedOver(_ ordered: CommitWaiters.Ordered, in epoch: Epoch) {
+        guard case .local(let completion, _) = ordered.owner else {
+            return reply(ordered.owner, ordered.result, in: epoch)
+        }
+        epochs.note(ordered.transactionID, epoch)
+        tellOnceApplied(
+            ordered.transactionID, .init(completion: completion, deadline: ordered.deadline), ordered.result)
+    }
+
     /// The store that an action needs; without one the core and this shell disagree.
     private func openStore(_ purpose: String) -> Store? {
         if store == nil { host.impossible("this member \(purpose) and has no store") }
@@ -72,6 +89,7 @@ extension MemberEngine {
     private func beginMastership(_ epoch: Epoch, _ commitPoint: TransactionID, _ now: Instant) throws(GraphError) {
         guard let store = openStore("becomes master") else { return }
         reserve.removeAll()
+        capabilities.masterChanged()
         shortenForwarded(now)
         loseLocks("this member became master of \(epoch)")
         bulk.cancelAll()

@@ -4,6 +4,12 @@ internal import GraphModel
 
 // The addresses of the others, kept beside the member's state. Nothing is decided by them.
 extension MemberEngine {
+    struct AddressFile {
+        /// The newest register that no write has.
+        var unwritten: ClusterRegister?
+        var isWriting = false
+    }
+
     private var path: String { hardStatePath + ".addresses" }
 
     /// Whether there are files that only a member leaves beside its state.
@@ -22,10 +28,25 @@ extension MemberEngine {
 
     func rememberAddresses(_ register: ClusterRegister) {
         guard remember(register) else { return }
-        var writer = ByteWriter()
-        register.encode(into: &writer)
-        do throws(FileError) { try fileSystem.replace(path, with: writer.bytes) } catch {
-            host.note(.warning, "cannot keep the addresses of the other members: \(error)")
+        addressFile.unwritten = register
+        writeAddresses()
+    }
+
+    /// On another thread: a master that waited for its disk here would miss its heartbeats.
+    private func writeAddresses() {
+        guard !addressFile.isWriting, let register = addressFile.unwritten.take() else { return }
+        addressFile.isWriting = true
+        host.offload { [fileSystem, path, resume = host.resume] in
+            var writer = ByteWriter()
+            register.encode(into: &writer)
+            let outcome = Result { () throws(FileError) in try fileSystem.replace(path, with: writer.bytes) }
+            resume { engine, _ in
+                if case .failure(let error) = outcome {
+                    engine.host.note(.warning, "cannot keep the addresses of the other members: \(error)")
+                }
+                engine.addressFile.isWriting = false
+                engine.writeAddresses()
+            }
         }
     }
 

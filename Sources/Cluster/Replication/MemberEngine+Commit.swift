@@ -11,9 +11,11 @@ extension MemberEngine {
     ///
     /// `.requestCommitted` says that its request was carried out before, in a transaction that is readable here.
     ///
-    /// - Parameter lockSession: the transaction's, when it has explicit locks; they must have held until now.
+    /// - Parameters:
+    ///   - lockSession: the transaction's, when it has explicit locks; they must have held until now.
+    ///   - hasLocksHere: whether it has locks of this member's present mastership that the engine does not know of.
     public func commit(
-        _ writeSet: [UInt8], lockSession: UInt64 = 0, now: Instant,
+        _ writeSet: [UInt8], lockSession: UInt64 = 0, hasLocksHere: Bool = false, now: Instant,
         done: @escaping @Sendable (Result<TransactionID, GraphError>) -> Void
     ) {
         if lockSession != 0 && !lockRequests.sessions.contains(lockSession) {
@@ -25,7 +27,10 @@ extension MemberEngine {
         if let refusal = core.refusal(of: WriteSet.content(of: writeSet)), !refusal.isRetryable {
             return done(.failure(refusal))
         }
-        if core.isMaster { return order(writeSet, for: .local(done), now) }
+        if let epoch = core.masterEpoch {
+            let hasLocks = lockSession != 0 || hasLocksHere
+            return order(writeSet, for: .local(done, lockedIn: hasLocks ? epoch : nil), now)
+        }
         if core.expectsMaster(now: now) {
             return hold(
                 now, { [unowned self] in commit(writeSet, lockSession: lockSession, now: $0, done: done) },
@@ -136,8 +141,11 @@ extension MemberEngine {
 
     /// After a wait: this member may have become master, or ceased to be.
     private func orderOrForward(_ writeSet: [UInt8], for owner: CommitWaiters.Owner, _ now: Instant) {
-        if !core.isMaster, case .local(let completion) = owner { return commit(writeSet, now: now, done: completion) }
-        order(writeSet, for: owner, now)
+        guard case .local(let completion, let lockEpoch) = owner else { return order(writeSet, for: owner, now) }
+        if let lockEpoch, !core.hasKeptLocks(of: lockEpoch) {
+            return completion(.failure(Self.lostLocks("this member lost the mastership of \(lockEpoch)")))
+        }
+        if core.isMaster { order(writeSet, for: owner, now) } else { commit(writeSet, now: now, done: completion) }
     }
 
     func hold(
@@ -147,11 +155,13 @@ extension MemberEngine {
     }
 
     func reply(_ owner: CommitWaiters.Owner, _ result: Result<TransactionID, GraphError>) {
+        reply(owner, result, in: core.masterEpoch)
+    }
+
+    func reply(_ owner: CommitWaiters.Owner, _ result: Result<TransactionID, GraphError>, in epoch: Epoch?) {
         switch owner {
-        case .local(let completion):
-            if case .success(let transactionID) = result, let epoch = core.masterEpoch {
-                epochs.note(transactionID, epoch)
-            }
+        case .local(let completion, _):
+            if case .success(let transactionID) = result, let epoch { epochs.note(transactionID, epoch) }
             completion(result)
         case .member(let member, let id):
             let isMaybeOrdered = !maybeOrdered.isEmpty && maybeOrdered.remove(.init(member: member, number: id)) != nil
@@ -163,10 +173,11 @@ extension MemberEngine {
                         message:
                             "member \(options.member.id.rawValue) was started again and may have ordered the transaction before: it may or may not have been committed",
                         winner: nil)
-                case .success(let transactionID): .committed(transactionID, core.masterEpoch ?? .zero)
+                case .success(let transactionID): .committed(transactionID, epoch ?? .zero)
                 case .failure(let error):
                     .failed(.init(error.code), message: error.message, winner: error.conflictingTransaction)
                 }
+            recentRequests.answer(id, of: member, outcome)
             send(.commitReply(id: id, outcome), to: member)
             let key = LockHolders.Key(member: member, number: id)
             // The member sends no unlock after a commit.
@@ -181,9 +192,33 @@ extension MemberEngine {
 
     // MARK: From other members
 
+    func acceptCommit(
+        _ id: UInt64, _ writeSet: [UInt8], lockSession: UInt64, epoch: Epoch?, from sender: MemberID, _ now: Instant
+    ) {
+        guard recentRequests.begin(id, from: sender) || !core.ordersOnce else { return }
+        if core.mayHaveOrdered(in: epoch, now: now) { maybeOrdered.insert(.init(member: sender, number: id)) }
+        orderForwarded(writeSet, lockSession: lockSession, from: sender, id: id, now)
+    }
+
+    /// A commit that is sent again is ordered only if it is certain that it has not come before.
+    func acceptRepeatedCommit(
+        _ id: UInt64, _ writeSet: [UInt8], lockSession: UInt64, epoch: Epoch, from sender: MemberID, _ now: Instant
+    ) {
+        switch recentRequests.knowledge(of: id, from: sender) {
+        case .underWay: break
+        case .answered(let outcome): send(.commitReply(id: id, outcome), to: sender)
+        case .new where !core.mayHaveOrdered(in: epoch, now: now):
+            acceptCommit(id, writeSet, lockSession: lockSession, epoch: epoch, from: sender, now)
+        case .new, .forgotten:
+            let message =
+                "member \(options.member.id.rawValue) no longer knows whether it has had the transaction before: it may or may not have been committed"
+            send(.commitReply(id: id, .failed(.outcomeUnknown, message: message, winner: nil)), to: sender)
+        }
+    }
+
     /// Orders a write set of another member's transaction once nobody else has an explicit lock on what it changes. What
     /// others have locked by writing is left to the check of the sequencer: to wait for it would be to lose for sure.
-    func orderForwarded(
+    private func orderForwarded(
         _ writeSet: [UInt8], lockSession: UInt64, from sender: MemberID, id: UInt64, _ now: Instant
     ) {
         let owner = CommitWaiters.Owner.member(sender, id: id)
@@ -255,102 +290,5 @@ extension MemberEngine {
         if let error { return reply(.member(key.member, id: key.number), .failure(error)) }
         lockHolders.commits[key]?.next = 0
         continueCommit(key, now)
-    }
-
-    // MARK: Pulling
-
-    /// Fetches what the master has committed by now; `done` gets true once that is readable here. At once on the master
-    /// itself; false without a master, or when it does not answer in time.
-    public func pullUpdates(deadline: Instant, now: Instant, done: @escaping @Sendable (Bool) -> Void) {
-        if core.isMaster { return done(true) }
-        guard let master = core.knownMaster(now: now), core.clusterVersion >= 2 else { return done(false) }
-        let id = waiters.makeID()
-        waiters.pulls[id] = (done, deadline)
-        send(.pull(id: id), to: master)
-    }
-
-    func pullAnswered(_ id: UInt64, _ commitPoint: TransactionID) {
-        guard let pull = waiters.pulls.removeValue(forKey: id) else { return }
-        waiters.applied.append(.init(transactionID: commitPoint, deadline: pull.deadline, completion: pull.done))
-        fulfilAppliedWaits()
-    }
-
-    // MARK: Waiting
-
-    /// Calls `done` with true once a transaction is readable here, with false at the deadline.
-    public func waitUntilApplied(
-        _ transactionID: TransactionID, deadline: Instant, isOfCommit: Bool = false,
-        done: @escaping @Sendable (Bool) -> Void
-    ) {
-        if let store, store.applied.transactionID >= transactionID { return done(true) }
-        // Who polls would wait for its next turn.
-        if core.pollsMaster, let master = core.followed { send(.pull(id: 0), to: master) }
-        waiters.applied.append(
-            .init(transactionID: transactionID, deadline: deadline, isOfCommit: isOfCommit, completion: done))
-    }
-
-    func fulfilAppliedWaits() {
-        guard !waiters.applied.isEmpty, let applied = store?.applied.transactionID else { return }
-        var ready: [CommitWaiters.Applied] = []
-        waiters.applied.removeAll { wait in
-            guard wait.transactionID <= applied else { return false }
-            ready.append(wait)
-            return true
-        }
-        for wait in ready { wait.completion(true) }
-    }
-
-    /// Once the mastership has begun, or is not to be expected any more, what waited goes on.
-    func releaseHeldRequests(_ now: Instant) {
-        guard !waiters.held.isEmpty, !core.expectsMaster(now: now) else { return }
-        let held = waiters.held
-        waiters.held = []
-        for request in held { request.resume(now) }
-    }
-
-    func expire(_ now: Instant) {
-        let time = capabilities.clock.time(now: now)
-        while let first = waiters.ordered.first, first.deadline <= time {
-            waiters.ordered.removeFirst()
-            reply(
-                first.owner,
-                .failure(
-                    GraphError(
-                        .outcomeUnknown,
-                        "no quorum acknowledged \(first.transactionID) within \(options.writeTimeout): it may or may not be committed later"
-                    )))
-        }
-        for id in waiters.forwarded.keys.sorted() {
-            guard let waiting = waiters.forwarded[id], waiting.deadline <= time else { continue }
-            waiters.forwarded[id] = nil
-            waiting.completion(
-                .failure(
-                    GraphError(
-                        .outcomeUnknown,
-                        "the master did not answer within \(options.writeTimeout): the transaction may or may not have been committed"
-                    )))
-        }
-        for id in waiters.forwardedReserves.keys.sorted() {
-            guard let waiting = waiters.forwardedReserves[id], waiting.deadline <= time else { continue }
-            waiters.forwardedReserves[id] = nil
-            waiting.completion(
-                GraphError(.noMaster, "the master did not answer within \(options.writeTimeout): nothing was applied"))
-        }
-        for id in waiters.pulls.keys.sorted() {
-            guard let pull = waiters.pulls[id], pull.deadline <= now else { continue }
-            waiters.pulls[id] = nil
-            pull.done(false)
-        }
-        let stale = waiters.held.filter { $0.deadline <= now }
-        waiters.held.removeAll { $0.deadline <= now }
-        for request in stale {
-            request.fail(
-                GraphError(
-                    .noQuorum, "no mastership began within \(options.writeTimeout): nothing was applied, try again"))
-        }
-        func isLate(_ wait: CommitWaiters.Applied) -> Bool { wait.deadline <= (wait.isOfCommit ? time : now) }
-        let late = waiters.applied.filter(isLate)
-        waiters.applied.removeAll(where: isLate)
-        for wait in late { wait.completion(false) }
     }
 }

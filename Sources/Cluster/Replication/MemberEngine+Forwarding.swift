@@ -1,3 +1,4 @@
+internal import Coordination
 internal import GraphModel
 internal import Storage
 
@@ -15,15 +16,74 @@ extension MemberEngine {
         {
             inquiry = CommitInquiry(CommitTag(epoch: epoch, number: id), in: store)
         }
-        waiters.forwarded[id] = .init(completion: done, deadline: now + options.writeTimeout, inquiry: inquiry)
-        let (writeSet, tag) = (core.clusterVersion >= 2 ? writeSet : WriteSet.downgraded(writeSet), inquiry?.tag)
-        @Sendable func message() -> ReplicationMessage {
-            let bytes = tag.map { WriteSet.tagged(writeSet, with: $0) } ?? writeSet
-            return .commit(id: id, writeSet: bytes, lockSession: lockSession, epoch: epoch)
+        let writeSet = core.clusterVersion >= 2 ? writeSet : WriteSet.downgraded(writeSet)
+        let repetition = epoch.map { epoch in
+            let dueAt = writeSet.count > options.bulkByteCount ? nil : now + repetitionDelay(after: 0)
+            return CommitWaiters.Repetition(writeSet: writeSet, lockSession: lockSession, epoch: epoch, dueAt: dueAt)
         }
-        if isCapable, writeSet.count > options.bulkByteCount { return bulk.send(to: master, message) }
+        waiters.forwarded[id] = .init(
+            completion: done, deadline: now + options.writeTimeout, inquiry: inquiry, repetition: repetition)
+        send(writeSet, tag: inquiry?.tag, to: master) { bytes in
+            .commit(id: id, writeSet: bytes, lockSession: lockSession, epoch: epoch)
+        }
+    }
+
+    private func send(
+        _ writeSet: [UInt8], tag: CommitTag?, to master: MemberID,
+        _ envelop: @escaping @Sendable ([UInt8]) -> ReplicationMessage
+    ) {
+        @Sendable func message() -> ReplicationMessage {
+            envelop(tag.map { WriteSet.tagged(writeSet, with: $0) } ?? writeSet)
+        }
+        if capabilities.includes(master), writeSet.count > options.bulkByteCount {
+            return bulk.send(to: master, message)
+        }
         send(message(), to: master)
     }
+
+    // MARK: Sending again
+
+    private func repetitionDelay(after count: Int) -> Milliseconds {
+        let doublingCountMaximum = 6
+        return (options.leaseTime / 2).doubled(count, atMost: doublingCountMaximum)
+    }
+
+    /// A master of an earlier release would drop a repetition.
+    private var mayRepeatCommits: Bool {
+        guard core.sendsCommitsAgain, let master = core.followed else { return false }
+        return core.health.vitals.keys.contains(master)
+    }
+
+    /// Sends the commits again that have had no answer for a while, if their master is still there.
+    func repeatForwarded(_ now: Instant) {
+        guard !waiters.forwarded.isEmpty, mayRepeatCommits, let master = core.knownMaster(now: now),
+            capabilities.includes(master)
+        else { return }
+        let due = waiters.forwarded.filter { $1.repetition?.dueAt.map { now >= $0 } ?? false }
+        for (id, forwarded) in due.sorted(by: { $0.key < $1.key }) {
+            guard var repetition = forwarded.repetition, repetition.epoch == core.followedEpoch else { continue }
+            repetition.count += 1
+            let isLarge = repetition.writeSet.count > options.bulkByteCount
+            repetition.dueAt = isLarge ? nil : now + repetitionDelay(after: repetition.count)
+            waiters.forwarded[id]?.repetition = repetition
+            send(repetition.writeSet, tag: forwarded.inquiry?.tag, to: master) { [repetition] bytes in
+                .commitAgain(id: id, writeSet: bytes, lockSession: repetition.lockSession, epoch: repetition.epoch)
+            }
+        }
+    }
+
+    /// Any frame under way may have been lost with the connection to the master.
+    func repeatForwardedAfterBreak(_ now: Instant) {
+        let reason = "the connection to the master broke"
+        guard mayRepeatCommits else { return failForwarded(reason) }
+        for id in waiters.forwarded.keys {
+            _ = waiters.doubt(id)
+            waiters.forwarded[id]?.repetition?.dueAt = now
+        }
+        waiters.failReserves(because: reason)
+    }
+
+    // MARK: Outcomes
 
     /// Ends the commits in doubt whose outcome the log shows by now.
     func resolveForwarded() {
@@ -56,7 +116,7 @@ extension MemberEngine {
     }
 
     /// Committed for good; the client is told once it can read it here.
-    private func tellOnceApplied(
+    func tellOnceApplied(
         _ transactionID: TransactionID, _ waiting: CommitWaiters.Forwarded, _ result: Result<TransactionID, GraphError>
     ) {
         let completion = waiting.completion
@@ -77,8 +137,7 @@ extension MemberEngine {
     func shortenForwarded(_ now: Instant) {
         for id in waiters.forwarded.keys {
             guard !waiters.doubt(id), let waiting = waiters.forwarded[id] else { continue }
-            waiters.forwarded[id] = .init(
-                completion: waiting.completion, deadline: min(waiting.deadline, now + options.leaseTime))
+            waiters.forwarded[id]?.deadline = min(waiting.deadline, now + options.leaseTime)
         }
     }
 

@@ -84,9 +84,7 @@ extension MemberEngine {
                 return replyToLock(id, key, .failure(Self.lostLocks("the mastership has ended")))
             }
             let lastChange = lastChange(under: request)
-            if request.batch != nil || options.commitMode != .optimistic, lastChange > core.commitPoint {
-                step(.awaited(lastChange, by: key.member), now)
-            }
+            if lastChange > core.commitPoint { step(.awaited(lastChange, by: key.member), now) }
             replyToLock(id, key, .success(lastChange))
         }
     }
@@ -96,7 +94,7 @@ extension MemberEngine {
 
     func lastChange(under request: ReplicationMessage.LockRequest) -> TransactionID {
         // An explicit lock may protect any part of the graph.
-        if request.batch == nil, options.commitMode != .optimistic { return sequencer?.position.transactionID ?? .zero }
+        if request.batch == nil { return sequencer?.position.transactionID ?? .zero }
         return request.batch.flatMap { sharedSequencer.lastChange(under: $0)?.transaction } ?? sequencer?.lastChange(
             of: request.entity) ?? .zero
     }

@@ -13,7 +13,7 @@ public final class MemberEngine {
     /// The same position, if the copy continues that history. Its source may not have applied as much yet.
     private var readFloor: LogPosition?
     public let reserve: IDReserve
-    let epochs: CommitEpochs
+    package let epochs: CommitEpochs
     public private(set) var core: MemberCore
     var client: RegisterClient
     package var sharedSequencer = SharedSequencer()
@@ -39,6 +39,7 @@ public final class MemberEngine {
     /// Where the others were when the register was last heard of: so that a member which starts while no coordinator
     /// answers can talk to a master that is there.
     var rememberedAddresses: [MemberID: String] = [:]
+    var addressFile = AddressFile()
     private(set) lazy var background = BackgroundWork(self)
     private(set) lazy var bulk = BulkTransport(self)
     private(set) lazy var capabilities = Capabilities(self)
@@ -112,12 +113,14 @@ public final class MemberEngine {
         client.isUrgent = core.knownMaster(now: now) == nil
         clientStep(now) { client, actions in client.tick(now: now, into: &actions) }
         if store?.foundDamage != nil { step(.storeDamaged, now) }
+        core.disk.isThrottled = store?.commitDelayNanoseconds ?? 0 > 0
         step(.tick, now)
         if now >= expiredAt + Self.expiryInterval {
             expiredAt = now
             if !hasFailed {
                 capabilities.tick(now)
                 bulk.tick(now)
+                repeatForwarded(now)
                 negotiateSegmentFormat(now)
             }
             expire(now)
@@ -133,12 +136,9 @@ public final class MemberEngine {
             core.heard(version: version)
             switch message {
             case .commit(let id, let writeSet, let lockSession, let epoch):
-                if recentRequests.insert(id, from: sender) || !core.ordersOnce {
-                    if core.mayHaveOrdered(in: epoch, now: now) {
-                        maybeOrdered.insert(.init(member: sender, number: id))
-                    }
-                    orderForwarded(writeSet, lockSession: lockSession, from: sender, id: id, now)
-                }
+                acceptCommit(id, writeSet, lockSession: lockSession, epoch: epoch, from: sender, now)
+            case .commitAgain(let id, let writeSet, let lockSession, let epoch):
+                acceptRepeatedCommit(id, writeSet, lockSession: lockSession, epoch: epoch, from: sender, now)
             case .lock(let id, let request): answerLock(id, request, from: sender, now)
             case .lockWaiting(let id, let wait): lockRequests.pending[id]?.onWait(wait)
             case .capabilities(let isBusy): capabilities.accept(isBusy: isBusy, from: sender, now)
@@ -167,16 +167,17 @@ public final class MemberEngine {
     public func connectionRefused(address: String, now: Instant) {
         guard let member = core.register?.members.first(where: { $0.address == address }) else { return }
         step(.connectionRefused(member.id), now)
+        if core.followed == member.id { failForwarded("the master's process ended") }
     }
 
     public func linkDown(address: String, now: Instant) {
         guard let member = core.register?.members.first(where: { $0.address == address }) else { return }
         step(.linkDown(member.id), now)
-        capabilities.forget(member.id)
+        capabilities.linkBroke(to: member.id)
         bulk.cancel(to: member.id)
         releaseLocks(of: member.id)
         if core.followed == member.id {
-            failForwarded("the connection to the master broke")
+            repeatForwardedAfterBreak(now)
             loseLocks("the connection to the master broke")
         }
     }

@@ -1,4 +1,5 @@
 public import Coordination
+public import FileSystem
 public import GraphModel
 public import Storage
 
@@ -18,6 +19,8 @@ public protocol MemberHost: AnyObject {
     /// Begins to replace the store by a copy of a member's; the end is reported by ``MemberEngine/storeCopied(_:now:)``.
     /// `setAside` keeps the present store under another name.
     func startStoreCopy(from member: ClusterRegister.Member, storeID: StoreID, setAside: Bool)
+    /// Runs work that replaces a file on the engine's thread. Returns how long the disk has taken.
+    func waitForDisk(_ work: () throws(FileError) -> Void) throws(FileError) -> Milliseconds
     /// Runs long work on another thread.
     func offload(_ work: @escaping @Sendable () -> Void)
     /// Brings work back to the engine: the closure may be called on any thread, the work runs later on the engine's.

@@ -17,7 +17,7 @@ extension ReplicationMessage {
         // From version 2 on.
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
-        case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile
+        case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -138,6 +138,15 @@ extension ReplicationMessage {
         case .profile(let profile):
             tag(.profile)
             profile.encode(into: &writer)
+        case .vitals(let vitals):
+            tag(.vitals)
+            vitals.encode(into: &writer)
+        case .commitAgain(let id, let writeSet, let lockSession, let epoch):
+            tag(.commitAgain)
+            writer.write(id)
+            writer.write(data: writeSet)
+            writer.write(lockSession)
+            writer.write(epoch.rawValue)
         case .capabilities(let isBusy):
             tag(.capabilities)
             writer.write(isBusy)
@@ -287,6 +296,10 @@ extension ReplicationMessage {
         case .namesakeAnswer: return .namesakeAnswer(address: try reader.readString())
         case .takeOver: return .takeOver
         case .profile: return .profile(try MemberProfile(&reader))
+        case .vitals: return .vitals(try Vitals(&reader))
+        case .commitAgain:
+            return try .commitAgain(
+                id: reader.read(), writeSet: reader.readData(), lockSession: reader.read(), epoch: Epoch(reader.read()))
         case .capabilities: return .capabilities(isBusy: try reader.readBool())
         case .chunk: return .chunk(try Chunk(&reader))
         case .chunkReply: return .chunkReply(try ChunkReply(&reader))

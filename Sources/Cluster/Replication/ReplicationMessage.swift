@@ -60,6 +60,11 @@ public enum ReplicationMessage: Sendable, Equatable {
     case lockWaiting(id: UInt64, LockWait)
     /// Programs that do not know it drop it.
     case profile(MemberProfile)
+    /// Between a master and its slaves. It also says that the sender understands ``commitAgain(id:writeSet:lockSession:epoch:)``.
+    /// Programs that do not know it drop it.
+    case vitals(Vitals)
+    /// A commit that has got no answer. The master may have had it before.
+    case commitAgain(id: UInt64, writeSet: [UInt8], lockSession: UInt64, epoch: Epoch)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

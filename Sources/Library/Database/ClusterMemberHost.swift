@@ -68,6 +68,12 @@ final class ClusterMemberHost: MemberHost {
     }
     func failed(_ error: GraphError) { onFailure(error) }
 
+    func waitForDisk(_ work: () throws(FileError) -> Void) throws(FileError) -> Milliseconds {
+        let start = Instant.now
+        try work()
+        return Instant.now.milliseconds(since: start)
+    }
+
     func createStore(_ id: StoreID) throws(GraphError) -> Store {
         var options = storeOptions
         options.storeID = id

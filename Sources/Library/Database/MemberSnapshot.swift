@@ -31,6 +31,7 @@ struct MemberSnapshot: Sendable {
     var lacksVoters = false
     /// It is master and hears too few members to take writes.
     var hasLostLease = false
+    var diskWait: Milliseconds = 0
     var isHandingOver = false
     var hasFailed = false
     /// A switchover was asked for and is over, without success.
@@ -101,6 +102,7 @@ struct MemberSnapshot: Sendable {
         hasStore = engine.store != nil
         lacksVoters = core.lacksVoters
         hasLostLease = core.hasLostLease
+        diskWait = core.diskWait(now: now)
         isHandingOver = core.isHandingOver
         hasFailed = engine.hasFailed
         handoverEnded = core.isMaster && !core.isHandingOver
@@ -122,6 +124,9 @@ struct MemberSnapshot: Sendable {
 
     /// How long a member that has started waits for a master before it serves reads of what it has without one.
     static let loneReadDelay: Milliseconds = 5000
+
+    /// Status names a disk from this wait on.
+    static let slowDiskWait: Milliseconds = 2000
 
     /// A master without its lease, and whoever follows nobody, is pending.
     func role(now: Instant) -> DatabaseStatus.Role {
@@ -200,6 +205,9 @@ extension ClusterMember {
             let profile = member.placement[other.id]
             (entry.zone, entry.priority, entry.isDrained) = (profile.zone, Int(profile.priority), profile.isDrained)
             return entry
+        }
+        if member.diskWait >= MemberSnapshot.slowDiskWait {
+            status.problem = "this member's disk is slow: its log has waited \(member.diskWait) for the last write"
         }
         if let problem = checkpointer.problem { status.problem = problem }
         if status.masterID == nil, status.lag > configuration.replication.leaseTime {

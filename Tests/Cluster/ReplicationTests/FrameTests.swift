@@ -51,6 +51,8 @@ import Testing
                 .prepareReply(epoch: Epoch(2), outcome: .promised(durable: position)),
                 .prepareReply(epoch: Epoch(2), outcome: .refused(promised: Epoch(5))), .register(register),
                 .commit(id: .max, writeSet: [1, 2, 3]),
+                .commitAgain(id: 2, writeSet: [1], lockSession: 7, epoch: Epoch(3)),
+                .vitals(Vitals(diskWait: 8000, heard: [MemberID(2), MemberID(5)])),
                 .commit(id: 2, writeSet: [], lockSession: .max, epoch: Epoch(3)),
                 .lock(
                     id: 4,

@@ -18,8 +18,11 @@ final class BulkTransport {
 
     init(_ engine: MemberEngine) { self.engine = engine }
 
-    func isMoving(now: Instant) -> Bool {
-        senders.values.contains { !$0.isIdle && now < $0.progressAt + engine.options.leaseTime }
+    /// Whether a transfer to one of these members makes progress.
+    func isMoving(now: Instant, to isAwaited: (MemberID) -> Bool) -> Bool {
+        senders.contains { member, sender in
+            !sender.isIdle && now < sender.progressAt + engine.options.leaseTime && isAwaited(member)
+        }
     }
 
     // MARK: Sending

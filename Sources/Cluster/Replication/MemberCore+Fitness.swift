@@ -1,0 +1,105 @@
+internal import Coordination
+package import GraphModel
+
+// A master that is alive, but in the way: it hands over, or lets the others elect.
+extension MemberCore {
+    /// How long this member's log has lately waited for its disk.
+    package func diskWait(now: Instant) -> Milliseconds { disk.recentWait(now: now) }
+
+    func vitals(now: Instant) -> Vitals {
+        Vitals(diskWait: disk.wait(now: now), heard: health.heardAt.keys.filter { hears($0, now) }.sorted())
+    }
+
+    private func hears(_ member: MemberID, _ now: Instant) -> Bool {
+        health.heardAt[member].map { now.milliseconds(since: $0) < options.leaseTime / 2 } ?? false
+    }
+
+    // MARK: Successors
+
+    /// Whether a member would do as well as master as this one: it reaches a quorum, and its disk is not much slower.
+    func isFit(_ member: MemberID, _ master: MasterReplication, _ now: Instant) -> Bool {
+        guard choosesFitSuccessors, let own = health.vitals[member] else { return true }
+        let linkedCount = answering(master, now).count { other in
+            guard other != member, let theirs = health.vitals[other] else { return true }
+            return own.heard.contains(other) && theirs.heard.contains(member)
+        }
+        let reachesQuorum = linkedCount + 1 >= Quorum.write(master.syncSet.count)
+        // Half of what makes a master leave, so that no disk is good enough to get the mastership and too slow to keep it.
+        return reachesQuorum && own.diskWait <= toleratedWait(beside: disk.wait(now: now)) / 2
+    }
+
+    // MARK: A slow disk
+
+    /// Commits wait for the master's disk whatever the others do. It may be so much slower than another one.
+    private func toleratedWait(beside wait: Milliseconds) -> Milliseconds {
+        let factor: UInt64 = 4
+        return wait * factor + options.leaseTime / 2
+    }
+
+    /// Hands over once a quorum of other members has been waiting for this one's disk for three leases, without one quick
+    /// write between. Where all disks are slow, none is beyond the tolerance. Called once per heartbeat.
+    mutating func leaveIfSlow(_ now: Instant, _ actions: inout [Action]) {
+        withMaster { core, master in
+            let others = core.answering(master, now)
+            let quorum = Quorum.write(master.syncSet.count)
+            let waits = others.compactMap { core.health.vitals[$0]?.diskWait }.sorted()
+            let ownWait = core.disk.wait(now: now)
+            guard core.leavesWhenSlow, master.handover?.awaitsOwnDiskUntil == nil, waits.count >= quorum,
+                ownWait > core.toleratedWait(beside: waits[quorum - 1])
+            else { return master.behindFor = 0 }
+            let aheadCount = others.count { master.acknowledged($0) > master.ownDurable }
+            if aheadCount >= quorum { master.behindFor = master.behindFor + core.options.heartbeatInterval }
+            guard master.behindFor >= core.options.leaseTime * 3 else { return }
+            // A switchover that has begun for another reason is waiting for this disk too.
+            var handover = master.handover ?? .init(target: nil, deadline: now)
+            handover.deadline = now + core.options.handoverTimeout
+            handover.awaitsOwnDiskUntil = now + core.options.leaseTime / 2
+            master.handover = handover
+            actions.append(
+                .note(
+                    .warning,
+                    "begins a switchover: its disk takes \(ownWait) for a write, a quorum of the others \(waits[quorum - 1])"
+                ))
+        }
+    }
+
+    // MARK: No quorum
+
+    /// So long a member counts as following this master after its last answer. The others must have elected another one
+    /// before this one drops them from the sync set, so it is well below `syncTimeout`.
+    private var followingTime: Milliseconds { options.leaseTime * 2 }
+
+    /// Whether this is a master that no quorum answers. It takes no part in elections: it might have the longest log, and
+    /// would win again. Where its vote is needed, it is part of a quorum, which will answer it.
+    func abstains(_ now: Instant) -> Bool {
+        guard case .master(let master) = role else { return false }
+        return isWithoutQuorum(master, now)
+    }
+
+    private func isWithoutQuorum(_ master: MasterReplication, _ now: Instant) -> Bool {
+        guard fallsSilentWithoutQuorum, !isOptimistic, now >= master.startedAt + followingTime else { return false }
+        let followerCount = master.syncSet.count { member in
+            master.peers[member]?.lastContact.map { now < $0 + followingTime } ?? false
+        }
+        return followerCount + 1 < Quorum.write(master.syncSet.count)
+    }
+
+    /// Who gets the heartbeat that is due.
+    ///
+    /// Each heartbeat keeps its receiver from electing for a lease. So a master that no quorum answers, but that others still
+    /// hear, would stop the cluster for good. It does not step down, because the coordinators may be away and a later election
+    /// impossible. It leaves gaps of more than a lease instead, and ends them for whoever turns up again.
+    func heartbeatReceivers(_ master: inout MasterReplication, _ now: Instant) -> [MemberID] {
+        let all = master.peers.keys.sorted()
+        let probeInterval = options.leaseTime * 5
+        guard isWithoutQuorum(master, now), now < master.calledAllAt + probeInterval else {
+            master.calledAllAt = now
+            return all
+        }
+        let gap = options.leaseTime * 3 / 2
+        return all.filter { member in
+            let hasJustAnswered = master.peers[member]?.lastContact.map { now < $0 + gap } ?? false
+            return hears(member, now) && !hasJustAnswered
+        }
+    }
+}
