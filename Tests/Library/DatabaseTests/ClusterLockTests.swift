@@ -260,6 +260,26 @@ import Testing
         await cluster.close()
     }
 
+    /// Its lock may have guarded work outside of the database.
+    @Test(arguments: [false, true]) func aHolderThatWritesNothingLearnsWhetherItsLockHasHeld(switches: Bool)
+        async throws
+    {
+        let cluster = try await TestMembers()
+        let nodes = try await Self.makeNodes(3, in: cluster)
+        let (isHeld, mayEnd, notes) = (Gate(3), Gate(), Notes())
+        let holders = zip(nodes, cluster.all).map { Self.hold($0, on: $1, isHeld, until: mayEnd, notes) }
+        isHeld.pass()
+        if switches {
+            let next = cluster.slaves[0]
+            _ = try await #require(cluster.master).member.switchMaster(to: next.id)
+            await cluster.until { cluster.all.allSatisfy { $0.database.status.masterID == next.id } }
+        }
+        mayEnd.arrive()
+        for holder in holders { holder.join() }
+        #expect(notes.all == Array(repeating: switches ? ErrorCode.masterChanged.name : "done", count: 3))
+        await cluster.close()
+    }
+
     @Test func brokenConnectionEndsTheLocksOfASlave() async throws {
         let cluster = try await TestMembers()
         let slave = cluster.slaves[0]

@@ -14,6 +14,8 @@ final class ClusterLocks: LockAuthority {
         var hasBatches = false
         /// The mastership of this member under which it has locks that the engine does not know of.
         var epoch: Epoch?
+        /// One of the locks that the master has granted. A transaction loses all of them at once, or none.
+        var witness: ReplicationMessage.LockRequest?
         var isCommitted = false
         var wait: LockWait?
         var isFirst: Bool { held.isEmpty && !hasBatches }
@@ -47,7 +49,11 @@ final class ClusterLocks: LockAuthority {
             }
         }
         if let failure { throw failure }
-        state.withLock { $0.held[entity] = $0.held[entity] == nil ? mode : .exclusive }
+        state.withLock { state in
+            state.held[entity] = state.held[entity] == nil ? mode : .exclusive
+            state.witness = .init(
+                session: missing.session, isFirst: false, entity: entity, mode: mode, timeout: timeout)
+        }
     }
 
     // MARK: Batches
@@ -99,7 +105,13 @@ final class ClusterLocks: LockAuthority {
             request.batch = LockBatch(batch.requests[start...].prefix(Self.requestCountMaximum))
             request.name = owner.name ?? owner.id.description
             last = max(last, try send(request, isHeldHere: isHeldHere, owner.cancellation))
-            state.withLock { ($0.hasBatches, $0.wait) = (true, nil) }
+            request.isFirst = false
+            request.batch = LockBatch(batch.requests[start...].prefix(1))
+            state.withLock { state in
+                state.hasBatches = true
+                state.wait = nil
+                state.witness = request
+            }
         }
         return last
     }
@@ -131,16 +143,39 @@ final class ClusterLocks: LockAuthority {
 
     // MARK: The end
 
+    /// Whether ``confirm(_:)`` waits for the member's thread.
+    var needsConfirmation: Bool { state.withLock { $0.witness != nil } }
+
+    /// Throws unless the locks have held until now. For a transaction without a write set, whose commit would tell.
+    ///
+    /// It asks for one of its locks again. Only a master with its lease grants that, and only while it has the others.
+    func confirm(_ cancellation: (any CancellationToken)?) throws(GraphError) {
+        let (epoch, witness) = state.withLock { ($0.epoch, $0.witness) }
+        if let epoch {
+            let rulesUntil = member.snapshot.withLock { $0.epoch == epoch ? $0.answersUntil : nil }
+            guard let rulesUntil, Instant.now < rulesUntil else {
+                throw MemberEngine.lostLocks("this member lost the mastership of \(epoch), or its lease")
+            }
+        }
+        guard var witness else { return }
+        // Nobody else can hold it, so only the answer takes time.
+        witness.timeout = member.configuration.replication.leaseTime
+        _ = try send(witness, isHeldHere: true, cancellation)
+    }
+
     /// Commits unless the locks are lost. Runs on the member's thread.
     func commit(_ request: CommitRequest, _ engine: MemberEngine, _ now: Instant) {
         let (session, epoch, hasBatches) = state.withLock { ($0.session, $0.epoch, $0.hasBatches) }
         if let epoch, epoch != engine.core.masterEpoch {
             return request.done(.failure(MemberEngine.lostLocks("this member lost the mastership of \(epoch)")))
         }
+        let (writeSet, hasLocksHere) = (request.writeSet, epoch != nil)
         guard hasBatches else {
-            return engine.commit(request.writeSet, lockSession: session, now: now, done: request.done)
+            return engine.commit(
+                writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now, done: request.done)
         }
-        engine.commit(request.writeSet, lockSession: session, now: now) { [self, done = request.done] outcome in
+        engine.commit(writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now) {
+            [self, done = request.done] outcome in
             if case .success = outcome { state.withLock { $0.isCommitted = true } }
             done(outcome)
         }

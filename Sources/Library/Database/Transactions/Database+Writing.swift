@@ -332,7 +332,11 @@ extension Database {
     /// - Parameter hasLocks: whether the caller has acquired the deferred locks of all writes.
     func makeReady(_ transaction: Transaction, hasLocks: Bool = false) throws(GraphError) -> ReadyTransaction? {
         if let failure = transaction.failure { throw failure }
-        guard transaction.hasWrites else { return nil }
+        guard transaction.hasWrites else {
+            // A program may guard work outside of the database by a lock.
+            try (transaction.locks?.authority as? ClusterLocks)?.confirm(transaction.locks?.cancellation)
+            return nil
+        }
         try requireNotReadOnly()
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {

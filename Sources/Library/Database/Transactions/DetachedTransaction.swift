@@ -120,7 +120,13 @@ public final class DetachedTransaction: Sendable {
     private var isQuickToCommit: Bool {
         listed != nil && session.isolation != .serializable && database.events.isEmpty
             && database.single?.isBusy != true
-            && state.withLock { $0.runner?.transaction.changeCount ?? 0 } <= 16
+            && state.withLock { $0.runner?.transaction.changeCount ?? 0 } <= 16 && !confirmsLocks
+    }
+
+    /// Whether the commit has to ask the master for the locks of a transaction that has written nothing.
+    private var confirmsLocks: Bool {
+        state.withLock { $0.runner?.transaction.hasWrites == false }
+            && (session.authority as? ClusterLocks)?.needsConfirmation == true
     }
 
     /// Not counted as a step: those of others may wait for just this.
