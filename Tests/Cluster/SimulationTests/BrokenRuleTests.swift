@@ -6,9 +6,11 @@ import Testing
 @Suite struct BrokenRuleTests {
     /// So many seeds are tried with each rule.
     private static let seeds: ClosedRange<UInt64> = 1...1000
-    /// Too rare for chance: scripts bring about what these do harm in.
+    /// Too rare for chance, or harmless once faults end: scripts and `LivenessTests` bring about what these do harm in.
     private static let scripted: Set<BrokenRule> = [
         .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
+        .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
+        .waitsForEveryMember, .ordersDuringHandover,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 
@@ -29,6 +31,23 @@ import Testing
             try ScriptTests.forgetVote(seed, brokenRules: [.forgetsFencing, .admitsNamesakes])
         }
         #expect(!violations.isEmpty)
+    }
+
+    /// The successor is named, and neither it nor the coordinators can tell the other two. Graphs are compared all the time.
+    @Test(arguments: [false, true]) func anEntryAfterTheSuccessorIsNamedDoesHarm(isBroken: Bool) throws {
+        let (cluster, master) = try founded(1) {
+            $0.brokenRules = isBroken ? [.ordersDuringHandover] : []
+            $0.comparisonInterval = 20
+        }
+        let (successor, arbiters) = (master % 3 + 1, [4, 5, 6])
+        let others = [1, 2, 3].filter { $0 != successor }
+        cluster.slowDisks(of: arbiters, milliseconds: 100)
+        cluster.switchOver(from: master, to: successor)
+        cluster.advance(milliseconds: 50)
+        cluster.mute(arbiters + [successor], towards: others)
+        cluster.mute(others, towards: [successor])
+        cluster.advance(milliseconds: 800)
+        #expect((cluster.finish() != nil) == isBroken)
     }
 
     @Test func aNarrowerSyncSetThatIsNotSafeDoesHarm() throws {

@@ -28,19 +28,11 @@ import Testing
         for seed in seeds where limit.allowsMore(after: Int(seed - seeds.lowerBound), atLeast: 100) {
             let cluster = SimulatedCluster(.random(seed))
             cluster.keepsTrace = seeds.count == 1
-            let violation = cluster.run()
+            let violation = cluster.run() ?? cluster.endure()
             for line in cluster.traceLines { print(line) }
             if seeds.count == 1 { print(cluster.summary) }
             if let violation { Issue.record("seed \(seed): invariant \(violation); \(cluster.summary)") }
         }
-    }
-
-    /// Schedules beyond the first 20,000 that found a fault once, as long as they still mean the same.
-    @Test(arguments: [4_377_979, 4_588_533, 4_876_335, 4_906_991, 4_949_230, 5_112_287, 5_345_745] as [UInt64])
-    func whatOnceFoundAFaultFindsNone(seed: UInt64) {
-        let cluster = SimulatedCluster(.random(seed))
-        let violation = cluster.run()
-        #expect(violation == nil, "seed \(seed): \(cluster.summary)")
     }
 
     /// Names that clients give through every member, at once and again after faults, stay unique in the whole cluster.

@@ -99,8 +99,12 @@ import Testing
         cluster.crashForGood(slave)
         for _ in 0..<1000 where cluster.syncSet(as: master).count > 1 { cluster.advance(milliseconds: 10) }
         cluster.advance(milliseconds: 500)
-        cluster.mute([3, 4, 5], towards: [master])
+        // A member that starts writes the register. The master must know that revision, or its proposal is refused.
+        cluster.cut([slave], from: [master])
         cluster.restart(slave)
+        cluster.advance(milliseconds: 1000)
+        cluster.mute([3, 4, 5], towards: [master])
+        cluster.mend([slave], with: [master])
         for _ in 0..<1000 where cluster.syncSet(as: slave).count < 2 { cluster.advance(milliseconds: 10) }
         cluster.cut([slave], from: [master])
         cluster.advance(milliseconds: 4000)
@@ -175,6 +179,8 @@ import Testing
         cluster.setSyncDelay(master, milliseconds: 100_000_000)
         cluster.advance(milliseconds: 14_000)
         #expect(cluster.leader != nil && cluster.leader != master)
+        // Its thread is waiting for the disk to take the new epoch.
+        cluster.keepClientsAway(from: [master])
         let before = cluster.committedCount
         cluster.advance(milliseconds: 12_000)
         #expect(cluster.committedCount > before)

@@ -1,3 +1,4 @@
+import Coordination
 import GraphModel
 import Replication
 import Storage
@@ -8,12 +9,15 @@ struct Invariants {
         var masterEpoch: Epoch?
         var applied = TransactionID.zero
         var isKnown = false
+        var revision: UInt64 = 0
     }
     /// What each machine promised on its disk; outlives its crashes.
     private var promised: [Int: Epoch] = [:]
 
     /// Which machine was master of an epoch.
     private var masters: [Epoch: Int] = [:]
+    /// What any member has read in the register, by revision.
+    private var registers: [UInt64: ClusterRegister] = [:]
     /// Checksum of every transaction that any member made readable.
     private var applied: [UInt64: UInt64] = [:]
     private var graphChecksums: [UInt64: GraphChecksum] = [:]
@@ -58,6 +62,12 @@ struct Invariants {
         let epoch = engine.core.hard.promised
         if let old = promised[node.index], epoch < old { return "1: \(id) went from \(old) back to \(epoch)" }
         promised[node.index] = epoch
+        if let register = engine.core.register, register.revision != before.revision {
+            before.revision = register.revision
+            if let known = registers.updateValue(register, forKey: register.revision), known != register {
+                return "1: revision \(register.revision) of the register was \(known), and \(id) has read \(register)"
+            }
+        }
         if let epoch = engine.core.masterEpoch, epoch != before.masterEpoch {
             if let other = masters[epoch], other != node.index {
                 return "1: nodes \(other) and \(node.index) are both master of \(epoch)"

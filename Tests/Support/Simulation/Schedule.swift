@@ -13,6 +13,8 @@ package struct Schedule: Sendable {
     package var embeddedCoordinatorCount = 3
     /// Coordinators on machines of their own.
     package var arbiterCount = 0
+    /// How long each sync of those takes at least, until faults end.
+    package var arbiterSyncMilliseconds: UInt64 = 0
     /// Virtual time with faults, then without.
     package var faultyMilliseconds: UInt64 = 7_000
     package var calmMilliseconds: UInt64 = 9_000
@@ -53,12 +55,18 @@ package struct Schedule: Sendable {
     /// above.
     package var retriesRequests = false
 
-    /// When set, members announce their capabilities, and treat anything larger as a large transaction.
-    package var bulkByteCount: Int?
+    /// Members treat anything larger as a large transaction. nil: they talk as the releases without capabilities.
+    package var bulkByteCount: Int? = 128 << 10
     /// Longest time that work takes on another thread, such as applying a large transaction.
     package var offloadMilliseconds: UInt64 = 5
     /// What each machine can send in a second, in bytes; nil for no limit.
     package var bandwidth: UInt64?
+
+    /// Below the default, so that sync sets change within the few seconds of a run.
+    package var syncTimeout: Milliseconds = 3000
+    package static let defaultSyncTimeout: Milliseconds = 5000
+    /// Whether checkpoints write deltas, as they do in all but small stores.
+    package var writesDeltas = false
 
     /// For each member; with these, commits need two zones.
     package var zones: [String] = []
@@ -107,6 +115,15 @@ package struct Schedule: Sendable {
         // Who takes a place without asking loses what only its former disk had: as with disks that are wiped.
         if schedule.commitMode == .optimistic { schedule.faults.remove(.namesake) }
         schedule.leavesVersionUnset = generator.below(2) == 0
+        switch generator.below(10) {
+        case 0: schedule.bulkByteCount = nil
+        // About half of all transactions are large then.
+        case 1, 2: schedule.bulkByteCount = 100
+        default: break
+        }
+        if generator.below(5) == 0 { schedule.priorities = [1] }
+        if generator.below(2) == 0 { schedule.syncTimeout = defaultSyncTimeout }
+        schedule.writesDeltas = generator.below(4) > 0
         return schedule
     }
 
@@ -166,14 +183,12 @@ extension Schedule {
             schedule.faults = [.powerFailure, .crash, .slowDisk, .checkpoint]
             schedule.faultIntervalMilliseconds = 120
         // Scripts bring these about.
-        case .ignoresJointQuorum, .proposesUnsafeSyncSet, .forgetsFencing, .admitsNamesakes, .ignoresZones: break
+        case .ignoresJointQuorum, .proposesUnsafeSyncSet, .forgetsFencing, .admitsNamesakes, .ignoresZones,
+            .ordersDuringHandover:
+            break
         case .handsOverTooEarly:
             schedule.faults = [.switchover, .slowDisk, .badNetwork]
             schedule.faultIntervalMilliseconds = 150
-        case .ordersDuringHandover:
-            schedule.faults = [.switchover, .slowDisk, .pause]
-            schedule.faultIntervalMilliseconds = 150
-            schedule.comparisonInterval = 20
         case .countsWithoutState:
             schedule.faults = [.coordinatorLoss, .crash, .partition]
             schedule.embeddedCoordinatorCount = 0
@@ -181,6 +196,22 @@ extension Schedule {
             schedule.faultIntervalMilliseconds = 150
             schedule.faultyMilliseconds = 15_000
             schedule.downMilliseconds = 300
+        case .forwardsLockedCommits:
+            schedule.faults = [.switchover]
+            schedule.faultIntervalMilliseconds = 20
+            schedule.locksCounter = true
+            schedule.clientCount = 12
+        case .answersBeforeSync:
+            schedule.faults = [.powerFailure, .switchover]
+            schedule.faultIntervalMilliseconds = 1000
+            schedule.faultyMilliseconds = 15_000
+            schedule.embeddedCoordinatorCount = 0
+            schedule.arbiterCount = 3
+            schedule.arbiterSyncMilliseconds = 50
+        // These do harm only while a fault lasts, or in a script.
+        case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
+            .waitsForEveryMember:
+            break
         case .ordersTwice: schedule.faults = [.badNetwork]
         case .forgetsOrders:
             // Who is paused does not hear that a connection broke, and waits on for the answer.
@@ -246,12 +277,18 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case swappedAddresses
     /// A process is killed and started again. Its machine goes on.
     case kill
+    /// The connection between two living members is reset: what was under way is lost, and both are told.
+    case reset
+    /// A machine's disk finishes no sync for a while.
+    case stalledDisk
 
     /// The others happen only in schedules that name them.
     static let usual = allCases.filter { ![.bitRot, .swappedAddresses, .kill].contains($0) }
 
     /// Those that came later are drawn last, so that the seeds of before keep their meaning where they can.
-    static let drawnLast: [FaultKind] = [.suspension, .namesake, .failedSync, .unreadableDirectory]
+    static let drawnLast: [FaultKind] = [
+        .suspension, .namesake, .failedSync, .unreadableDirectory, .reset, .stalledDisk,
+    ]
 }
 
 extension SeededGenerator {

@@ -98,14 +98,14 @@ extension SimulatedCluster {
             if node.incarnation != client.pendingIncarnation || !node.isUp { finish(client, .unknown) }
             return
         }
-        let node = random.pick(members)
+        let node = random.pick(members.filter { !sick.contains($0.index) })
         if !isSilent { ask(node, for: client) }
     }
 
     /// Begins the client's next operation at a member, if that can serve it now.
     func ask(_ node: SimulatedNode, for client: SimulatedClient) {
         let index = client.index
-        guard let engine = node.engine, let store = engine.store, !node.isPaused else { return }
+        guard let engine = node.engine, let store = engine.store, !node.isPaused, !node.isBlocked else { return }
         client.begin(
             isIncrement: random.below(3) == 0,
             isNamed: schedule.retriesRequests && !schedule.createsNamedNodes && !schedule.locksCounter

@@ -53,10 +53,10 @@ extension SimulatedCluster {
             network.delayMaximumMicroseconds = 500 + random.below(30_000)
             schedule(.heal(.badNetwork, 0), in: (100 + random.below(3000)) * 1_000_000)
         case .slowDisk:
-            node.syncDelayMicroseconds = 1000 + random.below(400_000)
+            node.syncTiming.spreadMicroseconds = 1000 + random.below(400_000)
             schedule(.heal(.slowDisk, node.index), in: (100 + random.below(3000)) * 1_000_000)
         case .switchover:
-            guard let engine = node.engine, !node.isPaused else { return }
+            guard let engine = node.engine, !node.isPaused, !node.isBlocked else { return }
             engine.handOver(to: nil, now: node.now)
             settle(node)
         case .clockDrift:
@@ -83,9 +83,21 @@ extension SimulatedCluster {
             node.disk.failNextSync()
         case .unreadableDirectory: makeDirectoryUnreadable(node)
         case .kill: schedule(.processEnds(node: node.index, incarnation: node.incarnation), in: 1)
+        case .reset: reset(random.pick(members), random.pick(members))
+        case .stalledDisk:
+            trace("the disk of node \(node.index) stalls")
+            node.syncTiming.stalledUntil = now + (100 + random.below(schedule.outageMilliseconds)) * 1_000_000
         case .bitRot: rotABit(at: node)
         case .swappedAddresses: swapAddresses(node)
         }
+    }
+
+    func reset(_ a: SimulatedNode, _ b: SimulatedNode) {
+        guard a !== b, let addressOfA = a.memberAddress, let addressOfB = b.memberAddress else { return }
+        trace("the connection between nodes \(a.index) and \(b.index) is reset")
+        network.reset(a.index, b.index, now: now)
+        schedule(.linkDown(node: a.index, peerAddress: addressOfB), in: random.below(1_000_000))
+        schedule(.linkDown(node: b.index, peerAddress: addressOfA), in: random.below(1_000_000))
     }
 
     private func cutInTwo() {
@@ -176,7 +188,7 @@ extension SimulatedCluster {
             network.lossPercent = 0
             network.duplicatePercent = 0
             network.delayMaximumMicroseconds = 800
-        case .slowDisk: nodes[index].syncDelayMicroseconds = 200
+        case .slowDisk: nodes[index].syncTiming.spreadMicroseconds = SyncTiming().spreadMicroseconds
         case .swappedAddresses: network.staleNames = [:]
         case .namesake: retireWhenSafe(nodes[index])
         case .unreadableDirectory: nodes[index].disk.makeDirectoriesReadable()
@@ -189,7 +201,7 @@ extension SimulatedCluster {
         isCalm = true
         network.heal()
         for node in nodes where !node.isRetired {
-            node.syncDelayMicroseconds = 200
+            node.syncTiming = SyncTiming()
             node.setClockDrift(0)
             node.disk.makeDirectoriesReadable()
             if node.isPaused { resume(node) }

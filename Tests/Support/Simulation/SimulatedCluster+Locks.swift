@@ -34,7 +34,9 @@ extension SimulatedCluster {
         let (answers, index, operation) = (answers, client.index, client.operation)
         var request = ReplicationMessage.LockRequest(
             session: lock.number, isFirst: true, entity: .node(NodeID(0)), mode: .exclusive, timeout: Self.lockTimeout)
-        if engine.lockSite(now: node.now) == .master { request.batch = LockBatch(exclusive: LockTable.Key(NodeID(0))) }
+        if engine.lockSite(now: node.now) == .master, random.below(2) == 0 {
+            request.batch = LockBatch(exclusive: LockTable.Key(NodeID(0)))
+        }
         engine.lock(request, isHeldHere: true, now: node.now, onWait: { _ in }) { result in
             let outcome: SimulatedClient.Outcome =
                 if case .failure(let error) = result { .notApplied(error.message) } else { .locked }
@@ -58,15 +60,19 @@ extension SimulatedCluster {
         }
         let (answers, index, operation) = (answers, client.index, client.operation)
         let mayBranch = schedule.commitMode == .optimistic
+        let (epochs, lockEpoch) = (engine.epochs, engine.core.hard.promised)
         engine.commit(writeSet, lockSession: lock.number, now: node.now) { result in
             let outcome: SimulatedClient.Outcome =
                 switch result {
+                case .success(let transactionID)
+                where lock.holdsEverywhere && epochs.epoch(of: transactionID) ?? lockEpoch > lockEpoch:
+                    .overtaken("it was committed after the mastership of \(lockEpoch), which had granted the lock")
                 case .success(let transactionID): .committed(transactionID)
                 case .failure(let error):
                     switch error.code {
                     case .outcomeUnknown: .unknown
-                    // A slave may still hold a former master's optimistic commits. That refusal says nothing about the lock.
-                    case .conflict where mayBranch && error.message.contains("is not in this log"):
+                    // Nobody has won: the slave has read a former master's optimistic commits, which this one has not.
+                    case .conflict where mayBranch && error.conflictingTransaction == nil:
                         .notApplied(error.message)
                     case .conflict where lock.holdsEverywhere: .overtaken(error.message)
                     default: .notApplied(error.message)

@@ -117,7 +117,7 @@ extension SimulatedCluster {
     /// Every message and every sync takes as long as any other.
     package func useConstantDelays() {
         network.delayMaximumMicroseconds = 1
-        for node in nodes { node.syncDelayMicroseconds = 1 }
+        for node in nodes { node.syncTiming.spreadMicroseconds = 1 }
     }
 
     /// An operator asks the master for another one.
@@ -125,6 +125,12 @@ extension SimulatedCluster {
         let node = nodes[master - 1]
         node.engine?.handOver(to: MemberID(UInt32(member)), now: node.now)
         settle(node)
+    }
+
+    /// As a load balancer would. Who waits at one of these members gives up.
+    package func keepClientsAway(from members: [Int]) {
+        sick = Set(members.map { $0 - 1 })
+        for client in clients where client.pendingNode.map(sick.contains) ?? false { finish(client, .unknown) }
     }
 
     package func stopClients() { isSilent = true }
@@ -168,8 +174,16 @@ extension SimulatedCluster {
     }
 
     package func setSyncDelay(_ member: Int, milliseconds: UInt64) {
-        nodes[member - 1].syncDelayMicroseconds = milliseconds * 1000
+        nodes[member - 1].syncTiming.spreadMicroseconds = milliseconds * 1000
     }
+
+    /// Every sync of these machines takes so long, where ``setSyncDelay(_:milliseconds:)`` gives a longest time.
+    package func slowDisks(of machines: some Sequence<Int>, milliseconds: UInt64) {
+        for machine in machines { nodes[machine - 1].syncTiming.minimumMicroseconds = milliseconds * 1000 }
+    }
+
+    /// Whether the client of ``beginWrite(at:)`` has had no answer yet.
+    package var isWriteUnderWay: Bool { clients[0].pendingNode != nil }
 
     package func setNetworkDelay(milliseconds: UInt64) { network.delayMaximumMicroseconds = milliseconds * 1000 }
 

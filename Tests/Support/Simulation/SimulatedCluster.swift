@@ -20,6 +20,8 @@ package final class SimulatedCluster {
     var clients: [SimulatedClient] = []
     let answers = Answers()
     var isCalm = false
+    /// The machines that a standing fault has struck. Clients keep away from them.
+    var sick: Set<Int> = []
     /// Clients ask for nothing.
     var isSilent = false
     /// The last lines of what happened, for reports.
@@ -30,7 +32,7 @@ package final class SimulatedCluster {
     package private(set) var messageCounts: [String: Int] = [:]
     package internal(set) var violation: String?
     /// Why processes ended that the cluster does not want.
-    package private(set) var refusals: [String] = []
+    package internal(set) var refusals: [String] = []
     /// Marks in stores that were set aside, and whether any was given up.
     var keptMarks: Set<UInt64> = []
     /// Of what coordinators knew that have crashed since.
@@ -58,6 +60,7 @@ package final class SimulatedCluster {
                     cluster: self))
         }
         for node in nodes {
+            if node.memberID == nil { node.syncTiming.minimumMicroseconds += schedule.arbiterSyncMilliseconds * 1000 }
             if let address = node.memberAddress { addresses[address] = node.index }
             if let address = node.coordinatorAddress {
                 addresses[address] = node.index
@@ -112,8 +115,8 @@ package final class SimulatedCluster {
             guard node.incarnation == incarnation, node.isUp, node.scheduledTickAt == now else { return }
             node.scheduledTickAt = nil
             if node.isPaused { return node.backlog.append(event) }
-            node.engine?.tick(now: node.now)
-            withCoordinator(node) { coordinator throws(GraphError) in try coordinator.tick(now: node.now) }
+            if !node.isBlocked { node.engine?.tick(now: node.now) }
+            node.coordinator?.tick(now: node.now)
             settle(node)
         case .diskSynced(let index, let incarnation):
             let node = nodes[index]
@@ -121,20 +124,27 @@ package final class SimulatedCluster {
                 if node.incarnation == incarnation { node.isSyncScheduled = false }
                 return
             }
-            if node.isPaused { return node.backlog.append(event) }
+            if postpones(event, forMemberOf: node) { return }
             node.isSyncScheduled = false
             store.flush()
             node.syncAcknowledged(now)
             node.engine?.durable(now: node.now)
             settle(node)
+        case .coordinatorSynced(let write, let index, let incarnation):
+            let node = nodes[index]
+            guard node.incarnation == incarnation else { return }
+            if node.isPaused { return node.backlog.append(event) }
+            do throws(GraphError) { try write.perform() } catch { return nodeFailed(node, error) }
+            node.coordinator?.finish(write, now: node.now)
+            settle(node)
         case .linkDown(let index, let address):
             let node = nodes[index]
-            guard node.isUp, !node.isPaused else { return }
+            guard node.isUp, !node.isPaused, !postpones(event, forMemberOf: node) else { return }
             node.engine?.linkDown(address: address, now: node.now)
             settle(node)
         case .connectionRefused(let index, let address):
             let node = nodes[index]
-            guard node.isUp, !node.isPaused else { return }
+            guard node.isUp, !node.isPaused, !postpones(event, forMemberOf: node) else { return }
             node.engine?.connectionRefused(address: address, now: node.now)
             settle(node)
         case .start(let index): start(nodes[index])
@@ -143,7 +153,7 @@ package final class SimulatedCluster {
         case .copyStore(let index, let incarnation, let source, let setAside):
             let node = nodes[index]
             guard node.incarnation == incarnation, node.isUp else { return }
-            if node.isPaused { return node.backlog.append(event) }
+            if postpones(event, forMemberOf: node) { return }
             copyStore(of: nodes[source], to: node, setAside: setAside)
         case .processEnds(let index, let incarnation):
             guard nodes[index].incarnation == incarnation, nodes[index].isUp else { return }
@@ -159,6 +169,16 @@ package final class SimulatedCluster {
         }
     }
 
+    /// Keeps an event for later if the member's thread is stopped, or waits for its disk.
+    private func postpones(_ event: SimulationEvent, forMemberOf node: SimulatedNode) -> Bool {
+        if node.isPaused {
+            node.backlog.append(event)
+        } else if node.isBlocked {
+            events.schedule(event, at: node.blockedUntil)
+        }
+        return node.isPaused || node.isBlocked
+    }
+
     private func deliver(_ frame: [UInt8], to address: String, from source: Int, _ event: SimulationEvent) {
         guard let index = addresses[address] else { return }
         let node = nodes[index]
@@ -170,10 +190,9 @@ package final class SimulatedCluster {
         }
         guard let decoded = try? ClusterFrame(decoding: frame) else { return }
         if address == node.coordinatorAddress {
-            withCoordinator(node) { coordinator throws(GraphError) in
-                try coordinator.receive(decoded, now: node.now)
-            }
+            node.coordinator?.receive(decoded, now: node.now)
         } else {
+            if network.isLostInReset(source, index, now: now) || postpones(event, forMemberOf: node) { return }
             node.engine?.receive(decoded, now: node.now)
         }
         settle(node)
@@ -192,26 +211,19 @@ package final class SimulatedCluster {
         settle(node)
     }
 
-    private func withCoordinator(
-        _ node: SimulatedNode, _ body: (CoordinatorEngine) throws(GraphError) -> Void
-    ) {
-        guard let coordinator = node.coordinator else { return }
-        do throws(GraphError) { try body(coordinator) } catch { nodeFailed(node, error) }
-    }
-
     /// After anything happened at a node: sends what is ready, plans its next wake-ups, checks the invariants.
     func settle(_ node: SimulatedNode) {
-        node.doResumedWork()
-        node.engine?.flush(now: node.now)
+        if !node.isBlocked {
+            node.doResumedWork()
+            node.engine?.flush(now: node.now)
+        }
         collectAnswers(of: node)
         guard node.isUp else { return }
-        if let store = node.engine?.store, store.durable != store.last, !node.isSyncScheduled {
-            node.isSyncScheduled = true
-            let delay = (30 + random.below(node.syncDelayMicroseconds)) * 1000
-            events.schedule(.diskSynced(node: node.index, incarnation: node.incarnation), at: now + delay)
-        }
+        beginSyncs(of: node)
         var due: Instant?
-        if let engine = node.engine {
+        if node.isBlocked {
+            due = Instant(nanoseconds: node.now.nanoseconds + node.blockedUntil - now)
+        } else if let engine = node.engine {
             let tick = engine.nextTickAt(now: node.now)
             due = min(tick, node.offloadDueAt ?? tick)
         }
@@ -229,15 +241,27 @@ package final class SimulatedCluster {
         if let violation { trace("VIOLATION \(violation)") }
     }
 
-    func send(_ frame: [UInt8], from source: Int, to address: String) {
+    private func beginSyncs(of node: SimulatedNode) {
+        if let store = node.engine?.store, store.durable != store.last, !node.isSyncScheduled {
+            node.isSyncScheduled = true
+            let time = node.syncTiming.draw(count: 1, now: now, &random)
+            schedule(.diskSynced(node: node.index, incarnation: node.incarnation), in: time)
+        }
+        if let write = node.coordinator?.beginWrite(now: node.now) {
+            let time = node.syncTiming.draw(count: SyncTiming.replacementCount, now: now, &random)
+            schedule(.coordinatorSynced(write, node: node.index, incarnation: node.incarnation), in: time)
+        }
+    }
+
+    func send(_ frame: [UInt8], from source: Int, to address: String, notBefore: UInt64 = 0) {
         guard let address = reached(from: source, dialling: address), let target = addresses[address] else { return }
         if keepsTrace, frame.count > 5 { messageCounts["\(frame[0]).\(frame[0] == 1 ? frame[6] : 0)", default: 0] += 1 }
         if let transcript, let frame = try? ClusterFrame(decoding: frame) {
             transcript.sent(frame, from: nodes[source].name, to: nodes[target].name)
         }
-        var sentAt = now
+        var sentAt = max(now, notBefore)
         if let bandwidth = schedule.bandwidth, source != target {
-            sentAt = max(now, nodes[source].sendsUntil) + UInt64(frame.count) * 1_000_000_000 / bandwidth
+            sentAt = max(sentAt, nodes[source].sendsUntil) + UInt64(frame.count) * 1_000_000_000 / bandwidth
             nodes[source].sendsUntil = sentAt
         }
         for delay in network.delays(source, target, &random) {
@@ -246,101 +270,6 @@ package final class SimulatedCluster {
     }
 
     func schedule(_ event: SimulationEvent, in nanoseconds: UInt64) { events.schedule(event, at: now + nanoseconds) }
-
-    // MARK: Nodes
-
-    func start(_ node: SimulatedNode) {
-        guard !node.isUp, !node.isRetired else { return }
-        do throws(GraphError) {
-            try node.start()
-            trace("node \(node.index) starts, log ends at \(node.engine?.store?.last.description ?? "no store")")
-        } catch {
-            guard isExcused(error, of: node) else {
-                violation = "node \(node.index) cannot start: \(error)"
-                return
-            }
-            trace("node \(node.index) cannot start: \(error)")
-            node.endProcess()
-            return schedule(.start(node: node.index), in: 200_000_000)
-        }
-        settle(node)
-    }
-
-    func crash(_ node: SimulatedNode) {
-        trace("node \(node.index) crashes")
-        forget(node)
-        let address = node.memberAddress
-        node.crash()
-        tellLinkDown(node, address)
-    }
-
-    /// The process of a node ends, and its machine goes on.
-    func endProcess(_ node: SimulatedNode) {
-        trace("the process of node \(node.index) ends")
-        forget(node, keepsCache: !node.hasFailingDisk)
-        node.endProcess()
-        tellLinkDown(node, node.memberAddress)
-    }
-
-    /// - Parameter keepsCache: whether all that the process wrote is still there. Then what it had applied must be too.
-    private func forget(_ node: SimulatedNode, keepsCache: Bool = false) {
-        if !keepsCache { invariants.forget(node) }
-        if let register = node.coordinator?.newest, register.revision > newestRegister.revision {
-            newestRegister = register
-        }
-    }
-
-    func wipe(_ node: SimulatedNode) {
-        trace("node \(node.index) is wiped")
-        invariants.forget(node, disk: true)
-        let address = node.memberAddress
-        node.wipe()
-        tellLinkDown(node, address)
-    }
-
-    private func tellLinkDown(_ node: SimulatedNode, _ address: String?) {
-        guard let address else { return }
-        for other in nodes where other.index != node.index && !network.isBlocked(node.index, other.index) {
-            schedule(.linkDown(node: other.index, peerAddress: address), in: 300_000 + random.below(2_000_000))
-        }
-    }
-
-    func nodeFailed(_ node: SimulatedNode, _ error: GraphError) {
-        if error.code == .foreignStore { refusals.append(error.message) }
-        // Taken out by the operator, or refused because another process has its id: it is started again and again.
-        if error.code == .foreignStore, schedule.faults.contains(.removal) || hasNamesake(node) {
-            return events.schedule(.operatorRestarts(node: node.index, incarnation: node.incarnation), at: now + 1)
-        }
-        // A cluster that never saw an old member speaks the new version, and the old one has to be upgraded to join.
-        if error.code == .foreignStore, node.isOld {
-            node.isUpgraded = true
-            return events.schedule(.operatorRestarts(node: node.index, incarnation: node.incarnation), at: now + 1)
-        }
-        if isExcused(error, of: node) {
-            return events.schedule(.processEnds(node: node.index, incarnation: node.incarnation), at: now + 1)
-        }
-        // Other disks fail only with a crash; anything else is a bug of the protocol.
-        violation = violation ?? "member \(node.memberID?.rawValue ?? 0) failed: \(error)"
-    }
-
-    /// - Parameter withClocks: its clocks stand still, too, as those of a virtual machine do.
-    func pause(_ node: SimulatedNode, withClocks: Bool = false) {
-        trace("node \(node.index) pauses\(withClocks ? " with its clocks" : "")")
-        node.isPaused = true
-        node.suspendedAt = withClocks ? node.now : nil
-    }
-
-    func resume(_ node: SimulatedNode) {
-        guard node.isPaused else { return }
-        trace("node \(node.index) resumes")
-        node.isPaused = false
-        if let instant = node.suspendedAt { node.setClockBack(to: instant) }
-        node.suspendedAt = nil
-        let backlog = node.backlog
-        node.backlog = []
-        for event in backlog { events.schedule(event, at: now + 1000) }
-        if node.isUp { settle(node) }
-    }
 
     /// A member's core and its shell disagree.
     func impossible(_ line: String) { violation = violation ?? "impossible: \(line)" }

@@ -3,7 +3,6 @@ import FileSystem
 import GraphModel
 import Replication
 import Storage
-import Synchronization
 
 /// One machine: a disk, a member, a coordinator or both, and a clock of its own.
 final class SimulatedNode: MemberHost {
@@ -37,7 +36,9 @@ final class SimulatedNode: MemberHost {
     var suspendedAt: Instant?
     /// The mastership whose lease it counts by clocks that stood still.
     var epochOfOldLease: Epoch?
-    var syncDelayMicroseconds: UInt64 = 200
+    var syncTiming = SyncTiming()
+    /// Until when the member's thread waits for its disk. What it says meanwhile leaves afterwards.
+    var blockedUntil: UInt64 = 0
     var isSyncScheduled = false
     /// Whether the disk fails now and then, so that errors of it are no fault of the protocol.
     var hasFailingDisk = false
@@ -66,6 +67,8 @@ final class SimulatedNode: MemberHost {
 
     var isUp: Bool { engine != nil || coordinator != nil }
 
+    var isBlocked: Bool { cluster.now < blockedUntil }
+
     /// What this machine's monotonic clock shows.
     var now: Instant {
         let passed = Int64(cluster.now - clockBase.real)
@@ -90,7 +93,7 @@ final class SimulatedNode: MemberHost {
         return (instant.nanoseconds - shown.nanoseconds) * 1000 / UInt64(1000 + clockDrift)
     }
 
-    static var storeOptions: Store.Options {
+    var storeOptions: Store.Options {
         var options = Store.Options()
         options.usesLogThread = false
         options.isClustered = true
@@ -100,6 +103,10 @@ final class SimulatedNode: MemberHost {
         options.logRotationByteCount = 8 << 10
         options.logPreallocationByteCount = 2 << 10
         options.logRetention = .bytes(2 << 10)
+        if cluster.schedule.writesDeltas {
+            options.compaction.storeByteCountMinimum = 0
+            options.compaction.rangeByteCountMinimum = 0
+        }
         return options
     }
 
@@ -130,32 +137,27 @@ final class SimulatedNode: MemberHost {
         incarnation += 1
         isPaused = false
         isSyncScheduled = false
+        blockedUntil = 0
         scheduledTickAt = nil
         backlog = []
         offloaded = []
-        let send: (([UInt8], String) -> Void) = { [unowned self] frame, address in
-            cluster.send(frame, from: index, to: address)
-        }
         if let coordinatorAddress {
             var options = RaftCore.Options()
             options.countsWithoutState = cluster.schedule.brokenRules.contains(.countsWithoutState)
+            options.answersBeforeSync = cluster.schedule.brokenRules.contains(.answersBeforeSync)
             coordinator = try CoordinatorEngine(
                 address: coordinatorAddress, coordinators: cluster.coordinatorAddresses, path: Self.coordinatorPath,
                 fileSystem: disk, options: options, seed: cluster.random.next(), now: now,
                 note: { [unowned self] in cluster.trace("c\(index) \($1)") },
-                send: { frame, address in
-                    // All have the same list here. To send it would draw random numbers, and change what known seeds do.
-                    if case .raft(.group, _)? = try? ClusterFrame(decoding: frame) { return }
-                    send(frame, address)
-                })
+                send: { [unowned self] in cluster.send($0, from: index, to: $1) })
         }
         guard let memberID, let memberAddress else { return }
         let store = try storeDirectory.map { directory throws(GraphError) in
-            try Store.open(directory, fileSystem: disk, options: Self.storeOptions)
+            try Store.open(directory, fileSystem: disk, options: storeOptions)
         }
         var options = ReplicationOptions(
             member: .init(id: memberID, address: memberAddress, isSlaveOnly: isSlaveOnly), clusterName: "simulated")
-        options.syncTimeout = 3000
+        options.syncTimeout = cluster.schedule.syncTimeout
         options.foundingDelay = 600
         options.brokenRules = cluster.schedule.brokenRules
         options.profile.zone = cluster.schedule.zones.dropFirst(original ?? index).first ?? ""
@@ -228,7 +230,17 @@ final class SimulatedNode: MemberHost {
 
     // MARK: MemberHost
 
-    func send(_ frame: [UInt8], to address: String) { cluster.send(frame, from: index, to: address) }
+    func send(_ frame: [UInt8], to address: String) {
+        cluster.send(frame, from: index, to: address, notBefore: blockedUntil)
+    }
+
+    func waitForDisk(_ work: () throws(FileError) -> Void) throws(FileError) -> Milliseconds {
+        try work()
+        let start = max(cluster.now, blockedUntil)
+        let time = syncTiming.draw(count: SyncTiming.replacementCount, now: start, &cluster.random)
+        blockedUntil = start + time
+        return Milliseconds(time / 1_000_000)
+    }
 
     var resume: @Sendable (@escaping Mailbox.Work) -> Void { mailbox.put }
 
@@ -272,7 +284,7 @@ final class SimulatedNode: MemberHost {
     }
 
     func createStore(_ id: StoreID) throws(GraphError) -> Store {
-        var options = Self.storeOptions
+        var options = storeOptions
         options.storeID = id
         return try adopt(directory: "store.\(incarnation)", options)
     }
@@ -290,14 +302,14 @@ final class SimulatedNode: MemberHost {
 
     /// The store that a copy was to replace, after all.
     func openFormerStore() -> Store? {
-        let store = openStore(Self.storeOptions)
+        let store = openStore(storeOptions)
         if let store { watch(store) }
         return store
     }
 
     /// The store as its own server would find it, alone.
     func openSeparately() -> Store? {
-        var options = Self.storeOptions
+        var options = storeOptions
         options.appliesWholeLog = true
         return openStore(options)
     }
@@ -324,7 +336,7 @@ final class SimulatedNode: MemberHost {
             let directory = "store.\(incarnation).\(cluster.now)"
             let target = try StoreCopyTarget(
                 directory: directory, fileSystem: disk, manifest: copy.manifest,
-                logPreallocationByteCount: Self.storeOptions.logPreallocationByteCount)
+                logPreallocationByteCount: storeOptions.logPreallocationByteCount)
             for (index, file) in copy.files.enumerated() {
                 try target.write(file.name, try copy.read(index, from: 0, maximumByteCount: Int(file.byteCount)))
             }
@@ -336,39 +348,9 @@ final class SimulatedNode: MemberHost {
                 position = last.position.transactionID
             }
             _ = try target.finish()
-            var options = Self.storeOptions
+            var options = storeOptions
             options.appliesWholeLog = true
             return try adopt(directory: directory, options)
-        }
-    }
-}
-
-/// Work that waits for a node's engine.
-final class Mailbox: Sendable {
-    typealias Work = @Sendable (MemberEngine, Instant) -> Void
-    // A closure that is itself the state of a mutex is wrapped anew by every access.
-    private struct Letter { let work: Work }
-    private let letters = Mutex<[Letter]>([])
-    private let failure = Mutex<GraphError?>(nil)
-
-    var put: @Sendable (@escaping Work) -> Void {
-        { [self] work in letters.withLock { $0.append(Letter(work: work)) } }
-    }
-
-    /// The store takes no more writes.
-    func reportFailure(_ error: GraphError) { failure.withLock { $0 = $0 ?? error } }
-
-    func takeFailure() -> GraphError? {
-        failure.withLock { failure in
-            defer { failure = nil }
-            return failure
-        }
-    }
-
-    func take() -> [Work] {
-        letters.withLock { letters in
-            defer { letters = [] }
-            return letters.map(\.work)
         }
     }
 }

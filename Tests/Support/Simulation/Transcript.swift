@@ -82,7 +82,7 @@ package final class Transcript {
 
     private static func words(_ message: ReplicationMessage) -> (text: String, isRepeating: Bool)? {
         switch message {
-        case .profile: return nil
+        case .profile, .vitals: return nil
         case .append(let append):
             let committed = "committed is \(append.commitPoint)"
             guard let first = append.records.first, let last = append.records.last else {
@@ -106,6 +106,7 @@ package final class Transcript {
         case .prepareReply(_, .refused(let promised)): return ("no: I have promised \(promised)", false)
         case .register(let register): return ("the register is at revision \(register.revision)", false)
         case .commit: return ("order this write", false)
+        case .commitAgain: return ("order this write, unless you have had it", false)
         case .commitReply(_, .committed(let transactionID, _)): return ("committed as \(transactionID)", false)
         case .commitReply(_, .failed(_, let message, _)): return ("not applied: \(message)", false)
         case .reserve: return ("I need ids for new nodes and relationships", false)

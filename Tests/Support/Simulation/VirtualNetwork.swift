@@ -4,6 +4,8 @@ import TestSupport
 struct VirtualNetwork {
     /// Messages from the first to the second get lost.
     private var blocked: Set<[Int]> = []
+    /// For two members whose connection was reset, until when what arrives was sent on the old one.
+    private var resetUntil: [Set<Int>: UInt64] = [:]
     /// Names that still lead to another member.
     var staleNames: [String: String] = [:]
     /// For each node, its connections that have reached another member than it dialled.
@@ -20,6 +22,14 @@ struct VirtualNetwork {
         lossPercent = 0
         duplicatePercent = 0
         delayMaximumMicroseconds = 800
+    }
+
+    mutating func reset(_ a: Int, _ b: Int, now: UInt64) {
+        resetUntil[[a, b]] = now + 100_000 + delayMaximumMicroseconds * 1000
+    }
+
+    func isLostInReset(_ a: Int, _ b: Int, now: UInt64) -> Bool {
+        !resetUntil.isEmpty && now <= resetUntil[[a, b]] ?? 0
     }
 
     func isBlocked(_ source: Int, _ target: Int) -> Bool { blocked.contains([source, target]) }

@@ -1,3 +1,5 @@
+import Replication
+
 /// Pending events in order of time, then of being scheduled.
 struct EventQueue {
     struct Entry {
@@ -49,6 +51,7 @@ enum SimulationEvent {
     case deliver([UInt8], to: String, from: Int)
     case tick(node: Int, incarnation: Int)
     case diskSynced(node: Int, incarnation: Int)
+    case coordinatorSynced(CoordinatorEngine.Write, node: Int, incarnation: Int)
     case linkDown(node: Int, peerAddress: String)
     case connectionRefused(node: Int, peerAddress: String)
     case start(node: Int)
