@@ -4,7 +4,7 @@ import os
 import shutil
 import tempfile
 
-from . import large, list_append, schedule, selftest, zones
+from . import degraded, large, list_append, schedule, selftest, zones
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -39,15 +39,18 @@ def run(net, program):
         else:
             print(outcome.line(), flush=True)
         passed, failed = passed + holds, failed + (not holds)
+    slow = degraded.run(net, program, degraded.SHORT)
+    skipped = slow.count(None) + (0 if net.can_cut else len(WITH_NAMESPACES))
     for holds in (
         list_append.run(net, program, rounds=1)
         + large.run(net, program, [large.SLOW_LINK])
         + zones.run(net, program, rounds=1)
+        + [holds for holds in slow if holds is not None]
     ):
         passed, failed = passed + holds, failed + (not holds)
     if failed:
         print(f"what they left is in {directory}")
     else:
         shutil.rmtree(directory, ignore_errors=True)
-    print(f"cluster faults: {passed} passed, {failed} failed, {0 if net.can_cut else len(WITH_NAMESPACES)} skipped")
+    print(f"cluster faults: {passed} passed, {failed} failed, {skipped} skipped")
     return min(failed, 100)

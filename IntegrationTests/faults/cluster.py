@@ -54,7 +54,7 @@ class Process:
     def start(self):
         self.incarnation += 1
         os.makedirs(self.directory, exist_ok=True)
-        environment = dict(os.environ, **self.cluster.clock_environment(self))
+        environment = dict(os.environ, **self.cluster.preload_environment(self))
         words = self.cluster.network.words(self.number)
         words += [self.cluster.program, self.kind, "console", "--config", self.config_path]
         with open(self.log_path, "ab") as log:
@@ -89,6 +89,10 @@ class Process:
     def set_wall_clock(self, seconds):
         with open(self.cluster.clock_path(self), "r+b") as file:
             file.write(struct.pack("q", seconds))
+
+    def set_sync_delay(self, milliseconds):
+        with open(self.cluster.sync_delay_path(self), "r+b") as file:
+            file.write(struct.pack("q", milliseconds))
 
     def log_lines(self):
         try:
@@ -131,7 +135,7 @@ class Cluster:
     def __init__(self, directory, program, net, members=3, coordinators=0, settings=None, small_disks=0):
         self.directory, self.program, self.network = directory, program, net
         self.settings = settings or {}
-        self.wall_clock_library = build_wall_clock(directory)
+        self.preloaded_library = build_preloaded(directory)
         self.mounts = []
         count = members + coordinators
         for machine in range(1, count + 1):
@@ -165,8 +169,9 @@ class Cluster:
             if small_disks and process.kind == "server" and net.can_mount:
                 network.mount_small(process.directory, small_disks)
                 self.mounts.append(process.directory)
-            with open(self.clock_path(process), "wb") as file:
-                file.write(struct.pack("q", 0))
+            for path in (self.clock_path(process), self.sync_delay_path(process)):
+                with open(path, "wb") as file:
+                    file.write(struct.pack("q", 0))
 
     @property
     def processes(self):
@@ -175,10 +180,17 @@ class Cluster:
     def clock_path(self, process):
         return os.path.join(self.directory, process.name + ".clock")
 
-    def clock_environment(self, process):
-        if not self.wall_clock_library:
+    def sync_delay_path(self, process):
+        return os.path.join(self.directory, process.name + ".sync")
+
+    def preload_environment(self, process):
+        if not self.preloaded_library:
             return {}
-        return {"LD_PRELOAD": self.wall_clock_library, "WALL_CLOCK_OFFSET": self.clock_path(process)}
+        return {
+            "LD_PRELOAD": self.preloaded_library,
+            "WALL_CLOCK_OFFSET": self.clock_path(process),
+            "SYNC_DELAY": self.sync_delay_path(process),
+        }
 
     def start(self, seconds=60):
         for process in self.coordinators + self.members:
@@ -288,13 +300,13 @@ class Cluster:
             shutil.rmtree(self.directory, ignore_errors=True)
 
 
-def build_wall_clock(directory):
-    """Compiles the library that moves wall clocks; None where there is no compiler."""
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "wallclock.c")
-    library = os.path.join(directory, "wallclock.so")
+def build_preloaded(directory):
+    """Compiles the library that moves wall clocks and delays syncs; None where there is no compiler."""
+    sources = [os.path.join(os.path.dirname(os.path.abspath(__file__)), name) for name in ("wallclock.c", "slowsync.c")]
+    library = os.path.join(directory, "preloaded.so")
     for compiler in ("cc", "gcc", "clang"):
         if shutil.which(compiler):
-            words = [compiler, "-O1", "-shared", "-fPIC", "-o", library, source, "-ldl"]
+            words = [compiler, "-O1", "-shared", "-fPIC", "-o", library, *sources, "-ldl"]
             if subprocess.run(words, capture_output=True).returncode == 0:
                 return library
     return None

@@ -8,7 +8,7 @@ import tempfile
 
 from harness import PROGRAM
 
-from . import ci, figures, large, list_append, network, report, schedule, zones
+from . import ci, degraded, figures, large, list_append, network, report, schedule, zones
 
 
 def _arguments(text):
@@ -32,6 +32,7 @@ def _arguments(text):
     _common(commands.add_parser("ci"))
     _common(commands.add_parser("large"))
     _common(commands.add_parser("zones"))
+    _common(commands.add_parser("degraded"))
     command = commands.add_parser("isolation")
     command.add_argument("--rounds", type=int, default=3, help="kills and partitions for each level")
     _common(command)
@@ -68,6 +69,8 @@ def main(text):
         return ci.run(net, _program(options))
     if options.command == "zones":
         return zones.run(net, _program(options), rounds=12).count(False)
+    if options.command == "degraded":
+        return degraded.run(net, _program(options), degraded.CASES).count(False)
     if options.command == "large":
         return large.run(net, _program(options), large.CASES).count(False)
     if options.command == "isolation":

@@ -32,7 +32,7 @@ def routes(member, role, **context):
 
 @contextlib.contextmanager
 def load(members):
-    """Writes with the driver's retries, and one more after an unknown outcome. None may fail or be lost."""
+    """Writes with the driver's retries. None may fail or be lost."""
     done = threading.Event()
     with (
         neo4j.GraphDatabase.driver(
@@ -44,13 +44,8 @@ def load(members):
         def write():
             count = 0
             while not done.wait(0.005):
-                try:
-                    driver.execute_query("MERGE (:W {key: $key})", key=count)
-                    count += 1
-                except neo4j.exceptions.DatabaseError as error:
-                    assert error.code.endswith("OutcomeUnknown"), error
-                    driver.execute_query("MERGE (:W {key: $key})", key=count)
-                    count += 1
+                driver.execute_query("MERGE (:W {key: $key})", key=count)
+                count += 1
             return count
 
         driver.execute_query("CREATE INDEX FOR (n:W) ON n.key")

@@ -51,7 +51,7 @@ def everything() -> list[Stage]:
     timed = [
         swift("end-to-end-timed", "--filter", "EndToEndTests", "--skip", PATIENT, "--no-parallel"),
         suite("faults", "ci"),
-        suite("overload", "-k", "not test_large_store"),
+        suite("overload", "-k", "not (test_large_store or test_keys_that_a_label or test_no_size)"),
     ]
     untimed = [
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5"),
@@ -86,6 +86,7 @@ def soak() -> list[Stage]:
         suite("containers"),
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
+        suite("faults", "degraded"),
         suite("library", MARTLET_DEPENDENCY="1"),
         suite("conformance", "tck"),
         suite("drivers", MARTLET_DRIVER="5"),
