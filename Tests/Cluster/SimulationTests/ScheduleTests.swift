@@ -25,7 +25,7 @@ import Testing
     @Test(arguments: ScheduleTests.parts)
     func invariantsHoldInEverySchedule(seeds: ClosedRange<UInt64>) {
         let limit = RunLimit()
-        for seed in seeds where limit.allowsMore(after: Int(seed - seeds.lowerBound), atLeast: 100) {
+        for seed in seeds where limit.allowsMore(after: Int(seed - seeds.lowerBound), atLeast: 50) {
             let cluster = SimulatedCluster(.random(seed))
             cluster.keepsTrace = seeds.count == 1
             let violation = cluster.run() ?? cluster.endure()

@@ -30,6 +30,7 @@ extension SimulatedCluster {
     /// How long the cluster is watched after that.
     private static let steadyMilliseconds: UInt64 = 6000
     private static let stepMilliseconds: UInt64 = 50
+    private static let probeMilliseconds: UInt64 = 2000
 
     /// Lets a cluster that is in order run under a standing fault. Returns the violated invariant, nil when all held.
     ///
@@ -39,6 +40,7 @@ extension SimulatedCluster {
         let fault = chosen ?? random.pick(StandingFault.allCases.filter(mustBear))
         trace("standing fault: \(fault)")
         begin(fault)
+        let probes = addProbes()
         let unknownCountBefore = unknownOutcomeCount
         var settledEpoch = knownRegister.epoch
         var lastCommit = (count: committedCount, at: now)
@@ -46,6 +48,9 @@ extension SimulatedCluster {
             from: 0, to: recoveryMilliseconds + Self.steadyMilliseconds, by: Int(Self.stepMilliseconds))
         {
             if fault == .resets { resetDuringACommit() }
+            if elapsed.isMultiple(of: Self.probeMilliseconds) {
+                for (node, client) in probes where client.pendingNode == nil { ask(node, for: client) }
+            }
             advance(milliseconds: Self.stepMilliseconds)
             if let violation { return violation }
             if committedCount > lastCommit.count { lastCommit = (committedCount, now) }
@@ -75,6 +80,16 @@ extension SimulatedCluster {
         let patienceSeconds = 60
         for _ in 0..<patienceSeconds where leader != preferred + 1 { advance(milliseconds: 1000) }
         advance(milliseconds: 2000)
+    }
+
+    /// A client for each healthy member. The others choose by chance, and may all be waiting at a slave that the master does
+    /// not hear, while it commits with the rest.
+    private func addProbes() -> [(node: SimulatedNode, client: SimulatedClient)] {
+        members.filter { !sick.contains($0.index) }.map { node in
+            let client = SimulatedClient(index: clients.count)
+            clients.append(client)
+            return (node, client)
+        }
     }
 
     private func mustBear(_ fault: StandingFault) -> Bool {
