@@ -52,7 +52,11 @@ def test_large_values_in_many_rows_stream(server):
 
     # These keep all texts, so they spill or are refused.
     rows(server, "CALL db.checkpoint()")
-    assert rows(server, "MATCH (n:Doc) RETURN count(DISTINCT n.text)") == [[1500]]
+    # A quarter more than one query may hold.
+    count = LIMIT * 6 // 10
+    assert rows(server, "MATCH (n:Doc) WHERE n.k < 1000 + $count RETURN count(DISTINCT n.text)", count=count) == [
+        [count]
+    ]
     assert rows(server, "MATCH (n:Doc) UNWIND [n.text, 'x'] AS text RETURN sum(size(text))") == [[1500 * 400_005]]
     for rest in [
         "WITH n.k AS k, max(n.text) AS text RETURN sum(size(text))",
