@@ -89,6 +89,7 @@ def test_an_open_cluster_gets_tls_a_secret_logins_and_a_new_secret(tmp_path):
         words = [PROGRAM, "backup", "-full", "-from", f"ha://127.0.0.1:{members[0].backup}", "-to", tmp_path / "backup"]
         assert [subprocess.call([*words, "--secret-file", path]) for path in (old, new)] == [1, 0]
         report = martlet(members[0], "report", "--log", f"{members[0].directory}/console.log")
+        assert [line for line in report.splitlines() if line.startswith("not available")] == []
         assert report.count("CREATE RANGE INDEX") == 3 and PASSWORD not in report and new.read_text() not in report
 
 

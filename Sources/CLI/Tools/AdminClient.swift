@@ -11,6 +11,8 @@ package struct AdminClient: Sendable {
     /// The addresses that the user gave, without paths.
     package private(set) var addresses: [String] = []
     private var tls: TLSClient?
+    /// Every request gets at least this long.
+    var timeoutMinimum: Milliseconds = 0
 
     /// For addresses that are known later, without TLS.
     init() {}
@@ -57,6 +59,7 @@ package struct AdminClient: Sendable {
         if body != nil { headers.append(("Content-Type", contentType)) }
         if let bookmark { headers.append(("X-HA-Tx", String(bookmark))) }
         if let requestID { headers.append(("X-Request-Id", requestID)) }
+        let timeout = max(timeout, timeoutMinimum)
         let request = ClientRequest(method, path, headers: headers, body: body, timeout: .total(timeout))
         return try await client(address).send(request)
     }

@@ -13,6 +13,9 @@ package enum ReportTool {
 
     /// A part that cannot be had says why: reports are needed when things fail.
     package static func write(_ client: AdminClient, logPaths: [String], to print: (String) -> Void) async {
+        // On a starved machine, checking the password alone takes seconds.
+        var client = client
+        client.timeoutMinimum = 15_000
         func section(_ title: String, _ content: () async throws -> [String]) async {
             print("\n## \(title)\n")
             do { try await content().forEach(print) } catch { print("not available: \(error)") }
