@@ -37,6 +37,8 @@ extension RaftCore {
     mutating func persisted(
         _ state: RaftHardState, after syncTime: Milliseconds, _ now: Instant, _ actions: inout [Action]
     ) {
+        invariant(state.term >= disk.durable.term, "the term on the disk of \(address) went back")
+        invariant(state.term <= hard.term, "the disk of \(address) has a later term than its memory")
         disk.durable = state
         switch role {
         case .leader: advanceCommit(now, &actions)

@@ -210,6 +210,7 @@ public struct RaftCore: Sendable {
     }
 
     private mutating func becomeLeader(_ now: Instant, _ actions: inout [Action]) {
+        invariant(durableVote == address, "\(address) leads a term that its disk does not have")
         votes = []
         candidacyCount = 0
         var peers: [String: Leader.Peer] = [:]

@@ -88,6 +88,7 @@ public final class CoordinatorEngine {
     }
 
     public func finish(_ write: Write, now: Instant) {
+        invariant(isWriting, "a write of the coordinator's state has ended that was not under way")
         isWriting = false
         step(.persisted(write.state, after: now.milliseconds(since: write.begunAt)), now)
     }
