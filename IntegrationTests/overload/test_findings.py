@@ -84,6 +84,17 @@ def test_values_that_grow_while_they_are_built_or_encoded_are_refused(server):
     assert_answered(once(Bolt, server, "RETURN size([" + "[1]," * 3_000_000 + "1])"))
 
 
+def test_a_row_is_not_written_on_after_its_refusal(server):
+    """The entities are small, and each is written with much more than its properties."""
+    rows(server, "CREATE (:Small)-[:LINK]->()")
+    for element in ("n", "r", "p"):
+        text = f"MATCH p = (n:Small)-[r]->() RETURN [i IN range(1, 2000000) | {element}]"
+        for content in ("row", "rest"):
+            body = {"statements": [{"statement": text, "resultDataContents": [content]}]}
+            assert "OutOfMemoryError" in server.connect().ask("/db/neo4j/tx/commit", body)[1][:1000], (element, content)
+        assert "OutOfMemoryError" in server.connect().cypher(text)[1][:1000], element
+
+
 @pytest.mark.parametrize(
     "call",
     ["apoc.coll.pairs(range(1, 4000000))", "apoc.text.slug($s)", "apoc.text.split($s, $s)", "apoc.date.parse($s, $s)"]

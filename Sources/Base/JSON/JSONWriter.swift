@@ -37,15 +37,21 @@ package struct JSONWriter: Sendable {
 
     /// Reserves memory for what is written and for so many bytes more. After false the text is of no use: the caller
     /// leaves out what it was about to write, and ``requireRoom(for:)`` throws.
+    ///
+    /// It gives nothing back: a caller further up may have made room for what is still to come.
     package mutating func makeRoom(for byteCount: Int) -> Bool {
-        // The buffer grows by doubling, and is copied into the response.
-        let copyCount = 3
-        return meter.admits(min(addSaturating(bytes.count, byteCount), .max / copyCount) * copyCount)
+        meter.admits(max(memoryNeeded(for: byteCount), meter.reservation?.byteCount ?? 0))
     }
 
-    /// The same. Throws `.memoryBudget`, also when there was no room before.
+    /// Reserves just that much. Throws `.memoryBudget`, also when there was no room before.
     package mutating func requireRoom(for byteCount: Int = 0) throws(GraphError) {
-        if !makeRoom(for: byteCount), let refusal = meter.refusal { throw refusal }
+        if !meter.admits(memoryNeeded(for: byteCount)), let refusal = meter.refusal { throw refusal }
+    }
+
+    private func memoryNeeded(for byteCount: Int) -> Int {
+        // The buffer grows by doubling, and is copied into the response.
+        let copyCount = 3
+        return min(addSaturating(bytes.count, byteCount), .max / copyCount) * copyCount
     }
 
     // MARK: Containers

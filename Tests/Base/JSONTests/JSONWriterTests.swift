@@ -1,3 +1,4 @@
+import GraphModel
 import JSON
 import Testing
 
@@ -6,6 +7,17 @@ import Testing
         var json = JSONWriter(layout)
         body(&json)
         return json.text
+    }
+
+    @Test func roomForAValueOutlastsTheQuestionsOfItsParts() throws {
+        let budget = MemoryBudget()
+        var json = JSONWriter(.compact)
+        json.meter = MemoryMeter(.results, in: budget)
+        try json.requireRoom(for: 1 << 20)
+        let hasRoom = json.makeRoom(for: 0)
+        #expect(hasRoom && budget.byteCount >= 1 << 20)
+        try json.requireRoom()
+        #expect(budget.byteCount == 0)
     }
 
     private func sample(_ json: inout JSONWriter) {

@@ -38,18 +38,24 @@ package struct PackStreamWriter: Sendable {
 
     /// Reserves memory for what is written and for so many bytes more. After false the message is of no use: the caller
     /// leaves out what it was about to write, and ``requireRoom(for:)`` throws.
+    ///
+    /// It gives nothing back: a caller further up may have made room for what is still to come.
     package mutating func makeRoom(for moreByteCount: Int) -> Bool {
+        reserve(for: moreByteCount, atLeast: meter.reservation?.byteCount ?? 0)
+    }
+
+    /// Reserves just that much. Throws `.memoryBudget`, also when there was no room before.
+    package mutating func requireRoom(for moreByteCount: Int = 0) throws(GraphError) {
+        if !reserve(for: moreByteCount, atLeast: 0), let refusal = meter.refusal { throw refusal }
+    }
+
+    private mutating func reserve(for moreByteCount: Int, atLeast minimum: Int) -> Bool {
         let needed = addSaturating(byteCount, moreByteCount)
         // What fits in a piece of a streamed result is not worth counting.
         if needed < MemoryReservation.granule, meter.refusal == nil { return true }
         // The buffer grows by doubling, and is copied when it is divided and when it is taken.
         let copyCount = 4
-        return meter.admits(min(needed, .max / copyCount) * copyCount)
-    }
-
-    /// The same. Throws `.memoryBudget`, also when there was no room before.
-    package mutating func requireRoom(for moreByteCount: Int = 0) throws(GraphError) {
-        if !makeRoom(for: moreByteCount), let refusal = meter.refusal { throw refusal }
+        return meter.admits(max(min(needed, .max / copyCount) * copyCount, minimum))
     }
 
     // MARK: Bytes
@@ -113,9 +119,6 @@ package struct PackStreamWriter: Sendable {
         }
         put(0 as UInt16)
     }
-
-    /// Takes back a message that was not finished.
-    package mutating func dropMessage() { byteCount = messageStart }
 
     /// Gives a message that is too long for one chunk the headers of several.
     private mutating func divide() {

@@ -67,9 +67,9 @@ extension PackStreamWriter {
         let relationships = Numbered(path.relationships)
         structure(0x50, fieldCount: 3)
         list(count: nodes.distinct.count)
-        for node in nodes.distinct { self.node(node, form, in: transaction) }
+        for node in nodes.distinct where makeRoom(for: 0) { self.node(node, form, in: transaction) }
         list(count: relationships.distinct.count)
-        for id in relationships.distinct {
+        for id in relationships.distinct where makeRoom(for: 0) {
             structure(0x72, fieldCount: form.hasElementIDs ? 4 : 3)
             number(id.rawValue)
             string(transaction.relationshipOrDeleted(id).map { transaction.name(.relationshipType, $0.type) } ?? "")

@@ -5,6 +5,7 @@ internal import Storage
 extension RepresentationWriter {
     /// An entity is its properties, a path the list of those of its nodes and relationships.
     mutating func plain(_ value: Value) {
+        guard json.makeRoom(for: 0) else { return }
         switch value {
         case .node(let id): properties(of: .node(id))
         case .relationship(let id): properties(of: .relationship(id))
@@ -32,6 +33,7 @@ extension RepresentationWriter {
 
     /// Which entity a value is; null for what is none, one after the other for what holds several.
     mutating func metadata(of value: Value) {
+        guard json.makeRoom(for: 0) else { return }
         switch value {
         case .node(let id): metadata("node", id.rawValue, isDeleted: !transaction.nodeExists(id))
         case .relationship(let id):
@@ -64,7 +66,7 @@ extension RepresentationWriter {
         json.beginObject()
         json.key("nodes")
         json.beginList()
-        for id in found.nodes {
+        for id in found.nodes where json.makeRoom(for: 0) {
             json.beginObject()
             json.field("id", String(id.rawValue))
             json.field("labels", transaction.labels(of: id).map { transaction.name(.label, $0) })
@@ -75,7 +77,7 @@ extension RepresentationWriter {
         json.endList()
         json.key("relationships")
         json.beginList()
-        for id in found.relationships {
+        for id in found.relationships where json.makeRoom(for: 0) {
             guard let record = transaction.relationshipOrDeleted(id) else { continue }
             json.beginObject()
             json.field("id", String(id.rawValue))

@@ -7,6 +7,8 @@ package import Storage
 enum Placement: Sendable { case alone, listed }
 
 /// Writes graph entities as chapter 18 of the manual shows them, from one snapshot.
+///
+/// An entity takes far more bytes here than as a value. So whatever repeats asks for room first, and is left out after a refusal.
 package struct RepresentationWriter {
     package var json: JSONWriter
     let base: BaseURI
@@ -204,12 +206,12 @@ package struct RepresentationWriter {
         node(&self, path.nodes[0])
         json.key("nodes")
         json.beginList()
-        for id in path.nodes { node(&self, id) }
+        for id in path.nodes where json.makeRoom(for: 0) { node(&self, id) }
         json.endList()
         json.field("length", path.relationships.count)
         json.key("relationships")
         json.beginList()
-        for id in path.relationships { relationship(&self, id) }
+        for id in path.relationships where json.makeRoom(for: 0) { relationship(&self, id) }
         json.endList()
         json.key("end")
         node(&self, path.nodes[path.nodes.count - 1])
@@ -233,7 +235,7 @@ package struct RepresentationWriter {
     }
 
     package mutating func value(_ value: Value) {
-        if json.meter.refusal != nil { return }
+        guard json.makeRoom(for: 0) else { return }
         switch value {
         case .null: json.null()
         case .boolean(let value): json.value(value)
