@@ -27,9 +27,6 @@ package struct ChunkReader: Sendable {
         return meter.reservation
     }
 
-    /// Whether the client is in the middle of a message.
-    package var isWithinMessage: Bool { incoming.readableBytes > 0 || gathered != nil || refusal != nil }
-
     package mutating func append(_ bytes: inout ByteBuffer) {
         guard incoming.readableBytes > 0 else { return incoming = bytes }
         if incoming.readerIndex > Self.takenByteCountMaximum { incoming.discardReadBytes() }

@@ -41,6 +41,7 @@ import Testing
                 let manager = try Manager(name)
                 defer { close(manager.descriptor) }
                 let service = ServiceManager(["NOTIFY_SOCKET": name])
+                #expect(service.isPresent)
                 service.tell("READY=1", "STATUS=serves")
                 #expect(manager.next() == "READY=1\nSTATUS=serves")
                 service.tellStopping(limit: 1500)
@@ -65,9 +66,10 @@ import Testing
         }
     }
 
-    @Test func withoutAManagerNothingHappens() {
+    @Test func aSocketNameThatIsMissingOrTooLongMeansNoManager() {
         for environment in [[:], ["NOTIFY_SOCKET": ""], ["NOTIFY_SOCKET": String(repeating: "x", count: 200)]] {
             let service = ServiceManager(environment)
+            #expect(!service.isPresent)
             service.tell("READY=1")
             service.showLife()
         }

@@ -34,7 +34,6 @@ final class LevelWalk {
     private var doubtful: ContiguousArray<UInt64> = []
     private var neighbours: ContiguousArray<UInt64> = []
     private var frontier = NodeSet()
-    private var noEnds: ContiguousArray<Int> = []
     /// For each level the place of the ancestor of the node that is being expanded.
     private var ancestors: [Int]
     private var excluded: ContiguousArray<UInt64> = []

@@ -32,9 +32,6 @@ struct ResolvedExpander: Sendable {
         }
     }
 
-    /// Whether it uses more than the node.
-    var isCustom: Bool { custom != nil }
-
     /// Appends the relationships of a node, and the nodes at their other ends. `position` is only made for a closure.
     ///
     /// Throws `.argumentError` when a closure returns a relationship of another node.

@@ -29,9 +29,11 @@ package final class ServiceManager: Sendable {
 
     deinit { if descriptor >= 0 { close(descriptor) } }
 
+    package var isPresent: Bool { !name.isEmpty }
+
     /// Sends assignments such as `READY=1`. Does not wait, and ignores errors: nothing depends on it here.
     package func tell(_ assignments: String...) {
-        guard !name.isEmpty else { return }
+        guard isPresent else { return }
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
         withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: name) }
@@ -53,7 +55,7 @@ package final class ServiceManager: Sendable {
     /// From now on shows signs of life, twice in the time that the manager allows, as long as every event loop works: they
     /// serve all clients, and nothing on them may wait.
     package func showLife() {
-        guard !name.isEmpty, let watchdogMicroseconds, watchdogMicroseconds > 1 else { return }
+        guard isPresent, let watchdogMicroseconds, watchdogMicroseconds > 1 else { return }
         let loops = MultiThreadedEventLoopGroup.singleton.makeIterator().map { $0 }
         loops.first?.scheduleRepeatedTask(
             initialDelay: .zero, delay: .microseconds(Int64(clamping: watchdogMicroseconds / 2))

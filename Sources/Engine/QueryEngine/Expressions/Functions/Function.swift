@@ -47,9 +47,6 @@ struct Function: Sendable {
     /// The same without values, if it makes a float of one number.
     var ofFloat: (@Sendable (Double) -> Double)?
 
-    /// The types that each parameter accepts. Those of the last one also count for all further arguments.
-    var parameterTypes: [TypeSet] { parameters.map(\.types) }
-
     /// The numbers of arguments that the function accepts.
     var counts: ClosedRange<Int> {
         let least = parameters.count { !$0.isOptional }
