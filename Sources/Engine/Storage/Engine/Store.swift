@@ -273,6 +273,7 @@ public final class Store: Sendable {
     }
     /// How often the log has been synced.
     public var logSyncCount: UInt64 { log.syncCount }
+    package var logSyncNanoseconds: UInt64 { log.syncNanoseconds }
 
     /// Appends entries to the log. They are written and synced soon, and readable once they are applied.
     public func append(_ records: [LogRecord]) throws(GraphError) { try append(records, wakesLog: true) }

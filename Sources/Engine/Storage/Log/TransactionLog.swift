@@ -43,6 +43,7 @@ package final class TransactionLog: Sendable {
         var isStopping = false
         var failure: GraphError?
         var syncCount: UInt64 = 0
+        var syncNanoseconds: UInt64 = 0
         /// For each pin the transaction after which everything must stay.
         var pins: [UInt64: TransactionID] = [:]
         var nextPin: UInt64 = 0
@@ -76,6 +77,8 @@ package final class TransactionLog: Sendable {
     package var failure: GraphError? { state.withLock { $0.failure } }
     /// How often the log has been synced.
     package var syncCount: UInt64 { state.withLock { $0.syncCount } }
+    /// How long those syncs and their writes have taken in all.
+    package var syncNanoseconds: UInt64 { state.withLock { $0.syncNanoseconds } }
 
     /// Starts the log thread. Tests on a simulated disk do without it and call ``flush()``.
     package func startThread() {
@@ -208,6 +211,7 @@ package final class TransactionLog: Sendable {
             if options.syncs {
                 buffer += repeatElement(0, count: Self.zeroCount(behind: current.endOffset..<newEnd, within: allocated))
             }
+            let start = monotonicNanoseconds()
             do throws(FileError) {
                 try current.file.write(buffer, at: current.endOffset)
                 if options.syncs { try current.file.sync() }
@@ -220,6 +224,7 @@ package final class TransactionLog: Sendable {
                 }
                 throw error
             }
+            let syncNanoseconds = monotonicNanoseconds() - start
             let isAwaited = state.withLock { state in
                 let index = state.files.count - 1
                 state.files[index].offsets?.append(contentsOf: offsets)
@@ -229,6 +234,7 @@ package final class TransactionLog: Sendable {
                 state.durable = end
                 state.isWriting = false
                 state.syncCount += 1
+                state.syncNanoseconds += syncNanoseconds
                 shortenTail(&state)
                 return !state.pending.isEmpty || state.isStopping || state.truncationCount > 0
             }
