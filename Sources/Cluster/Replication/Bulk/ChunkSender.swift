@@ -20,6 +20,8 @@ struct ChunkSender {
     private var (sentCount, acknowledgedCount) = (0, 0)
     private var window = 4
     private var shortestRoundTrip = UInt64.max
+    /// A chunk counts as lost half a lease after this. It is capped, since the receiver may just have stood still.
+    private var latestRoundTrip: UInt64 = 0
     private var sentAt: Instant
     private(set) var progressAt: Instant
     private static let windowMaximum = 256
@@ -44,7 +46,7 @@ struct ChunkSender {
     /// The next chunk that may leave now.
     mutating func next(now: Instant) -> Chunk? {
         guard let transfer = queue.first else { return nil }
-        if now.milliseconds(since: max(sentAt, progressAt)).rawValue >= leaseTime.rawValue / 2 {
+        if now.milliseconds(since: max(sentAt, progressAt)).rawValue >= leaseTime.rawValue / 2 + latestRoundTrip {
             // The last chunk also serves to ask whether the frame is delivered.
             sentCount = min(acknowledgedCount, chunkCount - 1)
             window = 1
@@ -66,7 +68,9 @@ struct ChunkSender {
         guard reply.receivedCount > acknowledgedCount else { return nil }
         (acknowledgedCount, sentCount, progressAt) = (reply.receivedCount, max(sentCount, reply.receivedCount), now)
         let roundTrip = now.milliseconds(since: min(now, reply.sentAt)).rawValue
-        shortestRoundTrip = min(shortestRoundTrip, roundTrip)
+        latestRoundTrip = min(roundTrip, 2 * leaseTime.rawValue)
+        // A single chunk waits behind no other. If it takes longer, the link itself has become slower.
+        shortestRoundTrip = window == 1 ? roundTrip : min(shortestRoundTrip, roundTrip)
         let isQueued = roundTrip - shortestRoundTrip > leaseTime.rawValue / 20
         window = max(1, min(Self.windowMaximum, window + (isQueued ? -1 : 1)))
         return nil
