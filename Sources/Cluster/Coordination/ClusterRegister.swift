@@ -38,7 +38,8 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
         public var backupAddress: String
         public var isSlaveOnly: Bool
         public var protocolVersion: UInt16
-        /// The store that it had when it announced itself; `.none` when it had none. Only used to found a cluster.
+        /// The store that it had when it announced itself; `.none` when it had none. Once the cluster is
+        /// founded, the field holds the member's part of ``ClusterRegister/modes``.
         public var storeID: StoreID
         /// Until the cluster is founded: the end of the member's log when it announced itself. After that its checksum
         /// is the ``identity``.
@@ -108,6 +109,7 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
         self.epoch = epoch
         self.master = master
         startPosition = position
+        modes.chosenMaster = nil
         // Drops the epochs whose masters have left nothing in the log that continues.
         history.removeAll { $0.epoch > position.epoch }
         history.append(Beginning(epoch: epoch, position: position))
@@ -132,7 +134,10 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
 
     /// Removes a member from the table and from the sync set.
     public mutating func remove(_ id: MemberID) {
+        // Members that joined after a change of the modes do not have them in their entries yet.
+        let kept = modes
         members.removeAll { $0.id == id }
+        modes = kept
         syncSet.removeAll { $0 == id }
         if !removed.contains(id) { removed = (removed + [id]).sorted() }
     }

@@ -75,4 +75,14 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case sendsCommitsOnce
     /// The large work of any member stops the time limits of all.
     case waitsForEveryMember
+    /// A master stays, however slow its links are.
+    case keepsFarMaster
+    /// A slave passes commits on to a master that does not hear it.
+    case forwardsUnheard
+    /// A master with its lease says that it takes writes, whether they commit or not.
+    case hidesStalls
+    /// Only the member that runs a statement looks at read-only mode.
+    case ordersWhileReadOnly
+    /// The mastership fails back from a member that an operator has chosen.
+    case undoesSwitchover
 }

@@ -11,6 +11,7 @@ final class Capabilities {
     /// With the addresses at which they have announced it.
     private var capable: [MemberID: String] = [:]
     private var announcedAt: Instant?
+    private var pingedAt: Instant?
     /// The master, if it has not announced itself since its connection broke.
     private var unconfirmedMaster: MemberID?
     /// The master, and since when this member hears it without an announcement.
@@ -85,11 +86,27 @@ final class Capabilities {
         let vitals = engine.core.vitals(now: now)
         for member in engine.core.register?.members ?? [] where member.id != engine.options.member.id {
             let profile = engine.core.placement[engine.options.member.id]
-            if isEnabled || profile != MemberProfile() { engine.send(.profile(profile), to: member.id) }
+            if engine.options.announcesCapabilities || profile != MemberProfile() {
+                engine.send(.profile(profile), to: member.id)
+            }
             guard isEnabled else { continue }
             if capable[member.id] != member.address { forget(member.id) }
             engine.send(.capabilities(isBusy: announcesBusy), to: member.id)
             if engine.core.isMaster || engine.core.followed == member.id { engine.send(.vitals(vitals), to: member.id) }
+        }
+        // Without the register it knows only its master, which then tells it of the cluster's modes.
+        if isEnabled, engine.core.register == nil, let master = engine.core.followed {
+            engine.send(.vitals(vitals), to: master)
+        }
+        ping(now)
+    }
+
+    /// Measures the links within the sync set, twice in a lease.
+    private func ping(_ now: Instant) {
+        guard isEnabled, pingedAt.map({ now >= $0 + engine.options.leaseTime / 2 }) ?? true else { return }
+        pingedAt = now
+        for member in engine.core.register?.syncSet ?? [] where member != engine.options.member.id {
+            engine.send(.ping(sentAt: now), to: member)
         }
     }
 }

@@ -59,12 +59,15 @@ struct MasterReplication: Sendable {
         case remove(MemberID)
         case clusterVersion(UInt16)
         case commitMode(ClusterRegister.CommitMode)
+        case modes(ClusterModes)
     }
 
     struct Handover: Sendable {
         /// nil: the best one.
         let target: MemberID?
         var deadline: Instant
+        /// Whether an operator has asked for it.
+        var isChosen = false
         /// Set when this master's disk is the reason. Afterwards it names a successor without that.
         var awaitsOwnDiskUntil: Instant?
         /// Since when this master claims no lease any more: readers hear of it before the register is asked.
@@ -94,6 +97,10 @@ struct MasterReplication: Sendable {
     var calledAllAt = Instant(nanoseconds: 0)
     /// How long a quorum has waited for this master's slow disk.
     var behindFor: Milliseconds = 0
+    /// Since when another member has been much nearer to a quorum than this one.
+    var farSince: Instant?
+    /// Set while work waits and no commit is acknowledged.
+    var stall: (since: Instant, cause: WriteObstacle)?
     /// Whether this mastership has had its lease, and since when it has not.
     var hasHadLease = false
     var leaseLostAt: Instant?
@@ -101,6 +108,8 @@ struct MasterReplication: Sendable {
     var commitMode = ClusterRegister.CommitMode.quorum
     /// Members that an operator wants out.
     var removals: Set<MemberID> = []
+    /// What operators have asked for, until the register has all of it.
+    var modeChanges: [ClusterModes.Change] = []
     /// The version of the protocol that the content of the log needs.
     var wantedVersion = MemberCore.usualVersion
     /// Whose clients' transactions the latest ones are: no need to push them there.

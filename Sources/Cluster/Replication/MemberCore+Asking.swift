@@ -121,9 +121,9 @@ extension MemberCore {
         }
     }
 
-    /// Since when this slave has known of commits that are not readable here; nil when it has all.
+    /// Since when this slave has known of the oldest commit that is not readable here; nil when it has all.
     public var behindSince: Instant? {
-        if case .slave(let slave) = role { return slave.behindSince }
+        if case .slave(let slave) = role { return slave.lag.behindSince }
         return nil
     }
 

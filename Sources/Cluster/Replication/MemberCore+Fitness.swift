@@ -7,16 +7,25 @@ extension MemberCore {
     package func diskWait(now: Instant) -> Milliseconds { disk.recentWait(now: now) }
 
     func vitals(now: Instant) -> Vitals {
-        Vitals(diskWait: disk.wait(now: now), heard: health.heardAt.keys.filter { hears($0, now) }.sorted())
+        var heard = Set(health.heardAt.keys.filter { hears($0, now) })
+        if case .master(let master) = role {
+            for (member, peer) in master.peers where isRecent(peer.lastContact, now) { heard.insert(member) }
+        }
+        return Vitals(
+            diskWait: disk.wait(now: now), heard: heard.sorted(), roundTrip: roundTripToQuorum(now),
+            obstacle: isMaster ? obstacle(now: now) : nil, revision: register?.revision ?? 0)
     }
 
-    private func hears(_ member: MemberID, _ now: Instant) -> Bool {
-        health.heardAt[member].map { now.milliseconds(since: $0) < options.leaseTime / 2 } ?? false
+    private func hears(_ member: MemberID, _ now: Instant) -> Bool { isRecent(health.heardAt[member], now) }
+
+    private func isRecent(_ moment: Instant?, _ now: Instant) -> Bool {
+        moment.map { now.milliseconds(since: $0) < options.leaseTime / 2 } ?? false
     }
 
     // MARK: Successors
 
-    /// Whether a member would do as well as master as this one: it reaches a quorum, and its disk is not much slower.
+    /// Whether a member would do as well as master as this one: it reaches a quorum, and its disk and its links are not
+    /// much slower.
     func isFit(_ member: MemberID, _ master: MasterReplication, _ now: Instant) -> Bool {
         guard choosesFitSuccessors, let own = health.vitals[member] else { return true }
         let linkedCount = answering(master, now).count { other in
@@ -24,13 +33,15 @@ extension MemberCore {
             return own.heard.contains(other) && theirs.heard.contains(member)
         }
         let reachesQuorum = linkedCount + 1 >= Quorum.write(master.syncSet.count)
-        // Half of what makes a master leave, so that no disk is good enough to get the mastership and too slow to keep it.
-        return reachesQuorum && own.diskWait <= toleratedWait(beside: disk.wait(now: now)) / 2
+        // Half of what makes a master leave, so that no member is good enough to get the mastership and too slow to keep it.
+        let hasQuickDisk = own.diskWait <= toleratedWait(beside: disk.wait(now: now)) / 2
+        let hasQuickLinks = own.roundTrip ?? 0 <= toleratedWait(beside: roundTripToQuorum(now) ?? 0) / 2
+        return reachesQuorum && hasQuickDisk && hasQuickLinks
     }
 
     // MARK: A slow disk
 
-    /// Commits wait for the master's disk whatever the others do. It may be so much slower than another one.
+    /// Commits wait for the master's disk and links whatever the others do. They may be so much slower than another member's.
     private func toleratedWait(beside wait: Milliseconds) -> Milliseconds {
         let factor: UInt64 = 4
         return wait * factor + options.leaseTime / 2
@@ -61,6 +72,50 @@ extension MemberCore {
                     "begins a switchover: its disk takes \(ownWait) for a write, a quorum of the others \(waits[quorum - 1])"
                 ))
         }
+    }
+
+    // MARK: Slow links
+
+    /// What the network would add to each commit of this member as master; nil while too few answer its pings.
+    private func roundTripToQuorum(_ now: Instant) -> Milliseconds? {
+        let syncSet = register?.syncSet ?? []
+        let times = syncSet.compactMap { member -> Milliseconds? in
+            if member == id { return 0 }
+            return health.roundTrips[member].flatMap { now < $0.at + options.leaseTime * 2 ? $0.time : nil }
+        }
+        return times.sorted().dropFirst(Quorum.write(syncSet.count) - 1).first
+    }
+
+    /// Hands over once another member has been much nearer to a quorum for three leases. The others would never elect: late
+    /// heartbeats keep them silent, even when their answers come too late for a lease. Called once per heartbeat.
+    mutating func leaveIfFar(_ now: Instant, _ actions: inout [Action]) {
+        withMaster { core, master in
+            guard let own = core.roundTripToQuorum(now), let nearer = core.member(nearerThan: own, master, now) else {
+                return master.farSince = nil
+            }
+            let since = master.farSince ?? now
+            master.farSince = since
+            guard master.handover == nil, now >= since + core.options.leaseTime * 3 else { return }
+            master.farSince = nil
+            master.handover = .init(target: nearer, deadline: now + core.options.handoverTimeout + own * 2)
+            let line = "begins a switchover to member \(nearer.rawValue): its links take \(own) to a quorum and back"
+            actions.append(.note(.warning, line))
+        }
+    }
+
+    private func member(nearerThan own: Milliseconds, _ master: MasterReplication, _ now: Instant) -> MemberID? {
+        guard leavesWhenFar, own > toleratedWait(beside: 0) else { return nil }
+        // Pings wait behind entries, unless these travel in chunks. A link that the log fills would be as full at any other master.
+        let isSendingMuch = master.syncSet.contains { member in
+            guard case .streaming(let stream)? = master.peers[member]?.progress else { return false }
+            return stream.inFlightByteCount > Self.shipByteCountMaximum / 8
+        }
+        if isSendingMuch { return nil }
+        let nearer = answering(master, now).filter { member in
+            guard let theirs = health.vitals[member]?.roundTrip else { return false }
+            return own > toleratedWait(beside: theirs) && !placement[member].isDrained && isFit(member, master, now)
+        }
+        return best(of: nearer, master, now)
     }
 
     // MARK: No quorum

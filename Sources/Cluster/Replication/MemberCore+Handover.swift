@@ -23,7 +23,7 @@ extension MemberCore {
         return target.map(others.contains) ?? !others.isEmpty
     }
 
-    mutating func handOver(to target: MemberID?, _ now: Instant, _ actions: inout [Action]) {
+    mutating func handOver(to target: MemberID?, isChosen: Bool = false, _ now: Instant, _ actions: inout [Action]) {
         withMaster { core, master in
             guard master.handover == nil else { return }
             guard core.canHandOver(master, to: target, now) else {
@@ -34,7 +34,7 @@ extension MemberCore {
                     ?? "no other member can be master"
                 return actions.append(.note(reason))
             }
-            master.handover = .init(target: target, deadline: now + core.options.handoverTimeout)
+            master.handover = .init(target: target, deadline: now + core.options.handoverTimeout, isChosen: isChosen)
             actions.append(.note("begins a switchover\(target.map { " to member \($0.rawValue)" } ?? "")"))
         }
     }
@@ -49,7 +49,7 @@ extension MemberCore {
     }
 
     /// Of the fit ones, if there are any.
-    private func best(of members: [MemberID], _ master: MasterReplication, _ now: Instant) -> MemberID? {
+    func best(of members: [MemberID], _ master: MasterReplication, _ now: Instant) -> MemberID? {
         let fit = members.filter { isFit($0, master, now) }
         return (fit.isEmpty ? members : fit).max { (placement[$0].preference, $0) < (placement[$1].preference, $1) }
     }
@@ -59,7 +59,8 @@ extension MemberCore {
     mutating func failBack(_ now: Instant, _ actions: inout [Action]) {
         let target: MemberID?? = withMaster { core, master in
             let own = core.placement[core.id]
-            guard master.handover == nil, let best = core.best(of: core.answering(master, now), master, now),
+            guard master.handover == nil, own.isDrained || !core.keepsOperatorsChoice,
+                let best = core.best(of: core.answering(master, now), master, now),
                 core.placement[best].preference > own.preference, own.isDrained || core.isFit(best, master, now)
             else {
                 master.preferred = nil
@@ -128,6 +129,9 @@ extension MemberCore {
             var named = register
             let start = core.startPosition(of: next, master, log)
             named.begin(max(master.epoch, core.hard.promised).next, master: next, at: start)
+            if handover.isChosen, core.placement.isOutranked(next, among: register.members) {
+                named.modes.chosenMaster = next
+            }
             actions.append(.note("hands over to member \(next.rawValue) at \(last)"))
             actions.append(.compareAndSet(expected: register.revision, named))
         }

@@ -34,6 +34,8 @@ extension MemberCore {
         case storeCreated
         /// Somebody asks for another master; nil: any.
         case handOver(to: MemberID?)
+        /// The same from an operator, whose choice no failback undoes.
+        case switchOver(to: MemberID?)
         /// A transaction was ordered for a client of that member, which wants it without waiting for its next pull.
         case ordered(TransactionID, for: MemberID)
         /// Reading came upon damage in the store.

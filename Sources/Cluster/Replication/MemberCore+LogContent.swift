@@ -65,7 +65,7 @@ extension MemberCore {
                 case .users: (.usersUnsupported, "users cannot be made or changed")
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
-                default: (.invalidRequest, "this kind of index or constraint cannot be created")
+                default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }
             return GraphError(
                 code,

@@ -47,7 +47,9 @@ extension MemberCore {
         if isDue, !hasProposal, !isHandingOver { announce(log, now, &actions) }
         if isDue {
             resignAsSlaveOnly(now, &actions)
+            watchProgress(log, now)
             leaveIfSlow(now, &actions)
+            leaveIfFar(now, &actions)
             failBack(now, &actions)
         }
         if isDue || hasProposalToSend { changeSyncSet(now, &actions) }
@@ -272,6 +274,7 @@ extension MemberCore {
             guard told > master.acknowledgedToClients else { return }
             core.noteAcknowledged(log.durable, &actions)
             master.acknowledgedToClients = told
+            master.stall = nil
             actions.append(.acknowledge(upTo: told))
         }
     }

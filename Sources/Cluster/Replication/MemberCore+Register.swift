@@ -50,6 +50,9 @@ extension MemberCore {
         }
         forgetBooks(of: movedMembers(in: register), now)
         self.register = register
+        if modesRevision == 0 || register.modes != modes { modesRevision = register.revision }
+        noteChanges(to: register.modes, &actions)
+        adopt(register.modes)
         if let election, election.revision != register.revision { self.election = nil }
         recall(register, &actions)
         if isMemoryWhole { takeUp(register, log, now, &actions) }

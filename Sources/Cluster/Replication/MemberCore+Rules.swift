@@ -161,6 +161,14 @@ extension MemberCore {
         return log.knownPosition(of: master.acknowledged(next)) ?? log.last
     }
 
+    // MARK: What operators decide
+
+    /// In read-only mode a master orders no client's transaction, whichever member it comes from.
+    var refusesWrites: Bool { modes.isReadOnly && !breaks(.ordersWhileReadOnly) }
+
+    /// A master that an operator has chosen does not fail back.
+    var keepsOperatorsChoice: Bool { modes.chosenMaster == id && !breaks(.undoesSwitchover) }
+
     // MARK: Going on during a fault
 
     /// An election gets the time that its disks need: `MemberCore+Patience.swift`.
@@ -168,6 +176,15 @@ extension MemberCore {
 
     /// A master whose disk is much slower than a quorum's hands over.
     var leavesWhenSlow: Bool { !breaks(.keepsSlowMaster) }
+
+    /// So does one whose links are much slower than another member's.
+    var leavesWhenFar: Bool { !breaks(.keepsFarMaster) }
+
+    /// A master whose commits stand still says so.
+    var reportsStalls: Bool { !breaks(.hidesStalls) }
+
+    /// A commit that cannot reach the master is refused, since its outcome would stay unknown.
+    func mayForward(now: Instant) -> Bool { !isUnheard(now: now) || breaks(.forwardsUnheard) }
 
     /// A master that no quorum answers does not keep the others from electing.
     var fallsSilentWithoutQuorum: Bool { !breaks(.rulesWithoutQuorum) }

@@ -41,7 +41,8 @@ extension MemberCore {
     ) {
         if case .slave(let slave) = role, slave.epoch == append.epoch { return }
         role = .slave(
-            SlaveReplication(master: sender, epoch: append.epoch, lastHeardAt: now, sentAt: append.sentAt))
+            SlaveReplication(
+                master: sender, epoch: append.epoch, followsSince: now, lastHeardAt: now, sentAt: append.sentAt))
         actions.append(.following(sender, append.epoch))
         actions.append(.note("slave of member \(sender.rawValue), \(append.epoch), from \(log.last)"))
     }
@@ -168,11 +169,7 @@ extension MemberCore {
         let ready = mayBeApplied(durable: onDisk, slave)
         let applied = log.applied.transactionID
         if ready > applied { actions.append(.apply(upTo: ready)) }
-        if slave.commitPoint > max(ready, applied) {
-            slave.behindSince = slave.behindSince ?? now
-        } else {
-            slave.behindSince = nil
-        }
+        slave.lag.note(committed: slave.commitPoint, applied: max(backlog.readable(of: ready), applied), now: now)
         let acknowledged = mayBeAcknowledged(durable: onDisk, slave)
         let isRecent = slave.repliedAt.map {
             now.milliseconds(since: $0) < Milliseconds(options.heartbeatInterval.rawValue / 4)

@@ -64,6 +64,7 @@ extension MemberCore {
         case .commitMode(let mode):
             next.commitMode = mode
             actions.append(.note("commits are \(mode) from now on"))
+        case .modes(let modes): next.modes = modes
         }
         actions.append(.compareAndSet(expected: register.revision, next))
     }
@@ -78,6 +79,10 @@ extension MemberCore {
                 adjustment: adjustment,
                 reason: reason)
         }
+        if !master.modeChanges.isEmpty, let modes = wantedModes(master, register) {
+            return propose(master.syncSet, .modes(modes))
+        }
+        master.modeChanges = []
         master.removals.formIntersection(register.members.map(\.id))
         if let member = master.removals.min() {
             let remaining = master.syncSet.filter { $0 != member }

@@ -46,7 +46,11 @@ public struct MemberCore: Sendable {
     var role = Role.pending
     var memory: Memory
     var place = Place.unknown
-    package private(set) var placement = Placement()
+    package internal(set) var placement = Placement()
+    /// Those of ``register``; until that is read, those of before the start.
+    package internal(set) var modes = ClusterModes()
+    /// The first revision in which this process has seen them.
+    var modesRevision: UInt64 = 0
     /// The last process with this member's id that the operator was told of.
     var toldNamesake: String?
     /// An operator has just said that this member counts with what it has.
@@ -205,6 +209,7 @@ public struct MemberCore: Sendable {
         case .versionWanted(let version):
             withMaster { _, master in master.wantedVersion = max(master.wantedVersion, version) }
         case .handOver(let target): handOver(to: target, now, &actions)
+        case .switchOver(let target): handOver(to: target, isChosen: true, now, &actions)
         }
     }
 
@@ -240,11 +245,16 @@ public struct MemberCore: Sendable {
         case .register(let register):
             // Who has lost its memory needs a value that was read after that.
             if !isMemoryLost, self.register != nil { observe(register, log, now, &actions) }
+            if self.register == nil, sender == followed { adopt(register.modes) }
         case .profile(let profile):
             health.heardAt[sender] = now
             placement.profiles[sender] = profile
             withMaster { core, master in master.placement = core.placement }
-        case .vitals(let vitals): health.vitals[sender] = vitals
+        case .vitals(let vitals):
+            accept(vitals, from: sender, now)
+            tellModes(to: sender, whoKnows: vitals.revision, &actions)
+        case .ping(let sentAt): actions.append(.send(.pong(sentAt: sentAt), to: sender))
+        case .pong(let sentAt): health.roundTrips[sender] = (now.milliseconds(since: sentAt), now)
         case .takeOver: goOnWithoutTheSilent(now)
         case .namesakeQuestion(let address): if sender == id { answerNamesake(at: address, &actions) }
         case .namesakeAnswer(let address): if sender == id { namesakeAnswered(at: address, &actions) }

@@ -2,12 +2,15 @@ internal import Coordination
 public import FileSystem
 internal import GraphModel
 
-// The addresses of the others, kept beside the member's state. Nothing is decided by them.
+// The addresses of the others and the cluster's modes, kept beside the member's state for a start without coordinators. No
+// commit depends on them: a master has read the register.
 extension MemberEngine {
     struct AddressFile {
         /// The newest register that no write has.
         var unwritten: ClusterRegister?
         var isWriting = false
+        /// Those of the newest register that was to be written.
+        var modes = ClusterModes()
     }
 
     private var path: String { hardStatePath + ".addresses" }
@@ -24,6 +27,7 @@ extension MemberEngine {
         // A file that cannot be read is as good as none: the coordinators know, too.
         guard let register = try? ClusterRegister(&reader), register.clusterName == options.clusterName else { return }
         remember(register)
+        core.adopt(register.modes)
     }
 
     func rememberAddresses(_ register: ClusterRegister) {
@@ -53,7 +57,7 @@ extension MemberEngine {
     @discardableResult
     private func remember(_ register: ClusterRegister) -> Bool {
         let addresses = Dictionary(register.members.map { ($0.id, $0.address) }) { _, last in last }
-        defer { rememberedAddresses = addresses }
-        return addresses != rememberedAddresses
+        defer { (rememberedAddresses, addressFile.modes) = (addresses, register.modes) }
+        return addresses != rememberedAddresses || register.modes != addressFile.modes
     }
 }

@@ -39,6 +39,10 @@ extension MemberEngine {
         guard let master = core.knownMaster(now: now) else {
             return done(.failure(GraphError(.noMaster, "there is no master now: nothing was applied, try again")))
         }
+        guard core.mayForward(now: now) else {
+            let message = "the master does not hear this member: nothing was applied, try another member"
+            return done(.failure(GraphError(.noMaster, message)))
+        }
         forward(writeSet, lockSession: lockSession, to: master, now, done)
     }
 
@@ -60,6 +64,7 @@ extension MemberEngine {
                         "member \(options.member.id.rawValue) is not the master any more: nothing was applied")))
         }
         if let refusal = core.refusalOfOrders(now: now) { return reply(owner, .failure(refusal)) }
+        if core.refusesWrites { return refuseAsReadOnly(owner) }
         if core.refusal(of: WriteSet.content(of: writeSet)) != nil {
             return orderOnceContentIsKnown(writeSet, for: owner, until: now + options.writeTimeout, now)
         }

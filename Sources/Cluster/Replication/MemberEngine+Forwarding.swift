@@ -107,6 +107,7 @@ extension MemberEngine {
         case .failed(.requestCommitted, let message, let first?):
             tellOnceApplied(
                 first, waiting, .failure(GraphError(.requestCommitted, message, conflictingTransaction: first)))
+        case .failed(.unavailable, _, _) where core.modes.isReadOnly: waiting.completion(.failure(Self.readOnlyRefusal))
         case .failed(let reason, let message, let winner):
             waiting.completion(.failure(GraphError(reason.code, message, conflictingTransaction: winner)))
         case .committed(let transactionID, let epoch):

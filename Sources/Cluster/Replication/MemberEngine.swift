@@ -14,7 +14,7 @@ public final class MemberEngine {
     private var readFloor: LogPosition?
     public let reserve: IDReserve
     package let epochs: CommitEpochs
-    public private(set) var core: MemberCore
+    public internal(set) var core: MemberCore
     var client: RegisterClient
     package var sharedSequencer = SharedSequencer()
     var sequencer: Sequencer? {
@@ -251,6 +251,9 @@ public final class MemberEngine {
     }
 
     public func handOver(to target: MemberID?, now: Instant) { step(.handOver(to: target), now) }
+
+    /// The same for an operator, whose choice no failback undoes.
+    package func switchOver(to target: MemberID?, now: Instant) { step(.switchOver(to: target), now) }
 
     package func setProfile(_ profile: MemberProfile, now: Instant) {
         step(.received(.profile(profile), from: options.member.id), now)

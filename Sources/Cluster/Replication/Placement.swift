@@ -1,3 +1,4 @@
+internal import Coordination
 package import GraphModel
 
 /// The profiles of all members, as far as one has heard them.
@@ -5,10 +6,21 @@ package struct Placement: Sendable, Equatable {
     package var profiles: [MemberID: MemberProfile] = [:]
     /// Whether a commit needs two zones.
     package var needsTwoZones = false
+    /// Drained by the register, whatever they say themselves.
+    var heldDrains: Set<MemberID> = []
 
     package init() {}
 
-    package subscript(member: MemberID) -> MemberProfile { profiles[member] ?? MemberProfile() }
+    package subscript(member: MemberID) -> MemberProfile {
+        var profile = profiles[member] ?? MemberProfile()
+        if heldDrains.contains(member) { profile.isDrained = true }
+        return profile
+    }
+
+    /// Whether another member that may be master has a higher priority.
+    func isOutranked(_ member: MemberID, among members: [ClusterRegister.Member]) -> Bool {
+        members.contains { !$0.isSlaveOnly && self[$0.id].priority > self[member].priority }
+    }
 
     func zones(of members: some Sequence<MemberID>) -> Set<String> {
         Set(members.map { self[$0].zone }).subtracting([""])
@@ -21,19 +33,28 @@ package struct Placement: Sendable, Equatable {
         return known.reduce(.zero) { $1.value.zone == leading ? $0 : max($0, acknowledged($1.key)) }
     }
 
-    /// A warning about the first zone without which no write would be committed.
-    package func risk(syncSet: [MemberID], coordinators: [String]) -> String? {
-        for zone in zones(of: syncSet).sorted() {
-            let others = syncSet.filter { self[$0].zone != zone }
-            let hosted = profiles.values.count { $0.zone == zone && coordinators.contains($0.coordinator) }
-            let cause: String? =
-                if others.count < Quorum.election(syncSet.count) {
-                    "it has \(syncSet.count - others.count) of the \(syncSet.count) members in the sync set"
-                } else if hosted > 0, coordinators.count - hosted < Quorum.write(coordinators.count) {
-                    "it has \(hosted) of the \(coordinators.count) coordinators"
-                } else if needsTwoZones, zones(of: others).count < 2 { "commits need two zones" } else { nil }
-            if let cause { return "the loss of zone \(zone) would stop writes: \(cause)" }
+    /// A warning about the zones without which no write would be committed.
+    ///
+    /// - Parameter silent: members that are away already, with their coordinators.
+    package func risk(syncSet: [MemberID], coordinators: [String], silent: Set<MemberID> = []) -> String? {
+        let present = syncSet.filter { !silent.contains($0) }
+        let risks = zones(of: present).sorted().compactMap { zone -> String? in
+            let others = present.filter { self[$0].zone != zone }
+            let lostCount = profiles.count { member, profile in
+                (profile.zone == zone || silent.contains(member)) && coordinators.contains(profile.coordinator)
+            }
+            let cause: String
+            if others.count < Quorum.election(syncSet.count) {
+                cause = "\(syncSet.count - others.count) of the \(syncSet.count) members in the sync set would be gone"
+            } else if lostCount > 0, coordinators.count - lostCount < Quorum.write(coordinators.count) {
+                cause = "\(lostCount) of the \(coordinators.count) coordinators would be gone"
+            } else if needsTwoZones, zones(of: others).count < 2 {
+                cause = "commits need two zones"
+            } else {
+                return nil
+            }
+            return "the loss of zone \(zone) would stop writes: \(cause)"
         }
-        return nil
+        return risks.isEmpty ? nil : risks.joined(separator: "; ")
     }
 }

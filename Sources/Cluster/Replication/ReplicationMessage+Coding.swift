@@ -17,7 +17,7 @@ extension ReplicationMessage {
         // From version 2 on.
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
-        case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain
+        case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain, ping, pong
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -147,6 +147,12 @@ extension ReplicationMessage {
             writer.write(data: writeSet)
             writer.write(lockSession)
             writer.write(epoch.rawValue)
+        case .ping(let sentAt):
+            tag(.ping)
+            writer.write(sentAt.nanoseconds)
+        case .pong(let sentAt):
+            tag(.pong)
+            writer.write(sentAt.nanoseconds)
         case .capabilities(let isBusy):
             tag(.capabilities)
             writer.write(isBusy)
@@ -300,6 +306,8 @@ extension ReplicationMessage {
         case .commitAgain:
             return try .commitAgain(
                 id: reader.read(), writeSet: reader.readData(), lockSession: reader.read(), epoch: Epoch(reader.read()))
+        case .ping: return .ping(sentAt: Instant(nanoseconds: try reader.read()))
+        case .pong: return .pong(sentAt: Instant(nanoseconds: try reader.read()))
         case .capabilities: return .capabilities(isBusy: try reader.readBool())
         case .chunk: return .chunk(try Chunk(&reader))
         case .chunkReply: return .chunkReply(try ChunkReply(&reader))

@@ -65,6 +65,9 @@ public enum ReplicationMessage: Sendable, Equatable {
     case vitals(Vitals)
     /// A commit that has got no answer. The master may have had it before.
     case commitAgain(id: UInt64, writeSet: [UInt8], lockSession: UInt64, epoch: Epoch)
+    /// Measures a link: the answer returns the sender's time. Programs that do not know it drop it.
+    case ping(sentAt: Instant)
+    case pong(sentAt: Instant)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

@@ -47,6 +47,8 @@ public struct ReplicationOptions: Sendable {
     package var needsTwoZones = false
     /// How long a member with a higher priority must have answered before it gets the mastership.
     package var failbackDelay: Milliseconds = 10_000
+    /// A member that lags by more than this, and its ``pullInterval``, turns drivers and proxies away.
+    package var lagLimit: Milliseconds = 10_000
     /// Anything larger is validated, applied and encoded on other threads, and travels in chunks of half this size.
     package var bulkByteCount = 128 << 10
     /// Without it, a simulated member talks as the releases that do not know ``ReplicationMessage/capabilities(isBusy:)``.

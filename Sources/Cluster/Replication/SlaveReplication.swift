@@ -4,6 +4,7 @@ internal import GraphModel
 struct SlaveReplication: Sendable {
     let master: MemberID
     let epoch: Epoch
+    let followsSince: Instant
     /// The log is known to equal the master's up to here.
     var verified = TransactionID.zero
     /// What is applied here is known to be the master's, too.
@@ -18,8 +19,11 @@ struct SlaveReplication: Sendable {
     var repliedAt: Instant?
     /// The heartbeat that the next acknowledgement renews.
     var sentAt: Instant
-    /// Since when this member has known of commits that it has not applied.
-    var behindSince: Instant?
+    var lag = LagWatch()
+    /// What the master has last said of its state.
+    var report: Vitals?
+    /// Since when its reports say that it does not hear this member.
+    var unheardSince: Instant?
     /// What has come of the log since this member follows: entries that were not here, and their bytes.
     var fetchedCount: UInt64 = 0
     var fetchedByteCount: UInt64 = 0
