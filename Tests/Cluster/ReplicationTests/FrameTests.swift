@@ -53,6 +53,8 @@ import Testing
                 .commit(id: .max, writeSet: [1, 2, 3]),
                 .commitAgain(id: 2, writeSet: [1], lockSession: 7, epoch: Epoch(3)),
                 .vitals(Vitals(diskWait: 8000, heard: [MemberID(2), MemberID(5)])),
+                .vitals(Vitals(diskWait: 0, heard: [], roundTrip: 600, obstacle: .noSecondZone, revision: 9)),
+                .ping(sentAt: Instant(nanoseconds: 7)), .pong(sentAt: Instant(nanoseconds: .max)),
                 .commit(id: 2, writeSet: [], lockSession: .max, epoch: Epoch(3)),
                 .lock(
                     id: 4,

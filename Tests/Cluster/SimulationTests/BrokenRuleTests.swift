@@ -10,7 +10,7 @@ import Testing
     private static let scripted: Set<BrokenRule> = [
         .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
         .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
-        .waitsForEveryMember, .ordersDuringHandover,
+        .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

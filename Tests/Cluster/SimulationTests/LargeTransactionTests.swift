@@ -39,6 +39,17 @@ import Testing
         #expect((isCommitted && isUndisturbed) == usesChunks)
     }
 
+    /// The entry has 92 chunks. One for each round trip would take a minute.
+    @Test func theWindowOpensOnLinksThatHaveBecomeSlow() throws {
+        let (cluster, master) = try cluster(seed: 1) { _ in }
+        try #require(cluster.writeLargeValue(at: master, byteCount: 1_000_000))
+        for member in 1...3 { cluster.slowLinks(of: member, milliseconds: 300) }
+        cluster.advance(milliseconds: 3000)
+        let start = cluster.now
+        #expect(cluster.writeLargeValue(at: master, byteCount: 6_000_000))
+        #expect(cluster.now - start < 15_000_000_000)
+    }
+
     @Test(arguments: [true, false])
     func aSlaveLearnsTheOutcomeOnlyOfTaggedCommits(usesTags: Bool) throws {
         var (unknownCount, committedCount) = (0, 0)

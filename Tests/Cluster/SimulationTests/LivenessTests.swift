@@ -34,7 +34,7 @@ import Testing
 
     @Test(arguments: [
         (BrokenRule.electsInFixedTime, StandingFault.death), (.keepsSlowMaster, .slowMinority),
-        (.rulesWithoutQuorum, .brokenLinks), (.sendsCommitsOnce, .resets),
+        (.rulesWithoutQuorum, .brokenLinks), (.sendsCommitsOnce, .resets), (.keepsFarMaster, .slowLinks),
     ])
     func standingFaultsCatchABrokenRule(rule: BrokenRule, fault: StandingFault) throws {
         let caught = try (1...200).first { try cluster($0, breaking: rule).0.endure(fault) != nil }
@@ -69,6 +69,26 @@ import Testing
         cluster.slowDisks(of: [1], milliseconds: 0)
         #expect(time(in: cluster) { cluster.leader == 1 } != nil)
         #expect(cluster.finish() == nil)
+    }
+
+    @Test(arguments: [300, 700] as [UInt64], 1...5 as ClosedRange<UInt64>)
+    func aMasterWithSlowLinksIsReplacedAndNotFailedBackTo(delay: UInt64, seed: UInt64) throws {
+        let (cluster, _) = try cluster(seed, breaking: nil) { $0.priorities = [1] }
+        _ = try #require(time(in: cluster) { cluster.leader == 1 })
+        cluster.slowLinks(of: 1, milliseconds: delay)
+        #expect(time(in: cluster) { cluster.leader ?? 1 != 1 } ?? .max < 10_000)
+        #expect(time(in: cluster) { cluster.leader == 1 } == nil)
+        cluster.slowLinks(of: 1, milliseconds: 0)
+        #expect(time(in: cluster) { cluster.leader == 1 } != nil)
+        #expect(cluster.finish() == nil)
+    }
+
+    @Test func equallySlowLinksKeepTheirMaster() throws {
+        let (cluster, master) = try cluster(1, breaking: nil)
+        let epoch = cluster.promisedEpoch(of: master)
+        for member in 1...3 { cluster.slowLinks(of: member, milliseconds: 300) }
+        cluster.advance(milliseconds: 60_000)
+        #expect(cluster.leader == master && cluster.promisedEpoch(of: master) == epoch)
     }
 
     @Test(arguments: [300, 2000] as [UInt64]) func equallySlowDisksKeepTheirMaster(syncTime: UInt64) throws {

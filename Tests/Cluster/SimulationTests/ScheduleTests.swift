@@ -28,7 +28,7 @@ import Testing
         for seed in seeds where limit.allowsMore(after: Int(seed - seeds.lowerBound), atLeast: 50) {
             let cluster = SimulatedCluster(.random(seed))
             cluster.keepsTrace = seeds.count == 1
-            let violation = cluster.run() ?? cluster.endure()
+            let violation = cluster.run() ?? cluster.endure() ?? (seed.isMultiple(of: 4) ? cluster.endureOutage() : nil)
             for line in cluster.traceLines { print(line) }
             if seeds.count == 1 { print(cluster.summary) }
             if let violation { Issue.record("seed \(seed): invariant \(violation); \(cluster.summary)") }
@@ -58,6 +58,27 @@ import Testing
             ($0.leftoverLocks(), $0.lockedIncrementCount)
         }
         #expect(total > 20 * count, "\(total) increments under the lock in all are too few to mean anything")
+    }
+
+    /// Transfers with three locks keep the sum, serializable transactions have no write skew, and neither is overtaken.
+    @Test func explicitTransactionsKeepTheirInvariants() {
+        let (total, count) = runSome { schedule in
+            schedule.runsBank = true
+            schedule.clientCount = max(schedule.clientCount, 5)
+        } measure: {
+            ($0.leftoverLocks(), $0.bankCommitCount)
+        }
+        #expect(total > 3 * count, "\(total) explicit transactions in all are too few to mean anything")
+    }
+
+    @Test func nothingIsCommittedInReadOnlyMode() {
+        let (total, count) = runSome { schedule in
+            schedule.faults = [.maintenance, .crash, .partition, .switchover]
+            schedule.faultIntervalMilliseconds = 200
+        } measure: {
+            (nil, $0.readOnlyConfirmationCount)
+        }
+        #expect(total > count / 4, "\(total) times in read-only mode are too few to mean anything")
     }
 
     /// What a client sends again under the same name, because it does not know what became of it, has one effect.

@@ -71,20 +71,22 @@ import Testing
         #expect(SimulatedCluster(schedule).run() == nil)
     }
 
+    /// A capital is a member that is away.
     @Test(arguments: [
         ("aabbc", 5, nil), ("aaabc", 5, "3 of the 5 members"), ("aabbc", 3, "2 of the 3 coordinators"),
-        ("aabb", 0, "need two zones"),
+        ("aabb", 0, "need two zones"), ("aab", 3, "zone b would stop writes"), ("aaBbc", 5, "zone a would stop writes"),
     ])
     func statusWarnsOfAZoneThatWritesNeed(zones: String, coordinatorCount: Int, cause: String?) {
         var placement = Placement()
         placement.needsTwoZones = true
         for (id, zone) in zip(UInt32(0)..., zones) {
             var profile = MemberProfile()
-            (profile.zone, profile.coordinator) = (String(zone), "\(id)")
+            (profile.zone, profile.coordinator) = (zone.lowercased(), "\(id)")
             placement.profiles[MemberID(id)] = profile
         }
         let risk = placement.risk(
-            syncSet: Array(placement.profiles.keys), coordinators: (0..<coordinatorCount).map { "\($0)" })
+            syncSet: Array(placement.profiles.keys), coordinators: (0..<coordinatorCount).map { "\($0)" },
+            silent: Set(zip(UInt32(0)..., zones).filter(\.1.isUppercase).map { MemberID($0.0) }))
         #expect(cause.map { risk?.contains($0) == true } ?? (risk == nil))
     }
 }

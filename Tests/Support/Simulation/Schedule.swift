@@ -54,6 +54,8 @@ package struct Schedule: Sendable {
     /// Whether clients name their requests, and send those whose outcome they do not know again. Not together with the two
     /// above.
     package var retriesRequests = false
+    /// Whether each client also runs explicit transactions with several statements: `SimulatedCluster+Bank.swift`.
+    package var runsBank = false
 
     /// Members treat anything larger as a large transaction. nil: they talk as the releases without capabilities.
     package var bulkByteCount: Int? = 128 << 10
@@ -124,6 +126,8 @@ package struct Schedule: Sendable {
         if generator.below(5) == 0 { schedule.priorities = [1] }
         if generator.below(2) == 0 { schedule.syncTimeout = defaultSyncTimeout }
         schedule.writesDeltas = generator.below(4) > 0
+        if generator.below(4) == 0 { schedule.faults.insert(.maintenance) }
+        schedule.runsBank = generator.below(4) == 0
         return schedule
     }
 
@@ -210,8 +214,9 @@ extension Schedule {
             schedule.arbiterSyncMilliseconds = 50
         // These do harm only while a fault lasts, or in a script.
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
-            .waitsForEveryMember:
+            .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover:
             break
+        case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .ordersTwice: schedule.faults = [.badNetwork]
         case .forgetsOrders:
             // Who is paused does not hear that a connection broke, and waits on for the answer.
@@ -281,9 +286,11 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case reset
     /// A machine's disk finishes no sync for a while.
     case stalledDisk
+    /// An operator makes the cluster read-only, drains a member, or undoes that.
+    case maintenance
 
     /// The others happen only in schedules that name them.
-    static let usual = allCases.filter { ![.bitRot, .swappedAddresses, .kill].contains($0) }
+    static let usual = allCases.filter { ![.bitRot, .swappedAddresses, .kill, .maintenance].contains($0) }
 
     /// Those that came later are drawn last, so that the seeds of before keep their meaning where they can.
     static let drawnLast: [FaultKind] = [

@@ -92,6 +92,7 @@ extension SimulatedCluster {
         let client = clients[index]
         // Once faults have ended a little load shows that writes go through.
         schedule(.client(index), in: (isCalm ? 300 + random.below(300) : 2 + random.below(80)) * 1_000_000)
+        if schedule.runsBank { runTeller(index) }
         if let pending = client.pendingNode {
             let node = nodes[pending]
             // The connection broke: nobody knows.
@@ -120,7 +121,8 @@ extension SimulatedCluster {
         }
         if schedule.locksCounter && client.isIncrement && random.below(4) > 0 { return lockCounter(client, node) }
         // Writes of a member lock what they change there, which is all that matters on the master.
-        let session = schedule.locksCounter ? store.locks.makeSession(.suspending, timeout: .init(.max)) : nil
+        let takesLocks = schedule.locksCounter || schedule.runsBank
+        let session = takesLocks ? store.locks.makeSession(.suspending, timeout: .init(.max)) : nil
         var options = WriteOptions()
         options.requestID = client.requestID
         let transaction = store.beginWrite(engine.reserve, locks: session, options: options)
@@ -161,7 +163,7 @@ extension SimulatedCluster {
     func collectAnswers(of node: SimulatedNode) {
         for answer in answers.takeAll() {
             if case .committed(let transactionID) = answer.outcome, violation == nil {
-                violation = invariants.acknowledge(transactionID, by: node, self)
+                violation = invariants.acknowledge(transactionID, by: node, self) ?? checkReadOnlyMode(transactionID)
             }
             let client = clients[answer.client]
             guard client.pendingNode == node.index, client.operation == answer.operation else { continue }

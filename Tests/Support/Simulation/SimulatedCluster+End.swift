@@ -14,6 +14,7 @@ extension SimulatedCluster {
         for node in nodes where node.original != nil { retireWhenSafe(node) }
         let limit = now + schedule.calmMilliseconds * 1_000_000
         while violation == nil, isAnyNamesakeThere, now < limit { runUntil(now + Self.settledNanoseconds / 4) }
+        endMaintenance(before: now + schedule.calmMilliseconds * 1_000_000)
         runUntilSettled(now + schedule.calmMilliseconds * 1_000_000)
         if violation == nil { checkConvergence() }
     }
@@ -78,6 +79,7 @@ extension SimulatedCluster {
             }
         }
         if violation == nil { violation = checkPromises(master.beginRead()) ?? checkNames(master.beginRead()) }
+        if violation == nil { violation = Bank(master.beginRead())?.audit(master.beginRead()) }
     }
 
     /// Every mark in a graph; a mark that is there twice goes into `doubled`.

@@ -57,7 +57,12 @@ extension SimulatedCluster {
             schedule(.heal(.slowDisk, node.index), in: (100 + random.below(3000)) * 1_000_000)
         case .switchover:
             guard let engine = node.engine, !node.isPaused, !node.isBlocked else { return }
-            engine.handOver(to: nil, now: node.now)
+            let isOperators = schedule.faults.contains(.maintenance)
+            if isOperators {
+                engine.switchOver(to: nil, now: node.now)
+            } else {
+                engine.handOver(to: nil, now: node.now)
+            }
             settle(node)
         case .clockDrift:
             node.setClockDrift(Int64(random.below(21)) - 10)
@@ -87,6 +92,7 @@ extension SimulatedCluster {
         case .stalledDisk:
             trace("the disk of node \(node.index) stalls")
             node.syncTiming.stalledUntil = now + (100 + random.below(schedule.outageMilliseconds)) * 1_000_000
+        case .maintenance: changeAMode()
         case .bitRot: rotABit(at: node)
         case .swappedAddresses: swapAddresses(node)
         }

@@ -14,6 +14,8 @@ package enum StandingFault: CaseIterable, Sendable {
     case slowMinority
     /// Any links to and from some machines lose all messages.
     case brokenLinks
+    /// All messages to and from some machines take 300 to 700 ms. None of them may stay master.
+    case slowLinks
     /// Connections to the master are reset again and again. No outcome may be unknown.
     case resets
 }
@@ -43,6 +45,7 @@ extension SimulatedCluster {
         let probes = addProbes()
         let unknownCountBefore = unknownOutcomeCount
         var settledEpoch = knownRegister.epoch
+        var truth = TruthChecker(self)
         var lastCommit = (count: committedCount, at: now)
         for elapsed in stride(
             from: 0, to: recoveryMilliseconds + Self.steadyMilliseconds, by: Int(Self.stepMilliseconds))
@@ -52,7 +55,7 @@ extension SimulatedCluster {
                 for (node, client) in probes where client.pendingNode == nil { ask(node, for: client) }
             }
             advance(milliseconds: Self.stepMilliseconds)
-            if let violation { return violation }
+            if let violation = violation ?? truth.check(self) { return violation }
             if committedCount > lastCommit.count { lastCommit = (committedCount, now) }
             if now - lastCommit.at > recoveryMilliseconds * 1_000_000 {
                 return "8: nothing was committed for \(recoveryMilliseconds) ms under \(fault)"
@@ -60,8 +63,8 @@ extension SimulatedCluster {
             if elapsed < recoveryMilliseconds, !sick.isEmpty { settledEpoch = knownRegister.epoch }
             if knownRegister.epoch != settledEpoch { return "8: another master came after \(elapsed) ms of \(fault)" }
         }
-        if fault == .slowMinority, let leader, sick.contains(leader - 1) {
-            return "8: member \(leader) is still master with its slow disk"
+        if fault == .slowMinority || fault == .slowLinks, let leader, sick.contains(leader - 1) {
+            return "8: member \(leader) is still master under \(fault)"
         }
         if fault == .resets, unknownOutcomeCount > unknownCountBefore {
             return "9: a broken connection has left an outcome unknown"
@@ -78,7 +81,9 @@ extension SimulatedCluster {
             return
         }
         let patienceSeconds = 60
-        for _ in 0..<patienceSeconds where leader != preferred + 1 { advance(milliseconds: 1000) }
+        for _ in 0..<patienceSeconds where leader != preferred + 1 && knownRegister.modes.chosenMaster == nil {
+            advance(milliseconds: 1000)
+        }
         advance(milliseconds: 2000)
     }
 
@@ -92,12 +97,15 @@ extension SimulatedCluster {
         }
     }
 
+    /// Whether all members talk as the present release does.
+    var isNewest: Bool {
+        schedule.bulkByteCount != nil && members.allSatisfy { $0.engine?.options.member.protocolVersion ?? 0 >= 4 }
+    }
+
     private func mustBear(_ fault: StandingFault) -> Bool {
-        let isNewest =
-            schedule.bulkByteCount != nil && members.allSatisfy { $0.engine?.options.member.protocolVersion ?? 0 >= 4 }
-        return switch fault {
+        switch fault {
         case .slowDisks, .death: true
-        case .slowMinority, .resets: isNewest
+        case .slowMinority, .slowLinks, .resets: isNewest
         // With optimistic commits each side of a broken link may have its master. With a short `syncTimeout` a master drops
         // the members that it does not hear before they elect another.
         case .brokenLinks:
@@ -116,6 +124,7 @@ extension SimulatedCluster {
             case .slowDisks, .resets: break
             case .death: retire(nodes[index])
             case .slowMinority: slowDisks(of: [index + 1], milliseconds: random.pick([3000, 8000, 60_000]))
+            case .slowLinks: network.distances[index] = (300 + random.below(401)) * 1_000_000
             case .brokenLinks:
                 for other in nodes.indices where other != index {
                     if random.below(2) == 0 { network.block(index, other) }

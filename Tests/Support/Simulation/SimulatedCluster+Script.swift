@@ -123,7 +123,7 @@ extension SimulatedCluster {
     /// An operator asks the master for another one.
     package func switchOver(from master: Int, to member: Int) {
         let node = nodes[master - 1]
-        node.engine?.handOver(to: MemberID(UInt32(member)), now: node.now)
+        node.engine?.switchOver(to: MemberID(UInt32(member)), now: node.now)
         settle(node)
     }
 
@@ -186,6 +186,11 @@ extension SimulatedCluster {
     package var isWriteUnderWay: Bool { clients[0].pendingNode != nil }
 
     package func setNetworkDelay(milliseconds: UInt64) { network.delayMaximumMicroseconds = milliseconds * 1000 }
+
+    /// Every message to or from a machine takes so much longer.
+    package func slowLinks(of machine: Int, milliseconds: UInt64) {
+        network.distances[machine - 1] = milliseconds * 1_000_000
+    }
 
     /// Cuts the connections between two groups of nodes.
     package func cut(_ some: [Int], from others: [Int]) {

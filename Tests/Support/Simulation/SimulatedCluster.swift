@@ -19,6 +19,8 @@ package final class SimulatedCluster {
     var invariants = Invariants()
     var clients: [SimulatedClient] = []
     let answers = Answers()
+    var tellers: [Int: Teller] = [:]
+    var operatorState = SimulatedOperator()
     var isCalm = false
     /// The machines that a standing fault has struck. Clients keep away from them.
     var sick: Set<Int> = []
@@ -41,6 +43,7 @@ package final class SimulatedCluster {
     var hasLostBranches = false
     /// Nodes with a unique name at the end.
     package internal(set) var namedNodeCount = 0
+    package internal(set) var bankCommitCount = 0
 
     package init(_ schedule: Schedule) {
         self.schedule = schedule
@@ -218,6 +221,7 @@ package final class SimulatedCluster {
             node.engine?.flush(now: node.now)
         }
         collectAnswers(of: node)
+        collectConfirmation(of: node)
         guard node.isUp else { return }
         beginSyncs(of: node)
         var due: Instant?

@@ -10,6 +10,8 @@ struct VirtualNetwork {
     var staleNames: [String: String] = [:]
     /// For each node, its connections that have reached another member than it dialled.
     var crossedLinks: [Int: [String: String]] = [:]
+    /// Nanoseconds that every message to or from a node takes in addition.
+    var distances: [Int: UInt64] = [:]
     var lossPercent: UInt64 = 0
     var duplicatePercent: UInt64 = 0
     var delayMaximumMicroseconds: UInt64 = 800
@@ -19,6 +21,7 @@ struct VirtualNetwork {
     mutating func heal() {
         blocked.removeAll()
         staleNames = [:]
+        distances = [:]
         lossPercent = 0
         duplicatePercent = 0
         delayMaximumMicroseconds = 800
@@ -42,6 +45,7 @@ struct VirtualNetwork {
         if random.below(100) < duplicatePercent {
             delays.append(100_000 + random.below(delayMaximumMicroseconds * 4) * 1000)
         }
-        return delays
+        if distances.isEmpty { return delays }
+        return delays.map { $0 + max(distances[source] ?? 0, distances[target] ?? 0) }
     }
 }
