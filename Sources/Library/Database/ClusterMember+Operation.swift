@@ -24,7 +24,9 @@ extension ClusterMember {
         guard target != ownID else {
             throw GraphError(.invalidRequest, "member \(ownID.rawValue) is the master already")
         }
-        enqueue { engine, now in engine.handOver(to: target, now: now) }
+        enqueue { engine, now in
+            if isStopping { engine.handOver(to: target, now: now) } else { engine.switchOver(to: target, now: now) }
+        }
         // A proposal whose outcome the coordinators do not tell leaves the mastership in the balance.
         let limit = Instant.now + Milliseconds(2 * configuration.replication.handoverTimeout.rawValue)
         let leaseTime = configuration.replication.leaseTime
@@ -146,11 +148,5 @@ extension ClusterMember {
         } catch {
             note(.warning, "stops without a switchover: \(error.message)")
         }
-    }
-
-    func setDrained(_ isDrained: Bool) {
-        var profile = configuration.replication.profile
-        profile.isDrained = isDrained
-        enqueue { [profile] engine, now in engine.setProfile(profile, now: now) }
     }
 }

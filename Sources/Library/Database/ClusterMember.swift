@@ -50,6 +50,8 @@ public final class ClusterMember: CommitPipeline {
     private let conditions = Mutex<[Condition]>([])
     let queue = Monitor(Queue())
     let snapshot = BriefMutex(MemberSnapshot())
+    /// The mode of the snapshot, which every write looks at.
+    let isReadOnly = Atomic(false)
     let roles = RoleFeed(.pending)
     /// The store that reads use; nil while there is none or it is being replaced.
     let openStore: BriefMutex<Store?>
@@ -236,6 +238,7 @@ public final class ClusterMember: CommitPipeline {
         if next.isLeftAlone && !previous.hasJoined {
             note(.warning, "hears no master: serves reads of what it has, up to \(next.applied)")
         }
+        isReadOnly.store(next.modes.isReadOnly, ordering: .relaxed)
         snapshot.withLock { $0 = next }
         roles.publish(next.role)
         conditions.withLock { conditions in

@@ -8,16 +8,21 @@ extension RoutingTable {
     /// Every member passes writes on, and lets them wait for a new master: while there is none, or where the master serves
     /// no Bolt, all of them write.
     ///
+    /// A member that is far behind reads only when all are.
+    ///
     /// - Parameter zone: the client's. Members there serve its reads, if there are any.
     package init?(of status: DatabaseStatus, zone: String? = nil) {
         let members = status.members.filter { !$0.boltAddress.isEmpty && !$0.isDrained }
         if status.mode == .single || members.isEmpty { return nil }
         let master = members.filter { $0.id == status.masterID }.map(\.boltAddress)
         let others = members.filter { $0.id != status.masterID }.map(\.boltAddress)
-        let near = members.filter { $0.zone == zone }.map(\.boltAddress)
+        let current = members.filter { !$0.isFarBehind }
+        let readers = current.isEmpty ? members : current
+        let slaves = readers.filter { $0.id != status.masterID }
+        let preferred = [slaves.filter { $0.zone == zone }, readers.filter { $0.zone == zone }, slaves]
         self.init(
             lifetimeSeconds: 10,
-            readers: [near.filter(others.contains), near, others].first { !$0.isEmpty } ?? master,
+            readers: (preferred.first { !$0.isEmpty } ?? readers).map(\.boltAddress),
             writers: master.isEmpty ? others : master,
             routers: members.map(\.boltAddress))
     }

@@ -10,7 +10,7 @@ extension Database: QuerySurroundings {
         let status = status
         var own = ServerDescription()
         own.databaseID = status.storeID?.description ?? ""
-        own.isReadOnly = options.isReadOnly
+        own.isReadOnly = status.isReadOnly
         own.httpsAddress = options.operations.httpsAddress
         own.version = martletVersion
         guard status.mode == .ha else {

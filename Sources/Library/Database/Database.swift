@@ -141,9 +141,14 @@ public final class Database: Sendable {
         currentOptions.withLock { $0 = SharedOptions(options) }
     }
 
-    public var status: DatabaseStatus { pipeline.status }
-
-    package func setDrained(_ isDrained: Bool) { clusterMember?.setDrained(isDrained) }
+    public var status: DatabaseStatus {
+        var status = pipeline.status
+        if sharedOptions.all.isReadOnly {
+            status.isReadOnly = true
+            status.obstacle = status.obstacle ?? .readOnlySetting
+        }
+        return status
+    }
 
     /// Whether somebody orders what is written now.
     package var hasMaster: Bool { clusterMember?.snapshot.withLock { $0.isMaster || $0.master != nil } ?? true }

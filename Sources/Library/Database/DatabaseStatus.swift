@@ -38,6 +38,12 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var zone = ""
         public var priority = 0
         public var isDrained = false
+        /// Whether its drain outlasts its restarts.
+        package var isDrainHeld = false
+        /// Whether it is master by an operator's choice, which no failback undoes.
+        package var isChosen = false
+        /// Whether it lags by more than its `ha.lag_limit`, by its own word.
+        package var isFarBehind = false
 
         public var isReachable: Bool { isRoleKnown && unreachableSince == nil }
 
@@ -131,6 +137,17 @@ public struct DatabaseStatus: Sendable, Equatable {
     public var graphComparison: GraphComparison?
     /// Why the database is read-only or not readable, for people.
     public var problem: String?
+    /// What works now, but would not survive one more failure.
+    package var warning: String?
+    /// nil while a write that is sent here can commit.
+    package var obstacle: Obstacle?
+    /// By the cluster's mode, or by this server's setting.
+    package var isReadOnly = false
+    /// Whether it is out of touch with a master that has its quorum, or far behind that.
+    package var isCutOff = false
+    package var isFarBehind = false
+    /// How long the log has lately waited for the disk; measured in a cluster only.
+    package var diskWait: Milliseconds = 0
 
     /// ``role``, but pending for a member that serves no reads or hears no master.
     package var servingRole: Role { isReadable && (role != .slave || masterID != nil) ? role : .pending }

@@ -27,8 +27,15 @@ struct MemberSnapshot: Sendable {
     var hasJoined = false
     /// It has been a member before, and hears nobody since it started.
     var isLeftAlone = false
-    /// No master can be elected, because too few members answer.
-    var lacksVoters = false
+    var takenAt = Instant.now
+    var obstacle: WriteObstacle? = .noStore
+    /// Since when there has been one obstacle or another.
+    var obstructedSince: Instant?
+    var isFarBehind = false
+    var silentMembers: Set<MemberID> = []
+    var modes = ClusterModes()
+    /// Only the master knows.
+    var modesInForce: ClusterModes?
     /// It is master and hears too few members to take writes.
     var hasLostLease = false
     var diskWait: Milliseconds = 0
@@ -100,7 +107,12 @@ struct MemberSnapshot: Sendable {
         startedAt = core.startedAt
         isCopying = core.isCopyingStore
         hasStore = engine.store != nil
-        lacksVoters = core.lacksVoters
+        takenAt = now
+        obstacle = core.obstacle(now: now)
+        isFarBehind = core.isFarBehind(now: now)
+        silentMembers = core.silentMembers(now: now)
+        modes = core.modes
+        modesInForce = engine.modesInForce(now: now)
         hasLostLease = core.hasLostLease
         diskWait = core.diskWait(now: now)
         isHandingOver = core.isHandingOver
@@ -142,99 +154,8 @@ struct MemberSnapshot: Sendable {
     /// Takes over what outlasts a round.
     mutating func follow(_ previous: MemberSnapshot) {
         hasJoined = previous.hasJoined || isLeftAlone || heardMasterAt != nil || claimEnd != nil
+        obstructedSince = obstacle == nil || obstacle == .readOnly ? nil : previous.obstructedSince ?? takenAt
         roleSince = role == previous.role ? previous.roleSince ?? wallClockMilliseconds() : wallClockMilliseconds()
         lastUpdate = applied != previous.applied && followed != nil ? wallClockMilliseconds() : previous.lastUpdate
-    }
-}
-
-extension ClusterMember {
-    public var status: DatabaseStatus {
-        let member = snapshot.withLock { $0 }
-        let store = openStore.withLock { $0 }
-        let now = Instant.now
-        let hasLease = member.claimEnd.map { now < $0 } ?? false
-        var status = DatabaseStatus(mode: .ha, role: member.role(now: now))
-        status.roleSince = member.roleSince
-        status.lastUpdate = member.isMaster ? nil : member.lastUpdate
-        status.fetched = .init(
-            logByteCount: member.receivedLogByteCount, storeCopyByteCount: meter.storeCopyByteCount)
-        status.protocolVersion = member.agreedVersion ?? configuration.replication.member.protocolVersion
-        status.clusterVersion = member.clusterVersion
-        status.graphComparison = member.graphComparison
-        // A store that is known to be damaged answers every query with an error.
-        let isSound = store?.failure == nil && store?.foundDamage == nil
-        status.isWritableMaster = hasLease && isSound
-        status.isReadable =
-            store?.isBelowReadFloor == false && store?.foundDamage == nil && !member.isCopying && member.hasJoined
-        status.serverID = configuration.replication.member.id
-        status.clusterName = configuration.replication.clusterName
-        status.storeID = store?.storeID ?? member.storeID
-        status.epoch = member.epoch
-        status.masterID = member.isMaster ? configuration.replication.member.id : member.master
-        if let store {
-            status.last = store.last
-            status.applied = store.applied
-            let applied = store.applied.transactionID.rawValue
-            status.lagTransactions = member.commitPoint.rawValue > applied ? member.commitPoint.rawValue - applied : 0
-        }
-        // A member that hears no master does not know what it misses: its lag grows with the silence.
-        if !member.isMaster {
-            let silence = (member.heardMasterAt ?? member.startedAt).map { now.milliseconds(since: $0) } ?? 0
-            let quiet = silence > configuration.replication.leaseTime ? silence : 0
-            status.lag = max(quiet, member.behindSince.map { now.milliseconds(since: $0) } ?? 0)
-        }
-        status.syncSet = member.syncSet
-        status.isDrained = member.placement[id].isDrained
-        status.problem = member.placement.risk(syncSet: member.syncSet, coordinators: configuration.coordinators)
-        status.members = member.members.map { other in
-            let peer = member.peers[other.id]
-            var entry = DatabaseStatus.Member(
-                id: other.id, address: other.address, httpAddress: other.httpAddress,
-                backupAddress: other.backupAddress,
-                isSlaveOnly: other.isSlaveOnly, isInSyncSet: member.syncSet.contains(other.id),
-                role: other.id == status.masterID ? .master : .slave,
-                unreachableSince: silence(of: other.id, member, now).map {
-                    wallClockMilliseconds() - Int64($0.rawValue)
-                },
-                acknowledged: peer?.acknowledged,
-                silence: peer?.lastContact.map { now.milliseconds(since: $0) },
-                protocolVersion: other.protocolVersion)
-            let isHeard = entry.silence.map { $0 <= configuration.replication.leaseTime } ?? false
-            entry.isRoleKnown = isHeard || other.id == status.masterID || other.id == id
-            if other.id == id { entry.role = status.servingRole }
-            let profile = member.placement[other.id]
-            (entry.zone, entry.priority, entry.isDrained) = (profile.zone, Int(profile.priority), profile.isDrained)
-            return entry
-        }
-        if member.diskWait >= MemberSnapshot.slowDiskWait {
-            status.problem = "this member's disk is slow: its log has waited \(member.diskWait) for the last write"
-        }
-        if let problem = checkpointer.problem { status.problem = problem }
-        if status.masterID == nil, status.lag > configuration.replication.leaseTime {
-            status.problem = "this member hears no master: its data may be stale, and writes wait"
-        }
-        if member.isMaster, let comparison = member.graphComparison, !comparison.differing.isEmpty {
-            status.problem = comparison.summary
-        }
-        if member.lacksVoters {
-            status.problem =
-                "no master can be elected: too few members answer. Start the others; if they are gone for good: martlet cluster take-over"
-        }
-        if member.hasLostLease {
-            status.problem =
-                "this master takes no writes: it hears too few of members \(member.syncSet.map(\.rawValue))"
-        }
-        if let failure = store?.failure ?? store?.foundDamage { status.problem = failure.message }
-        if store == nil { status.problem = member.isCopying ? "copying a store" : "no store yet" }
-        return status
-    }
-
-    /// How long another member has not been heard, when that is longer than a lease: by the master, or of the master.
-    private func silence(of other: MemberID, _ member: MemberSnapshot, _ now: Instant) -> Milliseconds? {
-        let heardAt =
-            member.isMaster ? member.peers[other]?.silentSince : other == member.followed ? member.heardMasterAt : nil
-        guard let heardAt else { return nil }
-        let silence = now.milliseconds(since: heardAt)
-        return silence > configuration.replication.leaseTime ? silence : nil
     }
 }

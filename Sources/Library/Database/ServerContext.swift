@@ -8,6 +8,7 @@ internal import Synchronization
 /// A database that a program opens by itself has a context of its own. A context closes with its last database.
 package final class ServerContext: Sendable {
     package let memory: MemoryBudget
+    package let bolt = BoltMetrics()
     let workers: WorkerPool
     private let spillDirectory = AtomicLazyReference<SpillDirectory>()
     private let databases = Mutex<[RunningQueries]>([])

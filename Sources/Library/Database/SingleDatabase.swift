@@ -66,6 +66,7 @@ public final class SingleDatabase: CommitPipeline {
         let failure = store.failure ?? store.foundDamage
         status.isReadable = !isClosed.load(ordering: .relaxed) && store.foundDamage == nil
         status.isWritableMaster = status.isReadable && failure == nil && !store.options.isReadOnly
+        if failure != nil { status.obstacle = .storeFailed }
         status.storeID = store.storeID
         status.last = store.last
         status.applied = store.applied

@@ -105,7 +105,7 @@ public final class BoltService: Sendable {
             database: database,
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
-            authenticator: options.authenticator, audit: options.audit,
+            authenticator: options.authenticator, audit: options.audit, isBehindProxy: options.routesAtServer,
             routes: { [weak self] request in
                 self?.routingTable(reachedAt: request.address, zone: request.zone) ?? RoutingTable(alone: "")
             })
@@ -114,6 +114,9 @@ public final class BoltService: Sendable {
             let detector = ProtocolDetector(
                 connection, options.tlsLevel, options.security, discover: options.discover)
             try channel.pipeline.syncOperations.addHandler(detector)
+            let metrics = backend.database.context.bolt
+            metrics.connectionOpened()
+            channel.closeFuture.whenComplete { _ in metrics.connectionClosed() }
             if !connections.add(connection, until: channel.closeFuture, limit: options.connectionCountMaximum) {
                 channel.eventLoop.execute { channel.close(promise: nil) }
             }
@@ -157,6 +160,8 @@ struct BoltBackend: Sendable {
     /// nil while authentication is off.
     let authenticator: Authenticator?
     let audit: AuditLog?
+    /// Whether routing tables name only the address that the client has used.
+    let isBehindProxy: Bool
     let routes: @Sendable (_ request: RouteRequest) -> RoutingTable
 
     /// Whether what is written now has somebody to order it.

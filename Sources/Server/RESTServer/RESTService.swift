@@ -169,6 +169,7 @@ public final class RESTService: Sendable {
         ManagementRoutes(database: database, beans: beans).add(to: &table)
         beans.offerToQueries()
         CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
+        ModeRoutes(database: database).add(to: &table)
         UserRoutes(database: database).add(to: &table)
         activity = ActivityRecorder(
             database: database, file: options.activityFile, logger: logger, metrics: { requests.metrics })

@@ -67,6 +67,19 @@ import Testing
         #expect(table.writers == ["b"] && table.readers == ["a", "c"] && table.routers == ["a", "b", "c"])
     }
 
+    @Test(arguments: [("c", "b"), ("bc", "a"), ("abc", "bc")])
+    func whoIsFarBehindReadsOnlyWhenAllAre(behind: String, readers: String) throws {
+        var status = DatabaseStatus(mode: .ha, role: .slave)
+        status.masterID = MemberID(1)
+        status.members = zip(UInt32(1)..., "abc").map { id, name in
+            var entry = member(id, String(name))
+            entry.isFarBehind = behind.contains(name)
+            return entry
+        }
+        let table = try #require(RoutingTable(of: status))
+        #expect(table.readers.joined() == readers && table.routers.count == 3)
+    }
+
     @Test func withoutAMasterEverybodyWrites() throws {
         let table = try #require(routes(master: nil, "a", "b"))
         #expect(table.writers == ["a", "b"] && table.readers == ["a", "b"])

@@ -223,7 +223,7 @@ enum TryFailure: Error {
 extension Database {
     /// What every write is refused with; nil where they are not.
     public var refusalToWrite: GraphError? {
-        guard sharedOptions.all.isReadOnly else { return nil }
+        guard sharedOptions.all.isReadOnly else { return refusalOfCluster }
         return GraphError(.readOnly, "this database is read-only (read_only=true): nothing can be changed in it")
     }
 

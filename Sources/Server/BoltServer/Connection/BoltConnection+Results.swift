@@ -217,7 +217,9 @@ extension BoltConnection {
     private func finishResult(at index: Int, _ summary: ResultSummary) -> BoltSession.Ending {
         let isAlone = results[index].queryID == nil
         removeResult(at: index)
-        let milliseconds = Int64((monotonicNanoseconds() - runStart) / 1_000_000)
+        let nanoseconds = monotonicNanoseconds() - runStart
+        backend.database.context.bolt.statementEnded(after: nanoseconds)
+        let milliseconds = Int64(nanoseconds / 1_000_000)
         if !isAlone { transaction?.note(summary) }
         var summary = summary
         summary.notifications.removeAll {

@@ -192,7 +192,7 @@ final class BoltConnection: @unchecked Sendable {
         switch action {
         case .succeed: output.succeed()
         case .ignore: output.ignore()
-        case .fail(let error): output.fail(BoltFailure(settings.attributingTimeout(error)), version)
+        case .fail(let error): fail(error)
         case .interrupt: interrupt()
         case .close: closeWhenSent(lingers: true)
         case .greet(let greeting): return greet(greeting)
@@ -288,6 +288,15 @@ final class BoltConnection: @unchecked Sendable {
     // MARK: Answers
 
     func succeed(_ entries: (inout PackStreamWriter) -> Void = { _ in }) { output.succeed(entries) }
+
+    private func fail(_ error: GraphError) {
+        let failure = BoltFailure(settings.attributingTimeout(error))
+        output.fail(failure, version)
+        backend.database.context.bolt.failed(with: failure.code)
+        // A driver would try again on this connection for ever. With a new one, the proxy can choose another member.
+        let needsAnotherMember = [.noMaster, .noQuorum, .masterChanged].contains(error.code)
+        if backend.isBehindProxy, needsAnotherMember, backend.database.status.isCutOff { isDraining = true }
+    }
 
     /// Sends records behind what was answered before.
     func send(_ records: ByteBuffer) {

@@ -183,7 +183,7 @@ struct ManagementBeans: Sendable {
                     value: .text("\(ManagementBean.domain):\(ManagementBean.instance),name=*")),
                 Attribute(
                     name: "ReadOnly", description: "Whether this is a read only instance", type: "boolean",
-                    value: .boolean(database.options.isReadOnly)),
+                    value: .boolean(database.isReadOnly)),
                 // Nobody has written that down.
                 Attribute(
                     name: "StoreCreationDate", description: "The time when this Neo4j graph store was created.",

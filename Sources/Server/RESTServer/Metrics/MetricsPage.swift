@@ -17,6 +17,7 @@ struct MetricsPage: Sendable {
         page.line("martlet_build_info", "version=\"\(martletVersion)\",commit=\"\(martletCommit ?? "")\"", 1)
         databaseMetrics(&page)
         requestMetrics(requests, &page)
+        boltMetrics(database.context.bolt.reading, &page)
         if let usage = resourceUsage() { processMetrics(usage, &page) }
         return page.text
     }
@@ -47,7 +48,6 @@ struct MetricsPage: Sendable {
 
     private func databaseMetrics(_ page: inout Page) {
         let status = database.status
-        let readiness = Readiness(status, isDraining: isDraining())
         page.gauge("martlet_last_transaction", "Last transaction in the log", status.last.transactionID.rawValue)
         page.gauge("martlet_applied_transaction", "Last readable transaction", status.applied.transactionID.rawValue)
         page.gauge("martlet_epoch", "Number of the mastership", status.epoch.rawValue)
@@ -57,9 +57,7 @@ struct MetricsPage: Sendable {
         for role in [DatabaseStatus.Role.master, .slave, .pending] {
             page.line("martlet_role", "role=\"\(role.rawValue)\"", role == status.role ? 1 : 0)
         }
-        page.gauge("martlet_writable_master", "Whether writes are ordered here now", readiness.isMaster ? 1 : 0)
-        page.gauge("martlet_readable", "Whether reads are served here now", readiness.isReadable ? 1 : 0)
-        page.gauge("martlet_problem", "Whether /hastatus names a problem", status.problem == nil ? 0 : 1)
+        healthMetrics(status, &page)
         page.gauge("martlet_members", "Members of the cluster", UInt64(status.members.count))
         page.gauge("martlet_sync_set_members", "Members whose acknowledgements count", UInt64(status.syncSet.count))
         if !status.coordinators.isEmpty {
@@ -109,12 +107,28 @@ struct MetricsPage: Sendable {
             "martlet_checkpointed_transaction", "Last transaction in the store files",
             store.checkpointed.transactionID.rawValue)
         page.counter("martlet_log_syncs_total", "Group commits: syncs of the transaction log", store.logSyncCount)
+        page.head("martlet_log_sync_seconds_total", "counter", "Time that those syncs and their writes took")
+        page.text += "martlet_log_sync_seconds_total \(Double(store.logSyncNanoseconds) / 1e9)\n"
         let changes = store.keptChanges
         page.gauge("martlet_captured_change_bytes", "Log files that hold captured changes", changes?.byteCount ?? 0)
         page.gauge(
             "martlet_captured_since_transaction", "Last transaction before the oldest captured change",
             changes?.start.rawValue ?? 0)
         lockMetrics(store.locks.statistics, &page)
+    }
+
+    private func healthMetrics(_ status: DatabaseStatus, _ page: inout Page) {
+        let readiness = Readiness(status, isDraining: isDraining())
+        page.flag("martlet_writable_master", "Whether writes are ordered here now", readiness.isMaster)
+        page.flag("martlet_readable", "Whether reads are served here now", readiness.isReadable)
+        page.flag("martlet_writable", "Whether a write sent here now can commit", readiness.isWritable)
+        page.flag("martlet_connected", "Whether it serves, and is in touch with a master", readiness.isConnected)
+        page.flag("martlet_read_only", "Whether the cluster or this server is read-only", status.isReadOnly)
+        page.flag("martlet_drained", "Whether this member is drained", status.isDrained)
+        page.flag("martlet_problem", "Whether /hastatus names a problem", status.problem != nil)
+        page.flag("martlet_warning", "Whether the loss of one zone would stop writes", status.warning != nil)
+        page.head("martlet_write_obstacle", "gauge", "1, with the code of what stops writes here, or none")
+        page.line("martlet_write_obstacle", "code=\"\(status.obstacle?.code ?? "none")\"", 1)
     }
 
     private func lockMetrics(_ locks: LockManager.Statistics, _ page: inout Page) {
@@ -148,18 +162,24 @@ struct MetricsPage: Sendable {
         page.head(
             "martlet_http_request_seconds", "histogram", "Time from the request's head to the end of its response")
         for route in used {
-            var sum: UInt64 = 0
-            for (index, bucket) in route.buckets.enumerated() {
-                sum += bucket.value
-                let bound =
-                    index < RequestMetrics.boundsMicroseconds.count
-                    ? (Double(RequestMetrics.boundsMicroseconds[index]) / 1_000_000).description : "+Inf"
-                page.line("martlet_http_request_seconds_bucket", "route=\"\(route.pattern)\",le=\"\(bound)\"", sum)
-            }
-            page.text +=
-                "martlet_http_request_seconds_sum{route=\"\(route.pattern)\"} \(Double(route.nanoseconds.value) / 1e9)\n"
-            page.line("martlet_http_request_seconds_count", "route=\"\(route.pattern)\"", sum)
+            page.histogram(
+                "martlet_http_request_seconds", label: "route=\"\(route.pattern)\"", route.buckets.map(\.value),
+                boundsMicroseconds: RequestMetrics.boundsMicroseconds, nanoseconds: route.nanoseconds.value)
         }
+    }
+
+    private func boltMetrics(_ bolt: BoltMetrics.Reading, _ page: inout Page) {
+        page.gauge("martlet_bolt_connections", "Open Bolt connections", bolt.openConnectionCount)
+        page.counter("martlet_bolt_connections_total", "Bolt connections so far", bolt.acceptedConnectionCount)
+        page.head("martlet_bolt_errors_total", "counter", "Failures that Bolt clients were told of, by code")
+        for (code, count) in bolt.errorCounts.sorted(by: { $0.key < $1.key }) {
+            page.line("martlet_bolt_errors_total", "code=\"\(code)\"", count)
+        }
+        page.head(
+            "martlet_bolt_statement_seconds", "histogram", "Time from a statement's arrival to its last row")
+        page.histogram(
+            "martlet_bolt_statement_seconds", label: nil, bolt.statementCounts,
+            boundsMicroseconds: BoltMetrics.boundsMicroseconds, nanoseconds: bolt.statementNanoseconds)
     }
 
     private struct Page {
@@ -176,6 +196,22 @@ struct MetricsPage: Sendable {
         mutating func gauge(_ name: String, _ help: String, _ value: UInt64) {
             head(name, "gauge", help)
             text += "\(name) \(value)\n"
+        }
+
+        mutating func flag(_ name: String, _ help: String, _ holds: Bool) { gauge(name, help, holds ? 1 : 0) }
+
+        /// - Parameter counts: one for each bound, and a last one for what took longer.
+        mutating func histogram(
+            _ name: String, label: String?, _ counts: [UInt64], boundsMicroseconds: [UInt64], nanoseconds: UInt64
+        ) {
+            let bounds = boundsMicroseconds.map { (Double($0) / 1_000_000).description } + ["+Inf"]
+            var sum: UInt64 = 0
+            for (bound, count) in zip(bounds, counts) {
+                sum += count
+                line(name + "_bucket", (label.map { $0 + "," } ?? "") + "le=\"\(bound)\"", sum)
+            }
+            let labels = label.map { "{\($0)}" } ?? ""
+            text += "\(name)_sum\(labels) \(Double(nanoseconds) / 1e9)\n\(name)_count\(labels) \(sum)\n"
         }
 
         mutating func counter(_ name: String, _ help: String, _ value: UInt64) {

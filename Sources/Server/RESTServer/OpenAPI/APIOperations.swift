@@ -249,6 +249,8 @@ enum APIOperations {
         "GET /hastatus/slave": APIOperation("Whether this is a slave that serves", query: lag, .text(200), .text(404)),
         "GET /hastatus/read": APIOperation("Whether this member serves reads", query: lag, .text(200), .text(404)),
         "GET /hastatus/available": APIOperation("Whether this member serves anything", .text(200), .text(503)),
+        "GET /hastatus/connected": APIOperation(
+            "Whether this member serves, and is in touch with a master", .text(200), .text(404)),
         "GET /db/manage/server/jmx": APIOperation("Where the management beans are", .json("Object")),
         "POST /db/manage/server/jmx/query": APIOperation(
             "The management beans whose names fit one of some patterns", body: "BeanPatterns", .json("List")),
@@ -285,6 +287,10 @@ enum APIOperations {
             "Makes a member, or the best one, the master", body: "SwitchMaster", needsBody: false, .json("Object")),
         "POST /db/manage/server/ha/remove-member": APIOperation(
             "Takes a member that is gone out of the cluster", body: "RemoveMember", .empty()),
+        "POST /db/manage/server/ha/read-only": APIOperation(
+            "Makes the whole cluster refuse writes, or take them again", body: "ReadOnlyMode", .empty()),
+        "POST /db/manage/server/ha/hold-drain": APIOperation(
+            "Keeps a member drained through its restarts, or no longer", body: "HeldDrain", .empty()),
         "POST /db/manage/server/ha/add-coordinator": APIOperation(
             "Lets a new coordinator that runs vote", body: "CoordinatorAddress", .json("Object")),
         "POST /db/manage/server/ha/remove-coordinator": APIOperation(

@@ -223,6 +223,14 @@ enum APISchemas {
             #"{"type": "object", "required": ["id"], "properties": {"id": {"type": "integer", "minimum": 0}}}"#
         ),
         (
+            "ReadOnlyMode",
+            #"{"type": "object", "required": ["read_only"], "properties": {"read_only": {"type": "boolean"}}}"#
+        ),
+        (
+            "HeldDrain",
+            #"{"type": "object", "required": ["id", "held"], "properties": {"id": {"type": "integer", "minimum": 0}, "held": {"type": "boolean"}}}"#
+        ),
+        (
             "TakeOver",
             #"{"type": "object", "required": ["accept_loss"], "properties": {"accept_loss": {"enum": [true]}}}"#
         ),

@@ -18,6 +18,7 @@ struct StatusRoutes: Sendable {
         table.add("/hastatus/slave", isStatus: true, [(.get, .anybody, .own(slave))])
         table.add("/hastatus/read", isStatus: true, [(.get, .anybody, .own(read))])
         table.add("/hastatus/available", isStatus: true, [(.get, .anybody, .own(available))])
+        table.add("/hastatus/connected", isStatus: true, [(.get, .anybody, .own(connected))])
         table.add("/db/manage/server/ha/master", isStatus: true, [(.get, .anybody, .own(master))])
         table.add("/db/manage/server/ha/slave", isStatus: true, [(.get, .anybody, .own(slave))])
         table.add("/db/manage/server/ha/available", isStatus: true, [(.get, .anybody, .own(laterAvailable))])
@@ -112,6 +113,8 @@ struct StatusRoutes: Sendable {
     private func available(_ call: Call) -> Answer {
         yes(current.readiness.isReadable, otherwise: .serviceUnavailable)
     }
+
+    private func connected(_ call: Call) -> Answer { yes(current.readiness.isConnected) }
 
     private func laterAvailable(_ call: Call) -> Answer {
         let readiness = current.readiness

@@ -9,18 +9,24 @@ package struct Readiness: Sendable, Equatable {
     package let isSlave: Bool
     /// Serves reads.
     package let isReadable: Bool
+    /// Serves reads, and is in touch with a master that has its quorum, or is that.
+    package let isConnected: Bool
+    /// A write sent here can commit, as master or through it.
+    package let isWritable: Bool
+    /// The later convention's word for this member.
+    let word: String
 
     package init(_ status: DatabaseStatus, isDraining: Bool) {
         let isServing = !status.isDraining && !status.isDrained && !isDraining
-        isMaster = isServing && status.isWritableMaster
+        isMaster = isServing && status.isWritableMaster && status.obstacle == nil
         isReadable = isServing && status.isReadable
+        isConnected = isReadable && status.role != .pending && !status.isCutOff
+        isWritable = isMaster || isConnected && status.role == .slave && status.obstacle == nil
         // Reads are highly available: a member without a master, even one that has just lost its own mastership, goes
         // on serving them. A server that stands alone is nobody's slave.
         isSlave = isReadable && !status.isWritableMaster && status.mode == .ha
+        word = isServing && status.isWritableMaster ? "master" : (isReadable ? "slave" : "UNKNOWN")
     }
-
-    /// The later convention's word for this member.
-    var word: String { isMaster ? "master" : (isReadable ? "slave" : "UNKNOWN") }
 }
 
 /// `?max_lag_ms=` and `?max_lag_tx=`: how far behind a slave may be.

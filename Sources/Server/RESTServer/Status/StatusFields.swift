@@ -23,13 +23,21 @@ enum StatusFields {
 
     static let all: [JSONField<Report>] = [
         .text("mode", "`SINGLE` or `HA`, as configured") { $0.status.mode.rawValue },
-        .text("role", "`master`, `slave`; `pending`: without a master, or a master that takes no writes") {
+        .text("role", "`master`, `slave`; `pending`: without a master, or a master without its quorum") {
             $0.status.role.rawValue
         },
         .text("since", "When the member took its role") { $0.status.roleSince.map(timestampText) },
         .flag("master", "Whether a write sent to this member now is ordered here") { $0.readiness.isMaster },
-        .flag("slave", "Whether it serves reads and is not the writable master") { $0.readiness.isSlave },
+        .flag("slave", "Whether it serves reads and is not the master") { $0.readiness.isSlave },
         .flag("readable", "Whether it serves reads") { $0.readiness.isReadable },
+        .flag("connected", "Whether it serves reads, and is in touch with a master that has its quorum") {
+            $0.readiness.isConnected
+        },
+        .flag("writable", "Whether it serves, and a write sent to it now can commit") { $0.readiness.isWritable },
+        .object("obstacle", "Why a write sent to it now does not commit", obstacle) { $0.status.obstacle },
+        .flag("read_only", "Whether the cluster is in read-only mode, or this server has `read_only=true`") {
+            $0.status.isReadOnly
+        },
         .flag("draining", "Whether it is about to stop and wants no new requests") {
             $0.status.isDraining || $0.isDraining
         },
@@ -44,9 +52,12 @@ enum StatusFields {
         .object("applied", "The last transaction that it shows to reads", position) { $0.status.applied },
         .number("lag_tx", "Committed transactions that it knows of and has not applied") { $0.status.lagTransactions },
         .number(
-            "lag_ms", "For how long it has known of such transactions; without a master, the time since it heard one"
+            "lag_ms", "For how long it has known of the oldest of them; without a master, the time since it heard one"
         ) {
             $0.status.lag.rawValue
+        },
+        .number("disk_wait_ms", "How long a member's log has lately waited for its disk, to within a heartbeat") {
+            $0.status.mode == .ha ? $0.status.diskWait.rawValue : nil
         },
         .text("last_update", "When data last came from the master") { $0.status.lastUpdate.map(timestampText) },
         .object("fetched", "What came from other members since the start", fetched) { $0.status.fetched },
@@ -74,6 +85,14 @@ enum StatusFields {
         .text("problem", "What an operator should look at, such as coordinators that do not answer") {
             $0.status.problem
         },
+        .text("warning", "What works now, but would not survive the loss of a zone") { $0.status.warning },
+    ]
+
+    static let obstacle: [JSONField<DatabaseStatus.Obstacle>] = [
+        .text("code", "A [stable name](../operating/repair.md#writes-are-stopped) of the cause") { $0.code },
+        .text("summary", "The cause in a few words") { $0.summary },
+        .text("description", "The cause in a sentence") { $0.description },
+        .text("next_step", "What an operator can do") { $0.nextStep },
     ]
 
     static let member: [JSONField<Member>] = [
@@ -84,11 +103,15 @@ enum StatusFields {
         .text("unreachable_since", "When another member last heard from it") { $0.unreachableSince.map(timestampText) },
         .text("address", "`ha.server`") { $0.address },
         .text("http_address", "Where it answers HTTP") { $0.httpAddress },
+        .text("bolt_address", "Where it serves Bolt") { $0.boltAddress.isEmpty ? nil : $0.boltAddress },
         .text("backup_address", "Where it serves backups") { $0.backupAddress },
         .flag("slave_only", "Whether it is never elected") { $0.isSlaveOnly },
         .text("zone", "`ha.zone`") { $0.zone.isEmpty ? nil : $0.zone },
         .number("priority", "`ha.priority`") { UInt64($0.priority) },
-        .flag("drained", "`ha.drained`") { $0.isDrained },
+        .flag("drained", "Whether it is drained: by `ha.drained`, or by `martlet cluster drain`") { $0.isDrained },
+        .flag("drain_held", "Whether its drain outlasts its restarts") { $0.isDrainHeld },
+        .flag("chosen", "Whether an operator has made it master, so that no failback takes place") { $0.isChosen },
+        .flag("far_behind", "Whether it lags by more than `ha.lag_limit`") { $0.isFarBehind },
         .flag("in_sync_set", "Whether its acknowledgements count") { $0.isInSyncSet },
         .number("acknowledged_tx", "The last transaction that it has on its disk; known to the master only") {
             $0.acknowledged?.rawValue

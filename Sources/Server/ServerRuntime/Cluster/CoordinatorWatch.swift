@@ -134,18 +134,19 @@ final class CoordinatorWatch: Sendable {
     }
 
     /// What is wrong, in a sentence; nil while they answer.
-    var problem: String? {
+    func problem(hasMaster: Bool = true) -> String? {
         let state = state.withLock { $0 }
         guard Instant.now.milliseconds(since: state.answeredAt) > Self.patience else { return nil }
         guard state.hasAnswered else {
             return "\(keeper.silence) since the start: this member can neither join a cluster nor found one"
         }
-        return "\(keeper.silence) since \(timestampText(state.answeredAtTime)): a master that dies now has no successor"
+        let effect = hasMaster ? "a master that dies now has no successor" : "an election needs that"
+        return "\(keeper.silence) since \(timestampText(state.answeredAtTime)): \(effect)"
     }
 
     /// Logs when they fall silent and when they answer again. To be called about once a second.
     func tell() {
-        let problem = problem
+        let problem = problem()
         let isNews = state.withLock { state -> Bool in
             defer { state.isToldOf = problem != nil }
             return state.isToldOf != (problem != nil)
@@ -172,7 +173,7 @@ struct WatchedMember: MemberDecorator {
 
     var status: DatabaseStatus {
         var status = member.status
-        let problems = [status.problem, coordinators.problem].compactMap { $0 }
+        let problems = [status.problem, coordinators.problem(hasMaster: status.masterID != nil)].compactMap { $0 }
         status.problem = problems.isEmpty ? nil : problems.joined(separator: "; ")
         status.coordinators = coordinators.coordinators
         announcements.complete(&status)

@@ -22,6 +22,7 @@ final class MemberAnnouncements: Sendable {
         let role: DatabaseStatus.Role?
         /// Of its program; nil from a release that does not tell.
         let version: String?
+        let isFarBehind: Bool
         let heardAt = Instant.now
         let heardAtTime = wallClockMilliseconds()
     }
@@ -46,7 +47,9 @@ final class MemberAnnouncements: Sendable {
         var reader = ByteReader(frame[1...])
         if let id: UInt32 = try? reader.read(), let address = try? reader.readString() {
             let role = (try? reader.read(UInt8.self)).flatMap { Self.roles.dropFirst(Int($0)).first }
-            let announced = Announced(address: address, role: role, version: try? reader.readString())
+            let announced = Announced(
+                address: address, role: role, version: try? reader.readString(),
+                isFarBehind: (try? reader.readBool()) ?? false)
             let before = state.withLock { $0.others.updateValue(announced, forKey: MemberID(id)) }
             // A driver whose first routing table has one member cannot fail over.
             if before?.address != address { tell(status()) }
@@ -67,6 +70,7 @@ final class MemberAnnouncements: Sendable {
         writer.write(string: status.isReadable ? state.withLock { $0.own } : "")
         writer.write(UInt8(Self.roles.firstIndex(of: status.servingRole) ?? 0))
         writer.write(string: martletVersion)
+        writer.write(status.isFarBehind)
         for member in status.members where member.id != ownID { network.send(writer.bytes, to: member.address) }
     }
 
@@ -87,6 +91,7 @@ final class MemberAnnouncements: Sendable {
             member.version = other.version
             if now.milliseconds(since: other.heardAt) <= Self.silenceMaximum {
                 member.boltAddress = other.address
+                member.isFarBehind = other.isFarBehind
                 // Who is master is known by the protocol alone.
                 if member.role != .master, other.role == .pending { member.role = .pending }
                 if other.role != .master { member.isRoleKnown = true }

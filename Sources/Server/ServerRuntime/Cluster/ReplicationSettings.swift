@@ -27,6 +27,7 @@ extension ReplicationOptions {
         pushStrategy = configuration.value(Settings.pushStrategy)
         pullInterval = configuration.value(Settings.pullInterval)
         comparisonInterval = configuration.value(Settings.comparisonInterval)
+        lagLimit = configuration.value(Settings.lagLimit)
         branchedDataPolicy = configuration.value(Settings.branchedDataPolicy)
         (profile.zone, profile.coordinator) = (
             configuration.value(Settings.zone) ?? "", configuration.value(Settings.coordinator) ?? ""

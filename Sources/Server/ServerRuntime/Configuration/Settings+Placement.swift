@@ -16,6 +16,10 @@ extension Settings {
     static let failbackDelay = Setting<Milliseconds>(
         "ha.failback_delay", default: "10s", allowed: "a duration", "How long that member must have been healthy first",
         parse: Parse.duration)
+    static let lagLimit = Setting<Milliseconds>(
+        "ha.lag_limit", default: "10s", allowed: "a duration",
+        "A member that lags by more, beyond its ha.pull_interval, leaves the readers of routing tables unless all do, and fails /hastatus/connected",
+        parse: Parse.duration)
     static let drained = Setting<Bool>(
         "ha.drained", default: "false", allowed: "true or false",
         "Whether this member gives up the mastership and turns load balancers and drivers away; it still replicates and votes",

@@ -17,12 +17,19 @@ extension Server {
         log.renew(configuration)
         reopenRequestLog()
         latestConfiguration.withLock { latest in
-            take(configuration, insteadOf: latest, from: nil)
-            latest = configuration
+            var changed = configuration
+            // HUP also rotates logs, which must not end a maintenance. A new value in the file does.
+            for mode in [Settings.drained, Settings.readOnly] where latest.changed.value(mode) {
+                let isEdited = configuration.entries[mode.name]?.text != latest.read.entries[mode.name]?.text
+                if !isEdited { changed.entries[mode.name] = latest.changed.entries[mode.name] }
+            }
+            take(changed, insteadOf: latest.changed, from: nil)
+            latest = (configuration, changed)
         }
     }
 
-    /// Changes one setting for a client. An empty text stands for the value at the start. Throws `.argumentError`.
+    /// Changes one setting for a client. An empty text stands for the value at the start. Throws `.argumentError`, and
+    /// `.invalidRequest` for a drain of the last member that serves.
     package func changeSetting(_ key: String, to text: String, for client: QueryOrigin?) throws(GraphError) {
         guard let setting = Settings.changeable.first(where: { $0.name == key }) else {
             let names = Settings.changeable.map(\.name).sorted().joined(separator: ", ")
@@ -31,10 +38,14 @@ extension Server {
         guard text.isEmpty || setting.accepts(text) else {
             throw GraphError(.argumentError, "\(key)=\(text) is not valid; allowed: \(setting.allowed)")
         }
-        latestConfiguration.withLock { latest in
-            let earlier = latest
-            latest.entries[key] = text.isEmpty ? configuration.entries[key] : .init(text: text, source: "a client")
-            take(latest, insteadOf: earlier, from: client)
+        try latestConfiguration.withLock { latest throws(GraphError) in
+            var changed = latest.changed
+            changed.entries[key] = text.isEmpty ? configuration.entries[key] : .init(text: text, source: "a client")
+            if key == Settings.drained.name, changed.value(Settings.drained), let id = database?.status.serverID {
+                try database?.requireOthersToServe(without: id)
+            }
+            take(changed, insteadOf: latest.changed, from: client)
+            latest.changed = changed
         }
     }
 

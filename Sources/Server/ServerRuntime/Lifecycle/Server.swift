@@ -12,8 +12,8 @@ internal import Transport
 public final class Server: Sendable {
     /// As it was at the start.
     let configuration: Configuration
-    /// As it was read last.
-    let latestConfiguration: Mutex<Configuration>
+    /// As it was read last, and with what clients have changed since.
+    let latestConfiguration: Mutex<(read: Configuration, changed: Configuration)>
     private let factory: DatabaseFactory
     let logger: Logger
     private let parts = Mutex<Parts?>(nil)
@@ -36,7 +36,7 @@ public final class Server: Sendable {
         logger: Logger
     ) {
         self.configuration = configuration
-        latestConfiguration = Mutex(configuration)
+        latestConfiguration = Mutex((configuration, configuration))
         self.factory = factory
         self.logger = logger
     }
@@ -237,10 +237,10 @@ public final class Server: Sendable {
         try await parts.assembly.untilServing()
         if configuration.value(Settings.authEnabled) { try await makeFirstUser(parts) }
         let settings = AutoIndexSettings(configuration)
-        if settings.isEmpty || parts.database.options.isReadOnly { return }
+        if settings.isEmpty || parts.database.isReadOnly { return }
         do throws(GraphError) { try await settings.apply(to: parts.database) } catch {
-            // Alone nobody else can be the reason. In a cluster the master may be on its way.
-            guard error.isRetryable, parts.assembly.isClustered else { throw error }
+            // Alone nobody else can be the reason. In a cluster the master may be on its way, or read-only.
+            guard error.isRetryable || error.code == .readOnly, parts.assembly.isClustered else { throw error }
             logger.warning("automatic indexes stay as they are in the database until the next start: \(error.message)")
         }
     }

@@ -22,14 +22,18 @@ export function brief(status, problem) {
 export function assess(status, coordinatorCount, now = Date.now()) {
   const notes = [];
   const note = (level, text) => notes.push({ level, text });
-  if (status.problem) note("warning", `${status.problem}.`.replace(/\.\.$/, "."));
+  const isStopped = isObstructed(status);
+  if (status.problem) note(isStopped ? "bad" : "warning", sentence(status.problem));
+  if (isStopped || status.obstacle?.code === "read_only")
+    note("warning", sentence(`Next: ${status.obstacle.next_step}`));
   if (status.draining) note("warning", "This server is about to stop and wants no new work.");
   if (!status.readable) note("bad", "This server answers no queries now.");
   if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
 
   notes.sort((a, b) => gravity[b.level] - gravity[a.level]);
   const level = notes[0]?.level ?? "good";
-  // The operator may have chosen this, so it does not change how well the server is.
+  // The operator may have chosen these, so they do not change how well the server is.
+  if (status.warning) note("warning", sentence(capital(status.warning)));
   if (status.authentication === false) {
     note("warning", "Nobody is asked for a password. The setting dbms.security.auth_enabled=true changes that.");
   }
@@ -40,8 +44,15 @@ function headline(status, level) {
   if (status.mode !== "HA") return level === "good" ? "All is well" : "This server needs attention";
   const master = masterOf(status);
   if (!master) return "The cluster has no master";
+  if (status.obstacle && status.problem) return `Writes are stopped here: ${status.obstacle.summary}`;
   return `Member ${master.id} is master`;
 }
+
+/** Whether something keeps writes from committing here that nobody has asked for. A quick change of master is no problem. */
+const isObstructed = status =>
+  Boolean(status.problem && status.obstacle && !status.obstacle.code.startsWith("read_only"));
+
+const sentence = text => `${text}.`.replace(/\.\.$/, ".");
 
 /** The member that takes the writes, as far as this one knows. */
 export function masterOf(status) {
@@ -57,6 +68,7 @@ function noteMembers(status, coordinatorCount, now, note) {
     note("warning", `Member ${member.id} has been away${time}.${sparing(members, away, coordinatorCount)}`);
   }
   for (const member of members) {
+    if (member.drained) note("warning", `Member ${member.id} is drained: clients avoid it.`);
     if (member.role === "unknown") {
       note("warning", `This server has not heard from member ${member.id}.`);
       continue;

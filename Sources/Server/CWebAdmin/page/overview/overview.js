@@ -121,7 +121,10 @@ function summary(status, notes) {
 function card(member, status) {
   const isOwn = member.id === status.server_id;
   const step = distance(member, status);
-  const isWell = ["master", "slave"].includes(member.role) && (member.in_sync_set || member.slave_only);
+  const isStopped = member.role === "master" && status.obstacle && status.problem;
+  const ofMaster = isStopped ? status.obstacle.summary : "takes the writes";
+  const counts = ["master", "slave"].includes(member.role) && (member.in_sync_set || member.slave_only);
+  const isWell = counts && !member.drained && !isStopped;
   const level = member.role === "unreachable" ? "bad" : isWell ? "good" : "warning";
   const name = `Member ${member.id}`;
   const address = member.http_address;
@@ -139,7 +142,7 @@ function card(member, status) {
       "div",
       { class: "row" },
       make("span", { class: `dot ${level}` }),
-      step ?? (member.role === "master" ? "takes the writes" : "its page shows its lag"),
+      member.drained ? "drained" : (step ?? (member.role === "master" ? ofMaster : "its page shows its lag")),
     ),
     make("small", {}, isOwn ? "this page" : (address ?? member.address)),
   );
