@@ -74,17 +74,37 @@ struct ClusterCommand: AsyncParsableCommand {
     }
 
     struct Status: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Show every member of a cluster.")
+        static let configuration = CommandConfiguration(
+            abstract: "Show every member of a cluster.",
+            discussion: """
+                On a terminal it begins with a verdict and ends with the next step. Otherwise it prints the table of --wide.
+                """)
 
         @OptionGroup var cluster: ClusterOptions
 
         @Flag(help: "Print JSON.")
         var json = false
 
+        @Flag(help: "Print the table with all columns, also on a terminal.")
+        var wide = false
+
+        @Flag(
+            help:
+                "Print the verdict, and exit with 1 unless writes commit, all members and coordinators do their part, and none is drained."
+        )
+        var check = false
+
         func run() async throws {
             let views = try await ClusterTool.view(from: cluster.client())
-            if json { return StandardStream.output.writeLine(ClusterTool.json(views)) }
-            StandardStream.output.writeLine(ClusterTool.report(views))
+            let verdict = ClusterVerdict(views)
+            if json {
+                StandardStream.output.writeLine(ClusterTool.json(views))
+            } else if !wide, check || StandardStream.output.isTerminal {
+                StandardStream.output.writeLine(verdict.text)
+            } else {
+                StandardStream.output.writeLine(ClusterTool.report(views))
+            }
+            if check, !verdict.isWell { throw ExitStatus.failure }
         }
     }
 

@@ -1,32 +1,47 @@
 internal import ArgumentParser
+internal import FileSystem
 internal import Tools
 
 extension ClusterCommand {
     struct Drain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Move clients and the mastership away from a member, until it restarts.")
+            abstract: "Move clients and the mastership away from a member, until it restarts.",
+            discussion: "The last member that serves is not drained.")
 
         @Argument(help: "Its ha.server_id.")
         var member: Int64
+        @Flag(help: "Keep it drained through its restarts, until --undo.")
+        var hold = false
         @Flag(help: "Let it serve again.")
         var undo = false
         @OptionGroup var cluster: ClusterOptions
 
+        func validate() throws { if hold, undo { throw ValidationError("--hold and --undo exclude each other") } }
+
         func run() async throws {
-            try await MaintenanceTool.drain(member, isUndone: undo, cluster.client())
+            if undo {
+                try await MaintenanceTool.undoDrain(member, cluster.client())
+            } else {
+                try await MaintenanceTool.drain(member, isHeld: hold, cluster.client())
+            }
             print("member \(member) \(undo ? "serves again" : "is drained")")
         }
     }
 
     struct ReadOnly: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Make every member refuse writes, until it restarts.")
+        static let configuration = CommandConfiguration(
+            abstract: "Make the cluster refuse writes, until --undo.",
+            discussion:
+                "The mode outlasts restarts and failovers. It needs a master, and a majority of the coordinators.")
 
         @Flag(help: "Take writes again.")
         var undo = false
         @OptionGroup var cluster: ClusterOptions
 
         func run() async throws {
-            try await MaintenanceTool.setReadOnly(!undo, cluster.client())
+            for warning in try await MaintenanceTool.setReadOnly(!undo, cluster.client()) {
+                StandardStream.error.writeLine("martlet: warning: \(warning)")
+            }
             print("all members \(undo ? "take" : "refuse") writes")
         }
     }

@@ -28,7 +28,14 @@ import Tools
         #expect(report.lines.contains("member 1: 0.1.0 (1d91f95a0c3e)"))
         #expect(report.lines.contains { $0.contains("of member 2, 3, 4, one after the other") }, "\(report.lines)")
         #expect(report.lines.contains { $0.contains("switch-master --to 2, and replace that of 1") })
-        #expect(report.lines.last?.contains("ha.protocol_version=1") == true)
+    }
+
+    /// The cluster's version is 1 here. To advise that would switch off what the members use.
+    @Test(arguments: [2, 4]) func theWayBackKeepsTheVersionOfTheMembers(version: Int) throws {
+        let views = try (1...3).map { try view(Int64($0), status($0, isMaster: $0 == 1, protocolVersion: version)) }
+        let lines = UpgradeCheck.report(views).lines
+        #expect(lines.contains { $0.contains("ha.protocol_version=\(version)") }, "\(lines)")
+        #expect(lines.contains { $0.hasPrefix("below 4") } == (version < 4))
     }
 
     @Test func whatStandsInTheWayIsNamed() throws {

@@ -17,6 +17,14 @@ package enum ClusterTool {
         var address: String
 
         var usesHTTPS: Bool { address.hasPrefix("https://") }
+        var name: String { id.map { "member \($0)" } ?? httpAddress }
+
+        /// A field of its status; nil also when its release lacks it.
+        subscript(key: String) -> Value? { ClusterTool.member(status, key) }
+
+        func flag(_ key: String) -> Bool? { if case .boolean(let flag)? = self[key] { flag } else { nil } }
+        func string(_ key: String) -> String? { if case .string(let string)? = self[key] { string.text } else { nil } }
+        func list(_ key: String) -> [Value] { if case .list(let list)? = self[key] { list.elements } else { [] } }
 
         package init(httpAddress: String, id: Int64?, status: Value?, problem: String?) {
             self.httpAddress = httpAddress
@@ -32,12 +40,11 @@ package enum ClusterTool {
         try await MemberDiscovery(client: client).members()
     }
 
-    /// What `martlet cluster status` prints: members, coordinators, and the problems that members report.
+    /// What `martlet cluster status` prints for scripts: members, coordinators, and the problems that members report.
     package static func report(_ views: [MemberView]) -> String {
-        let problems = views.compactMap { view -> String? in
-            var problem = view.usesHTTPS ? view.problem : nil
-            if case .string(let reported)? = member(view.status, "problem") { problem = reported.text }
-            return problem.map { "\(view.id.map { "member \($0)" } ?? view.httpAddress): \($0)" }
+        let problems = views.flatMap { view -> [String] in
+            let problem = view.string("problem") ?? (view.usesHTTPS ? view.problem : nil)
+            return [problem, view.string("warning")].compactMap { $0.map { "\(view.name): \($0)" } }
         }
         let tables =
             member(views.first?.status, "mode") == .string("SINGLE")
@@ -158,12 +165,9 @@ package enum ClusterTool {
         }
     }
 
-    /// The HTTP address of the master among the views.
+    /// The master among the views, also one that is drained or refuses writes.
     package static func master(_ views: [MemberView]) -> MemberView? {
-        views.first { view in
-            if case .map(let status)? = view.status, case .boolean(true)? = status["master"] { return true }
-            return false
-        }
+        views.first { $0.flag("master") == true } ?? views.first { $0.string("role") == "master" }
     }
 
     /// The HTTP address of the master, as any member knows it.
@@ -182,7 +186,7 @@ package enum ClusterTool {
         return try await ask(client, master, "switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
     }
 
-    /// Says that a member which has just become master will not stay it; nil unless another one has a higher priority.
+    /// Says whether a member which has just become master will stay it; nil unless another one has a higher priority.
     ///
     /// For a moment after a switch no member says that it is master, and not all need have heard of every priority. So the
     /// answer names the master, and every member's list counts.
@@ -201,6 +205,14 @@ package enum ClusterTool {
             let best = candidates.max(by: { priority($0) < priority($1) }), priority(best) > own
         else { return nil }
         let id = text(member(best, "id"))
+        let isChosen = entries.contains {
+            number(member($0, "id")) == masterID && member($0, "chosen") == .boolean(true)
+        }
+        // A master of an earlier release does not know that it was chosen.
+        if isChosen, views.contains(where: { $0.id == masterID && $0["writable"] != nil }) {
+            return
+                "member \(masterID) stays master, although member \(id) has a higher ha.priority. To go back, run: martlet cluster switch-master --to \(id)"
+        }
         return
             "member \(id) has a higher ha.priority, and becomes master again after ha.failback_delay. To prevent that, run: martlet cluster drain \(id)"
     }
@@ -249,7 +261,7 @@ package enum ClusterTool {
         return lines.joined(separator: "\n")
     }
 
-    private static func ask(_ client: AdminClient, _ master: String, _ action: String, body: String)
+    static func ask(_ client: AdminClient, _ master: String, _ action: String, body: String)
         async throws(GraphError) -> String
     {
         let answer = try await client.request(

@@ -2,40 +2,119 @@ package import GraphModel
 internal import HTTPClient
 internal import JSON
 
-/// Changes running members for maintenance. A restart undoes it.
+/// Drains members and makes a cluster read-only.
+///
+/// The master has the coordinators record a mode. Members of earlier releases do not look there, so they get the setting too.
 package enum MaintenanceTool {
+    private typealias View = ClusterTool.MemberView
+
     /// Returns once the member is no longer master.
-    package static func drain(_ id: Int64, isUndone: Bool, _ client: AdminClient) async throws(GraphError) {
-        guard let member = try await ClusterTool.view(from: client).first(where: { $0.id == id }) else {
-            throw GraphError(.configuration, "there is no member \(id): martlet cluster status lists them")
+    ///
+    /// - Parameter isHeld: whether the drain outlasts the member's restarts.
+    package static func drain(_ id: Int64, isHeld: Bool, _ client: AdminClient) async throws(GraphError) {
+        let (member, views) = try await find(id, client)
+        let othersServe = views.contains { $0.id != id && $0.flag("readable") == true }
+        guard othersServe || member.flag("readable") != true else {
+            throw GraphError(
+                .invalidRequest,
+                "member \(id) is not drained: no other member serves. Start another one, or undo its drain")
         }
-        _ = try await client.query("CALL dbms.setConfigValue('ha.drained', '\(!isUndone)')", at: member.address)
-        if isUndone { return }
-        for _ in 0..<300 {
-            let status = try? JSONParser.parse(await client.request("GET", member.address, "/hastatus").body)
-            if case .map(let fields)? = status, fields["role"] == .string("slave"),
-                fields["readable"] == .boolean(false)
-            {
-                return
-            }
-            try? await Task.sleep(for: .milliseconds(100))
+        if isHeld { try await record("hold-drain", #"{"id": \#(id), "held": true}"#, views, client) }
+        if isHeld, member.status == nil { return }
+        if !isHeld || !knowsModes(member) { try await set("ha.drained", to: true, at: member, client) }
+        let wasMaster = member.string("role") == "master"
+        let hasLeft = await waitFor(member, client) { view in
+            view.flag("readable") == false && (view.string("role") == "slave" || !wasMaster)
         }
-        throw GraphError(
-            .unavailable,
-            "member \(id) is drained, but no other member has become master: see martlet cluster status, or use --undo")
+        guard hasLeft else {
+            throw GraphError(
+                .unavailable,
+                "member \(id) is drained, but no other member has become master: see martlet cluster status, or use --undo"
+            )
+        }
     }
 
-    /// Tries every member, and throws if one could not be changed.
-    package static func setReadOnly(_ isOn: Bool, _ client: AdminClient) async throws(GraphError) {
-        var problems: [String] = []
-        for member in try await ClusterTool.view(from: client) {
+    package static func undoDrain(_ id: Int64, _ client: AdminClient) async throws(GraphError) {
+        let (member, views) = try await find(id, client)
+        func isHeld(_ view: View) -> Bool {
+            view.list("members").contains {
+                ClusterTool.member($0, "id") == .integer(id) && ClusterTool.member($0, "drain_held") == .boolean(true)
+            }
+        }
+        if views.contains(where: isHeld) {
+            try await record("hold-drain", #"{"id": \#(id), "held": false}"#, views, client)
+            if member.status == nil { return }
+            _ = await waitFor(member, client) { !isHeld($0) }
+        }
+        try await set("ha.drained", to: false, at: member, client)
+    }
+
+    /// Returns warnings for the operator. Throws if writes may still be taken, or still be refused.
+    package static func setReadOnly(_ isOn: Bool, _ client: AdminClient) async throws(GraphError) -> [String] {
+        let views = try await ClusterTool.view(from: client)
+        let master = ClusterTool.master(views)
+        let isCluster = views.first?.string("mode") != "SINGLE"
+        let isRecorded = isCluster && master.map(knowsModes) ?? views.contains(where: knowsModes)
+        if isRecorded { try await record("read-only", #"{"read_only": \#(isOn)}"#, views, client) }
+        var (problems, warnings): ([String], [String]) = ([], [])
+        for member in views where member.status != nil || !isRecorded {
+            let followsRecord = isRecorded && knowsModes(member)
             do throws(GraphError) {
-                _ = try await client.query("CALL dbms.setConfigValue('read_only', '\(isOn)')", at: member.address)
+                // The way back also undoes what an earlier release's command has set.
+                if !followsRecord || !isOn { try await set("read_only", to: isOn, at: member, client) }
             } catch { problems.append(error.message) }
+            if followsRecord, await !waitFor(member, client, until: { $0.flag("read_only") == isOn }) {
+                warnings.append("\(member.name) has not heard of it yet: see martlet cluster status")
+            } else if isOn, isCluster, !followsRecord {
+                warnings.append("\(member.name) forgets it at its next restart, since not all members are upgraded")
+            }
         }
         guard problems.isEmpty else {
             throw GraphError(.unavailable, "some members are unchanged: " + problems.joined(separator: "; "))
         }
+        return warnings
+    }
+
+    private static func knowsModes(_ member: View) -> Bool { member["read_only"] != nil }
+
+    private static func find(_ id: Int64, _ client: AdminClient) async throws(GraphError) -> (View, all: [View]) {
+        let views = try await ClusterTool.view(from: client)
+        guard let member = views.first(where: { $0.id == id }) else {
+            throw GraphError(.configuration, "there is no member \(id): martlet cluster status lists them")
+        }
+        return (member, views)
+    }
+
+    private static func record(
+        _ action: String, _ body: String, _ views: [View], _ client: AdminClient
+    ) async throws(GraphError) {
+        guard let master = ClusterTool.master(views) else {
+            throw GraphError(
+                .noMaster, "nothing was changed: there is no master to record it. Try again when there is one")
+        }
+        guard knowsModes(master) else {
+            throw GraphError(
+                .invalidRequest, "nothing was changed: the master, \(master.name), cannot record it. Upgrade it first")
+        }
+        _ = try await ClusterTool.ask(client, master.address, action, body: body)
+    }
+
+    private static func set(_ key: String, to isOn: Bool, at member: View, _ client: AdminClient)
+        async throws(GraphError)
+    {
+        _ = try await client.query("CALL dbms.setConfigValue('\(key)', '\(isOn)')", at: member.address)
+    }
+
+    /// Whether the member's status meets a condition within half a minute.
+    private static func waitFor(_ member: View, _ client: AdminClient, until holds: (View) -> Bool) async -> Bool {
+        let deadline = ContinuousClock.now + .seconds(30)
+        var view = member
+        repeat {
+            view.status = try? await client.request("GET", member.address, "/hastatus").json
+            if holds(view) { return true }
+            try? await Task.sleep(for: .milliseconds(50))
+        } while ContinuousClock.now < deadline
+        return false
     }
 }
 

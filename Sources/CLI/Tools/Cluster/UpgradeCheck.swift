@@ -46,7 +46,7 @@ package enum UpgradeCheck {
         report.note(
             late.isEmpty, "every member has what is written",
             otherwise: "\(names(late)) is behind: wait until it is in the sync set")
-        for view in answering where text(view, "problem") != "-" {
+        for view in answering where text(view, "problem") != "-" && !isOnlyReadOnly(view) {
             report.note(false, "", otherwise: "member \(name(view)): \(text(view, "problem"))")
         }
         let foreign = answering.filter { view in
@@ -78,12 +78,23 @@ package enum UpgradeCheck {
         } else {
             report.lines.append("then that of \(name(master)): no other can be master, so writes wait for it")
         }
-        let version = ClusterTool.number(ClusterTool.member(master.status, "cluster_version")) ?? 0
-        if version < spoken.upperBound {
+        // Not the cluster's version, which may be lower: that would switch off what the members use already.
+        let version = views.compactMap { ClusterTool.number($0["protocol_version"]) }.min() ?? spoken.lowerBound
+        guard version < spoken.upperBound else { return }
+        report.lines.append(
+            "to be able to go back, set ha.protocol_version=\(version) on every member that you replace: otherwise users or change data capture raise the cluster version, and older programs are refused for good"
+        )
+        if version < 4 {
             report.lines.append(
-                "to be able to go back, set ha.protocol_version=\(version) on every member that you replace: otherwise users or change data capture raise the cluster version, and older programs are refused for good"
+                "below 4, locks of statements hold only on their own member, and a failover leaves more outcomes unknown: raise it when all are upgraded"
             )
         }
+    }
+
+    /// An operator may well upgrade in that mode.
+    private static func isOnlyReadOnly(_ view: ClusterTool.MemberView) -> Bool {
+        ClusterTool.member(view["obstacle"], "code") == .string("read_only")
+            && ClusterTool.member(view["obstacle"], "description") == view["problem"]
     }
 
     private static func text(_ view: ClusterTool.MemberView, _ field: String) -> String {
