@@ -7,6 +7,7 @@ that failed.
 """
 
 import argparse
+import contextlib
 import json
 import os
 import re
@@ -21,6 +22,7 @@ import urllib.parse
 import urllib.request
 
 from harness import PROGRAM, ROOT, Members
+from harness.bolt import BoltClient, BoltError
 
 FILES = os.path.join(ROOT, "deploy", "monitoring")
 
@@ -141,12 +143,17 @@ class Stage:
 
     def check_queries(self):
         """Every query of the dashboard has an answer while clients work."""
-        waiting = dict((query, title) for title, query in queries())
+        # IntegrationTests/backups checks what `martlet backup` writes.
+        waiting = dict((query, title) for title, query in queries() if "martlet_backup_" not in query)
+        driver = BoltClient("127.0.0.1", self.cluster[0].bolt)
 
         def answered():
             for member in self.members:
                 self.get(member, "/db/data/cypher", {"query": "CREATE (n)"})
                 self.get(member, "/db/data/cypher", {"query": "no query"})
+            driver.rows(driver.ask("RETURN 1", {}))
+            with contextlib.suppress(BoltError):
+                driver.rows(driver.ask("no query", {}))
             for query in list(waiting):
                 if any(sample["value"][1] != "NaN" for sample in self.ask(query)):
                     del waiting[query]

@@ -8,6 +8,9 @@
 # the master. From outside: kubectl port-forward service/martlet 7474 7687. For a load balancer, give that service
 # `type: LoadBalancer`, and add the clients' `ipBlock` to the policy at the end, which keeps others out.
 #
+# A pod is ready while it is in touch with a master. So after the loss of a quorum, that service takes no new connections.
+# martlet-reads leads to every pod at all times: use it for reads that must go on then.
+#
 # Clients log in as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
 # password, says so in its log, and has it in /data/graph.db.password.
 #
@@ -19,6 +22,17 @@ kind: Service
 metadata:
   name: martlet
 spec:
+  selector: {app: martlet, part: member}
+  ports:
+    - {name: http, port: 7474, targetPort: http}
+    - {name: bolt, port: 7687, targetPort: bolt}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: martlet-reads
+spec:
+  publishNotReadyAddresses: true
   selector: {app: martlet, part: member}
   ports:
     - {name: http, port: 7474, targetPort: http}
@@ -65,6 +79,12 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
+        # With one member in each of three zones, any quorum spans two of them, so ha.zone is not needed.
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: martlet, part: member}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -122,11 +142,14 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /hastatus/available, port: http}
+            httpGet: {path: /hastatus/connected, port: http}
+            # Longer than an election takes, also with slow disks.
             periodSeconds: 2
-            failureThreshold: 2
+            failureThreshold: 4
           resources:
             requests: {cpu: 500m, memory: 2Gi}
+            # The memory budget is half of this. Without a limit it would be half of the node.
+            limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

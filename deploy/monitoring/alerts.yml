@@ -3,7 +3,9 @@ groups:
   - name: martlet
     rules:
       - alert: MartletNoMaster
-        expr: max by (job) (martlet_writable_master) == 0 or max by (job) (up{job=~"martlet.*"}) == 0
+        expr: >-
+          (max by (job) (martlet_writable_master) == 0 unless max by (job) (martlet_write_obstacle{code="read_only"}))
+          or max by (job) (up{job=~"martlet.*"}) == 0
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -19,12 +21,44 @@ groups:
           description: "The process or its machine is down, or the network between. See A server ends in docs/operating/repair.md."
 
       - alert: MartletProblem
-        expr: martlet_problem == 1
+        expr: martlet_problem == 1 unless on (job, instance) martlet_write_obstacle{code="read_only"}
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has a problem"
           description: "problem in its /hastatus says what: coordinators that do not answer, a failed disk."
+
+      - alert: MartletMaintenanceLasts
+        expr: max by (job) (martlet_write_obstacle{code="read_only"} or martlet_drained == 1)
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: read-only, or a member drained, for an hour"
+          description: "martlet cluster status says which, and how to undo it."
+
+      - alert: MartletZoneAtRisk
+        expr: max by (job) (martlet_warning) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the loss of one zone would stop writes"
+          description: "martlet cluster status names the zone. See docs/operating/zones.md."
+
+      - alert: MartletSlowDisk
+        expr: rate(martlet_log_sync_seconds_total[5m]) / rate(martlet_log_syncs_total[5m]) > 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: a sync of the log takes {{ $value | humanizeDuration }}"
+          description: "Every commit waits for that. See Slow disks in docs/operating/repair.md."
+
+      - alert: MartletMemoryRefusals
+        expr: rate(martlet_memory_refusals_total[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} refuses requests, because its memory budget is used up"
+          description: "martlet_memory_reserved_bytes says for what. See docs/operating/sizing.md."
 
       - alert: MartletMemberMissing
         # Members with ha.slave_only=true are never in the sync set: add their number on the left.
@@ -56,6 +90,8 @@ groups:
         expr: >-
           increase(martlet_http_errors_total{code=~"Neo.DatabaseError.*"}[5m]) > 0
           or martlet_http_errors_total{code=~"Neo.DatabaseError.*"} unless martlet_http_errors_total offset 5m
+          or increase(martlet_bolt_errors_total{code=~"Neo.DatabaseError.*"}[5m]) > 0
+          or martlet_bolt_errors_total{code=~"Neo.DatabaseError.*"} unless martlet_bolt_errors_total offset 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} answered with {{ $labels.code }}"

@@ -125,3 +125,35 @@ tests:
       - expr: 'count(ALERTS{alertname="MartletNoBackup", alertstate="firing"})'
         eval_time: 27h
         exp_samples: [{ value: 1 }]
+
+  - name: read-only mode wakes nobody, but is not forgotten
+    interval: 1m
+    input_series:
+      - { series: 'martlet_writable_master{job="martlet", instance="a"}', values: 0x70 }
+      - { series: 'martlet_problem{job="martlet", instance="a"}', values: 1x70 }
+      - { series: 'martlet_write_obstacle{job="martlet", instance="a", code="read_only"}', values: 1x70 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 30m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 65m
+        exp_samples: [{ labels: '{alertname="MartletMaintenanceLasts"}', value: 1 }]
+
+  - name: a slow disk, a full budget, a zone at risk, and a driver's unknown outcomes
+    interval: 1m
+    input_series:
+      - { series: 'martlet_log_syncs_total{job="martlet", instance="a"}', values: 0+100x20 }
+      - { series: 'martlet_log_sync_seconds_total{job="martlet", instance="a"}', values: 0+30x20 }
+      - { series: 'martlet_log_syncs_total{job="martlet", instance="b"}', values: 0+10000x20 }
+      - { series: 'martlet_log_sync_seconds_total{job="martlet", instance="b"}', values: 0+30x20 }
+      - { series: 'martlet_memory_refusals_total{job="martlet", instance="a"}', values: 0+1x20 }
+      - { series: 'martlet_warning{job="martlet", instance="a"}', values: 1x20 }
+      - series: 'martlet_bolt_errors_total{job="martlet", instance="a", code="Neo.DatabaseError.Transaction.OutcomeUnknown"}'
+        values: 0+1x20
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="MartletSlowDisk"}', value: 1 }
+          - { labels: '{alertname="MartletMemoryRefusals"}', value: 1 }
+          - { labels: '{alertname="MartletZoneAtRisk"}', value: 1 }
+          - { labels: '{alertname="MartletServerError"}', value: 1 }
