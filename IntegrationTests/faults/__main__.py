@@ -8,7 +8,8 @@
     IntegrationTests/run faults isolation [--rounds 3]     which anomalies each isolation level shows under faults
     IntegrationTests/run faults large                      large transactions commit, and the master stays
     IntegrationTests/run faults zones                      a zone is lost with its disks
-    IntegrationTests/run faults degraded                   slow disks, and connections that are reset
+    IntegrationTests/run faults degraded                   slow disks and links, resets, and what status says
+    IntegrationTests/run faults proxied                    drivers behind HAProxy, with rolling restarts and resets
     IntegrationTests/run faults ci                         the short form that the tests run
 
 Every machine is a network namespace where the kernel lets us make one, otherwise a loopback address: then nothing can

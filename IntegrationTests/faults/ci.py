@@ -4,7 +4,7 @@ import os
 import shutil
 import tempfile
 
-from . import degraded, large, list_append, schedule, selftest, zones
+from . import degraded, large, list_append, proxied, schedule, selftest, zones
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -39,7 +39,7 @@ def run(net, program):
         else:
             print(outcome.line(), flush=True)
         passed, failed = passed + holds, failed + (not holds)
-    slow = degraded.run(net, program, degraded.SHORT)
+    slow = degraded.run(net, program, degraded.SHORT) + proxied.run(net, program, proxied.SHORT)
     skipped = slow.count(None) + (0 if net.can_cut else len(WITH_NAMESPACES))
     for holds in (
         list_append.run(net, program, rounds=1)

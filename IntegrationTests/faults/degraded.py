@@ -1,4 +1,4 @@
-"""Three members with default settings, whose disks become slow or whose connections are reset, under load."""
+"""Three members with default settings, whose disks or links become slow, or whose connections are reset, under load."""
 
 import collections
 import random
@@ -7,8 +7,10 @@ import tempfile
 import time
 from functools import partial
 
+from . import truth
 from .cluster import REPLICATION_PORT, Cluster, NotInTime, wait_until
 from .probe import Probe
+from .watch import Watch
 
 
 def first_write(probe, since, epoch):
@@ -57,6 +59,59 @@ def all_are_slow(cluster, probe, seconds):
     )
 
 
+def master_is_far(cluster, probe, milliseconds):
+    master = cluster.wait_for_master()
+    epoch = master.status()["epoch"]
+    others = [member.number for member in cluster.members if member is not master]
+    pairs = [pair for other in others for pair in ((master.number, other), (other, master.number))]
+    cluster.network.delay(pairs, milliseconds, 0)
+    pause = first_write(probe, time.monotonic(), epoch)
+    is_replaced = cluster.wait_for_master() is not master
+    cluster.network.heal()
+    return is_replaced and pause <= 10, f"the master's links take {milliseconds} ms: replaced after {pause:.1f} s"
+
+
+def hang_all_disks(master, slaves):
+    for member in [master, *slaves]:
+        member.set_sync_delay(8000)
+
+
+def hang_disks_of_slaves(master, slaves):
+    for member in slaves:
+        member.set_sync_delay(8000)
+
+
+def kill_slaves(master, slaves):
+    for member in slaves:
+        member.kill()
+
+
+def kill_majority_with_master(master, slaves):
+    master.kill()
+    slaves[0].kill()
+
+
+def writes_stop(cluster, probe, fault, codes):
+    """A fault that spares no quorum: every member that is left must say so."""
+    watch, master = Watch(cluster), cluster.wait_for_master()
+    try:
+        fault(master, [member for member in cluster.members if member is not master])
+        began = time.monotonic()
+        wait_until("the status has been watched", lambda: time.monotonic() > began + 7, pause=0.1)
+        statuses = [member.status() for member in cluster.members if member.is_running]
+    finally:
+        watch.stop()
+    # A write that still hangs has no note yet.
+    failures = [(member.number, began + 0.5) for member in cluster.members]
+    found = truth.violations(watch, failures, time.monotonic())
+    named = {(status["obstacle"] or {}).get("code") for status in statuses}
+    holds = not found and named <= codes and all(status["problem"] for status in statuses)
+    for member in cluster.members:
+        member.set_sync_delay(0)
+    cluster.wait_until_whole()
+    return holds, f"{fault.__name__}: the members name {named}" + "".join(f"; {text}" for text in found)
+
+
 def reset_connections(cluster, member, other):
     """Resets the connections between two members, in the namespace of the first. Returns how many there were."""
     between = f"dst {other.address} and ( sport = :{REPLICATION_PORT} or dport = :{REPLICATION_PORT} )"
@@ -88,12 +143,19 @@ SHORT = [
     partial(master_dies, milliseconds=300, limit=10),
     partial(master_is_slow, milliseconds=3000),
     partial(connections_break, count=20),
+    partial(writes_stop, fault=hang_disks_of_slaves, codes={"slow_slaves"}),
 ]
 CASES = [
     *[partial(master_dies, milliseconds=100, limit=5)] * 5,
     *[partial(master_dies, milliseconds=300, limit=10)] * 5,
     partial(master_is_slow, milliseconds=3000),
     partial(master_is_slow, milliseconds=8000),
+    partial(master_is_far, milliseconds=400),
+    partial(master_is_far, milliseconds=700),
+    partial(writes_stop, fault=hang_all_disks, codes={"slow_master_disk"}),
+    partial(writes_stop, fault=hang_disks_of_slaves, codes={"slow_slaves"}),
+    partial(writes_stop, fault=kill_slaves, codes={"no_quorum"}),
+    partial(writes_stop, fault=kill_majority_with_master, codes={"no_master", "no_voters"}),
     partial(all_are_slow, seconds=180),
     partial(connections_break, count=200),
 ]
@@ -102,6 +164,8 @@ CASES = [
 def run_one(cluster, case):
     if case.func is connections_break and not cluster.network.can_cut:
         return None, "connections are reset only in network namespaces"
+    if case.func is master_is_far and not cluster.network.can_delay:
+        return None, "this machine cannot delay packets"
     cluster.start()
     probe = Probe(cluster)
     try:

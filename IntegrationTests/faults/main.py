@@ -8,7 +8,7 @@ import tempfile
 
 from harness import PROGRAM
 
-from . import ci, degraded, figures, large, list_append, network, report, schedule, zones
+from . import ci, degraded, figures, large, list_append, network, proxied, report, schedule, zones
 
 
 def _arguments(text):
@@ -33,6 +33,7 @@ def _arguments(text):
     _common(commands.add_parser("large"))
     _common(commands.add_parser("zones"))
     _common(commands.add_parser("degraded"))
+    _common(commands.add_parser("proxied"))
     command = commands.add_parser("isolation")
     command.add_argument("--rounds", type=int, default=3, help="kills and partitions for each level")
     _common(command)
@@ -71,6 +72,8 @@ def main(text):
         return zones.run(net, _program(options), rounds=12).count(False)
     if options.command == "degraded":
         return degraded.run(net, _program(options), degraded.CASES).count(False)
+    if options.command == "proxied":
+        return proxied.run(net, _program(options), proxied.CASES).count(False)
     if options.command == "large":
         return large.run(net, _program(options), large.CASES).count(False)
     if options.command == "isolation":

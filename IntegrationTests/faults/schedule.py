@@ -8,9 +8,10 @@ import threading
 import time
 import traceback
 
-from . import checks
+from . import checks, truth
 from .cluster import Cluster, NotInTime, wait_until
 from .faults import KINDS
+from .history import OK
 from .watch import Watch
 from .workload import Workload, prepare
 
@@ -202,7 +203,11 @@ def run(plan, net, program, directory, keep=False, patience=60):
         cluster.heal()
         cluster.wait_until_whole(patience)
         note("whole again")
+        stopped = time.monotonic()
         load.stop()
+        if not plan.may_lose and "roll-back" not in plan.kinds:
+            failures = [(one.member, one.began) for one in load.history.operations if one.outcome != OK]
+            outcome.violations += truth.violations(watch, failures, stopped)
         _settle(cluster, outcome, patience)
         note("all is applied")
         watch.stop()

@@ -4,6 +4,7 @@ import itertools
 import random
 import types
 
+from . import truth
 from .history import OK, REFUSED, UNKNOWN, Operation
 from .linearizability import explain
 from .watch import Look, Watch
@@ -110,7 +111,22 @@ def looks(*entries):
     return watch.violations()
 
 
+def is_truthful(commit_times, **claim):
+    """A member that says the same each second for ten seconds, and whose first write fails."""
+    watch = types.SimpleNamespace(looks={1: []})
+    for second in range(10):
+        applied = {"tx": sum(at <= second for at in commit_times), "epoch": 1, "checksum": ""}
+        status = {"epoch": 1, "master": False, "role": "", "applied": applied, "readable": True} | claim
+        watch.looks[1].append(Look(1, 1, second, second + 0.01, status))
+    return not truth.violations(watch, [(1, 0.5)], 10)
+
+
 def cases():
+    yield "writable while writes commit", is_truthful([3, 6], writable=True)
+    yield "writable while none commits", not is_truthful([], writable=True)
+    yield "master while none commits", not is_truthful([], master=True)
+    yield "stopped without a cause", not is_truthful([])
+    yield "stopped with a cause", is_truthful([], problem="a disk")
     for name, is_fine, operations in orders():
         yield name, (explain(operations) is None) == is_fine
     yield "the search agrees with trying every order", agrees_with_brute()

@@ -10,12 +10,15 @@ class Look:
     """One answer of /hastatus: what was so at some moment between `sent` and `received`."""
 
     __slots__ = ("member", "incarnation", "sent", "received", "epoch", "is_master", "role", "applied", "is_readable")
+    __slots__ += ("is_writable", "names_cause")
 
     def __init__(self, member, incarnation, sent, received, status):
         self.member, self.incarnation, self.sent, self.received = member, incarnation, sent, received
         self.epoch, self.is_master, self.role = status["epoch"], status["master"], status["role"]
         self.applied = (status["applied"]["tx"], status["applied"]["epoch"], status["applied"]["checksum"])
         self.is_readable = status["readable"]
+        self.is_writable = status["master"] or status.get("writable", False)
+        self.names_cause = bool(status.get("problem") or status.get("obstacle") or status.get("draining"))
 
 
 class Watch:

@@ -25,6 +25,33 @@ def status(member, name):
     return member.connect().ask(f"/db/neo4j/cluster/{name}")[0]
 
 
+def hastatus(member):
+    return json.loads(member.connect().ask("/hastatus")[1])
+
+
+def obstacle(member):
+    return (hastatus(member)["obstacle"] or {}).get("code")
+
+
+def attempt(member, *words):
+    return subprocess.run(
+        [PROGRAM, "cluster", *words, "--from", f"127.0.0.1:{member.http}"], capture_output=True, text=True
+    )
+
+
+def check(member):
+    """The exit code and the verdict of `cluster status --check`."""
+    outcome = attempt(member, "status", "--check")
+    assert all(len(line) <= 100 for line in outcome.stdout.splitlines()), outcome.stdout
+    return outcome.returncode, outcome.stdout.splitlines()[0]
+
+
+def hang_up(member):
+    count = member.log().count("the configuration has not changed")
+    member.process.send_signal(signal.SIGHUP)
+    until("it has read its file", lambda: member.log().count("the configuration has not changed") > count)
+
+
 def routes(member, role, **context):
     ((_, servers),) = member.connect().rows("CALL dbms.routing.getRoutingTable($context)", context=context)
     return next(entry["addresses"] for entry in servers if entry["role"] == role)
@@ -135,25 +162,87 @@ def test_zones_and_priorities(tmp_path):
                     driver.execute_query("RETURN 1", routing_="r").summary.server.address.port for _ in range(8)
                 } == {reader.bolt}
         assert sorted(near.connect().rows("SHOW SERVERS YIELD tags")) == [[["a"]], [["a"]], [["b"]]]
-        assert "the loss of zone a would stop writes" in json.loads(preferred.connect().ask("/hastatus")[1])["problem"]
+        assert "the loss of zone a would stop writes" in hastatus(preferred)["warning"]
+        assert "the loss of zone b would stop writes" in hastatus(preferred)["warning"]
+        assert hastatus(preferred)["problem"] is None
         preferred.connect().rows("CREATE ()")
         far.end(signal.SIGKILL)
         # A majority is left, but in one zone.
         connection = preferred.connect()
         connection.timeout = 2
         assert connection.cypher("CREATE ()")[0] != 200
+        until("both say why", lambda: [obstacle(one) for one in (near, preferred)] == ["no_second_zone"] * 2)
+        assert status(preferred, "writable") == 404 and "second zone" in hastatus(preferred)["problem"]
+        assert check(near) == (1, "writes: stopped, no second zone")
         far.start()
         until("writes go on", lambda: preferred.connect().cypher("CREATE ()")[0] == 200)
 
 
-def test_a_switch_that_will_be_undone_says_so(tmp_path):
-    members = Members(PROGRAM, str(tmp_path), {"ha.failback_delay": "1h"})
+def test_no_failback_undoes_a_switch(tmp_path):
+    members = Members(PROGRAM, str(tmp_path), {"ha.failback_delay": "100ms"})
     members[0].configure({"ha.priority": 1})
     with members:
+        until("the preferred one is master", lambda: members.master() is members[0])
+        assert "member 2 stays master" in attempt(members[0], "switch-master", "--to", "2").stderr
+        assert [one["chosen"] for one in hastatus(members.master())["members"]] == [False, True, False]
+        outcome = attempt(members[0], "switch-master", "--to", "1")
+        assert (outcome.returncode, outcome.stderr) == (0, "")
+        assert not any(one["chosen"] for one in hastatus(members.master())["members"])
 
-        def switch(number):
-            words = [PROGRAM, "cluster", "switch-master", "--to", str(number), "--from", f"127.0.0.1:{members[0].http}"]
-            return subprocess.run(words, capture_output=True, text=True, check=True).stderr
 
-        assert "martlet cluster drain 1" in switch(3 if members.master() is members[1] else 2)
-        assert switch(1) == ""
+def test_read_only_mode_outlasts_hup_crashes_and_failovers():
+    with temporary(Members) as members:
+        master, absent = members.master(), members.slave()
+        until("all is well", lambda: check(master)[0] == 0)
+        absent.end(signal.SIGKILL)
+        martlet(master, "cluster", "read-only")
+        absent.start().ready()
+
+        def assert_read_only():
+            until(
+                "all say so",
+                lambda: all(obstacle(one) == "read_only" and hastatus(one)["read_only"] for one in members),
+            )
+            assert [one.connect().cypher("CREATE ()")[0] for one in members] == [403] * 3
+            assert [status(one, "writable") for one in members] == [404] * 3
+            assert [one.connect().ask("/hastatus/connected")[0] for one in members] == [200] * 3
+
+        for member in members:
+            hang_up(member)
+        assert_read_only()
+        assert check(absent) == (1, "writes: stopped, read-only mode")
+        assert attempt(master, "switch-master").returncode == 0
+        assert_read_only()
+        for member in members:
+            member.end(signal.SIGKILL)
+        for member in members:
+            member.start()
+        for member in members:
+            member.ready()
+        assert_read_only()
+        martlet(master, "cluster", "read-only", "--undo")
+        assert [one.connect().cypher("CREATE ()")[0] for one in members] == [200] * 3
+
+
+def test_a_drain_ends_with_a_restart_unless_it_is_held():
+    with temporary(Members) as members:
+        plain, held, last = members
+        martlet(last, "cluster", "drain", "1")
+        martlet(last, "cluster", "drain", "2", "--hold")
+        until("the last one is master", lambda: members.master() is last)
+        until("it knows", lambda: [one["drained"] for one in hastatus(last)["members"]] == [True, True, False])
+        assert "no other member serves" in attempt(last, "drain", "3").stderr
+        refusal = last.connect().cypher("CALL dbms.setConfigValue('ha.drained', 'true')")
+        assert refusal[0] == 400 and "no other member serves" in refusal[1]
+        for member in (plain, held):
+            hang_up(member)
+        assert [status(one, "available") for one in members] == [404, 404, 200]
+        for member in (plain, held):
+            member.end()
+            member.start()
+            members.whole()
+        assert [status(one, "available") for one in members] == [200, 404, 200]
+        until("only that is left", lambda: "cluster drain 2 --undo" in attempt(last, "status", "--check").stdout)
+        martlet(last, "cluster", "drain", "2", "--undo")
+        assert status(held, "available") == 200
+        until("all is well", lambda: check(last) == (0, "writes: accepted, member 3 is master"))

@@ -87,6 +87,7 @@ def soak() -> list[Stage]:
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
         suite("faults", "degraded"),
+        suite("faults", "proxied"),
         suite("library", MARTLET_DEPENDENCY="1"),
         suite("conformance", "tck"),
         suite("drivers", MARTLET_DRIVER="5"),
