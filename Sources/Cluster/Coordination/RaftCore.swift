@@ -76,7 +76,7 @@ public struct RaftCore: Sendable {
     /// The elections that this coordinator has begun since it last knew a leader.
     var candidacyCount = 0
     var role = Role.follower
-    var leaderAddress: String?
+    package internal(set) var leaderAddress: String?
     var electionAt: Instant
     var heardLeaderAt: Instant?
     /// The latest nonce of each coordinator that has said that it does not count.

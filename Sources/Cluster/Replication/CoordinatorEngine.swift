@@ -26,6 +26,9 @@ public final class CoordinatorEngine {
     /// The newest state that no ``Write`` has. It replaces earlier ones, since each is whole.
     private var unwritten: RaftHardState?
     private var isWriting = false
+    /// The latest compare-and-sets that were passed on to the leader, with the members that wait for them.
+    private var relayed: [(id: UInt64, client: String)] = []
+    private static let relayedCountMaximum = 64
     private let send: (_ frame: [UInt8], _ address: String) -> Void
     private let note: (NoteLevel, String) -> Void
 
@@ -97,9 +100,24 @@ public final class CoordinatorEngine {
     public func receive(_ frame: ClusterFrame, now: Instant) {
         switch frame {
         case .raft(let message, let sender): step(.received(message, from: sender), now)
-        case .registerRequest(let request, let client): step(.request(request, from: client), now)
-        case .member, .registerReply: break
+        case .registerRequest(let request, let client):
+            step(.request(request, from: client), now)
+            relay(request, from: client)
+        case .registerReply(let reply):
+            guard let index = relayed.firstIndex(where: { $0.id == reply.id }) else { return }
+            send(frame.encode(), relayed.remove(at: index).client)
+        case .member: break
         }
+    }
+
+    /// A follower names the leader, and also passes a compare-and-set on: members that do not reach the leader could
+    /// never elect. One that arrives twice takes effect once. No request goes round, since each step leads to a later term.
+    private func relay(_ request: RegisterRequest, from client: String) {
+        guard case .compareAndSet = request.operation, let leader = core.leaderAddress, leader != address else {
+            return
+        }
+        relayed = relayed.suffix(Self.relayedCountMaximum - 1) + [(request.id, client)]
+        send(ClusterFrame.registerRequest(request, from: address).encode(), leader)
     }
 
     private func step(_ event: RaftCore.Event, _ now: Instant) {

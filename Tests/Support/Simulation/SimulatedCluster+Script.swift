@@ -27,6 +27,9 @@ extension SimulatedCluster {
         members.first { $0.engine?.core.leaseEnd(now: $0.now) != nil }.map { $0.index + 1 }
     }
 
+    /// The machine whose coordinator leads.
+    package var leadingCoordinator: Int? { nodes.first { $0.coordinator?.isLeader ?? false }.map { $0.index + 1 } }
+
     /// Whoever believes to be master, lease or not.
     package var mastersByBelief: [Int] { members.filter { $0.engine?.core.isMaster ?? false }.map { $0.index + 1 } }
 
