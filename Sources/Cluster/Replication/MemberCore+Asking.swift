@@ -151,8 +151,8 @@ extension MemberCore {
     /// Until when this member may answer as the master; nil when it may not.
     public func leaseEnd(now: Instant) -> Instant? {
         guard case .master(let master) = role, refusalOfCommits(now: now) == nil else { return nil }
-        // Readers must see all that earlier masters have acknowledged.
-        if let start = master.epochStart, backlog.readable(of: start) < start { return nil }
+        // Readers must see all of earlier epochs. Slaves may have shown that while this disk was still writing it.
+        if let start = master.epochStart, backlog.readable(of: master.ownDurable) < start { return nil }
         // Once another is named it may rule already.
         if master.handover?.withdrawnAt != nil { return nil }
         return leaseEnd(master, now)

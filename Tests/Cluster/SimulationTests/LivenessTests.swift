@@ -83,6 +83,26 @@ import Testing
         #expect(cluster.finish() == nil)
     }
 
+    @Test(arguments: 1...5 as ClosedRange<UInt64>) func membersElectThroughACoordinatorThatFollows(seed: UInt64) throws
+    {
+        let (cluster, master) = try founded(seed)
+        cluster.cut([1, 2, 3], from: [try #require(cluster.leadingCoordinator)])
+        #expect(timeOfFailover(cluster, from: master) ?? .max < 5000)
+    }
+
+    /// The other two commit its first entry long before its own disk has that.
+    @Test func aNewMasterAnswersNoReaderBeforeItHasAppliedItsEpoch() throws {
+        let (cluster, master) = try founded(1)
+        let successor = master % 3 + 1
+        cluster.stopClients()
+        cluster.advance(milliseconds: 500)
+        let before = cluster.applied(at: successor)
+        cluster.slowDisks(of: [successor], milliseconds: 300)
+        cluster.switchOver(from: master, to: successor)
+        _ = try #require(time(in: cluster) { cluster.leader == successor })
+        #expect(cluster.applied(at: successor) > before)
+    }
+
     @Test func equallySlowLinksKeepTheirMaster() throws {
         let (cluster, master) = try cluster(1, breaking: nil)
         let epoch = cluster.promisedEpoch(of: master)
