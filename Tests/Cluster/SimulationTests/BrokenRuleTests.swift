@@ -33,9 +33,14 @@ import Testing
         #expect(!violations.isEmpty)
     }
 
-    /// The successor is named, and neither it nor the coordinators can tell the other two. Graphs are compared all the time.
     @Test(arguments: [false, true]) func anEntryAfterTheSuccessorIsNamedDoesHarm(isBroken: Bool) throws {
-        let (cluster, master) = try founded(1) {
+        let isHarmful = try (1...20).contains { try hideTheSuccessor(seed: $0, isBroken: isBroken) != nil }
+        #expect(isHarmful == isBroken)
+    }
+
+    /// The successor is named, and neither it nor the coordinators can tell the other two. Graphs are compared all the time.
+    private func hideTheSuccessor(seed: UInt64, isBroken: Bool) throws -> String? {
+        let (cluster, master) = try founded(seed) {
             $0.brokenRules = isBroken ? [.ordersDuringHandover] : []
             $0.comparisonInterval = 20
         }
@@ -47,7 +52,7 @@ import Testing
         cluster.mute(arbiters + [successor], towards: others)
         cluster.mute(others, towards: [successor])
         cluster.advance(milliseconds: 800)
-        #expect((cluster.finish() != nil) == isBroken)
+        return cluster.finish()
     }
 
     @Test func aNarrowerSyncSetThatIsNotSafeDoesHarm() throws {

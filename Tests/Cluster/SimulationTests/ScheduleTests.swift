@@ -145,16 +145,19 @@ import Testing
         var total = 0
         let first = Self.number("MARTLET_FIRST_SEED", 1)
         let count = max(20, Self.number("MARTLET_SCHEDULES", 20_000) / 100)
-        for seed in first..<first + count {
+        let alone = processEnvironment()["MARTLET_SEED"].flatMap { UInt64($0) }
+        for seed in alone.map({ $0..<$0 + 1 }) ?? first..<first + count {
             var schedule = Schedule.random(seed)
             change(&schedule)
             let cluster = SimulatedCluster(schedule)
+            cluster.keepsTrace = alone != nil
             let violation = cluster.run()
+            for line in cluster.traceLines { print(line) }
             let (leftover, amount) = measure(cluster)
             if let violation = violation ?? leftover { Issue.record("seed \(seed): \(violation); \(cluster.summary)") }
             total += amount
         }
-        return (total, Int(count))
+        return (total, alone == nil ? Int(count) : 0)
     }
 
     @Test func aSeedReplaysExactly() {

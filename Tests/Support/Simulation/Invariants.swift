@@ -80,6 +80,8 @@ struct Invariants {
         if cluster.schedule.commitMode == .optimistic { return nil }
         if let store = engine.store, !store.isBelowReadFloor {
             let now = store.applied.transactionID
+            // A power failure would undo it, unless a checkpoint has it, which the log then lacks.
+            if now > store.durable.transactionID { return "4: \(id) has applied \(now), which is not on its disk" }
             if before.isKnown && now < before.applied && !engine.core.isCopyingStore {
                 return "4: \(id) went from \(before.applied) back to \(now)"
             }
