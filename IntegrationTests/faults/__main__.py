@@ -18,8 +18,12 @@ be cut, delayed or filled. Exits with 0 when nothing was violated.
 
 import sys
 
+from harness import environments
+
+# That interpreter has Neo4j's driver.
+environments.enter(environments.python_for())
 # With this directory on the path, faults.py would hide the package.
 sys.path.pop(0)
-from faults import main
+from faults import main  # noqa: E402
 
 sys.exit(main.main(__doc__))

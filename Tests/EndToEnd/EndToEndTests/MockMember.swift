@@ -8,6 +8,7 @@ final class MockMember: Sendable {
         /// What the status paths that HAProxy checks answer.
         var statuses = [
             "/hastatus/master": 404, "/hastatus/slave": 404, "/hastatus/read": 200, "/hastatus/available": 200,
+            "/hastatus/connected": 200,
         ]
         /// So many of the next checks of a path end without an answer.
         var silentChecks: [String: Int] = [:]
