@@ -4,7 +4,7 @@ import Storage
 import TestSupport
 
 /// Compares what members say with what happens: when nothing has been committed for 5 s, none may say that it takes writes.
-/// A member that says so is given one more second, since the cluster may just have recovered.
+/// A member that says so gets a write and one more second: the cluster may just have recovered, or its clients have been idle.
 struct TruthChecker {
     private static let silenceNanoseconds: UInt64 = 5_000_000_000
     private static let graceNanoseconds: UInt64 = 1_000_000_000
@@ -30,6 +30,7 @@ struct TruthChecker {
             !$0.isBlocked && $0.isUp && $0.engine?.core.obstacle(now: $0.now) == nil
         }
         claim = claimant.map { ($0.index, cluster.now) }
+        claimant.map(cluster.probe)
         return nil
     }
 }
@@ -64,7 +65,7 @@ extension SimulatedCluster {
     }
 
     /// A write that needs no ids, and for whose outcome nobody waits.
-    private func probe(_ node: SimulatedNode) {
+    fileprivate func probe(_ node: SimulatedNode) {
         guard let engine = node.engine, !node.isBlocked, let transaction = engine.store?.beginWrite(engine.reserve),
             (try? transaction.setProperty("probe", to: .integer(Int64(now)), ofNode: NodeID(0))) != nil,
             let writeSet = try? transaction.finish()
