@@ -63,6 +63,7 @@ class Writers:
                 # Once this has its answer, the transaction is open at a member.
                 transaction.run("RETURN 1").consume()
                 try:
+                    # The load, not a wait: it outlasts the drain, so a proxy that cuts connections at a stop cuts it.
                     transaction.run("CALL apoc.util.sleep(2000)").consume()
                 except neo4j.exceptions.DriverError as error:
                     self.failures.append(f"a running statement was cut: {error!r}")
