@@ -218,7 +218,7 @@ extension BoltConnection {
         let isAlone = results[index].queryID == nil
         removeResult(at: index)
         let nanoseconds = monotonicNanoseconds() - runStart
-        backend.database.context.bolt.statementEnded(after: nanoseconds)
+        backend.database.context.bolt.statements.record(nanoseconds: nanoseconds)
         let milliseconds = Int64(nanoseconds / 1_000_000)
         if !isAlone { transaction?.note(summary) }
         var summary = summary

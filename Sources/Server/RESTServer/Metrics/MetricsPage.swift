@@ -17,7 +17,7 @@ struct MetricsPage: Sendable {
         page.line("martlet_build_info", "version=\"\(martletVersion)\",commit=\"\(martletCommit ?? "")\"", 1)
         databaseMetrics(&page)
         requestMetrics(requests, &page)
-        boltMetrics(database.context.bolt.reading, &page)
+        boltMetrics(database.context.bolt, &page)
         if let usage = resourceUsage() { processMetrics(usage, &page) }
         return page.text
     }
@@ -162,24 +162,20 @@ struct MetricsPage: Sendable {
         page.head(
             "martlet_http_request_seconds", "histogram", "Time from the request's head to the end of its response")
         for route in used {
-            page.histogram(
-                "martlet_http_request_seconds", label: "route=\"\(route.pattern)\"", route.buckets.map(\.value),
-                boundsMicroseconds: RequestMetrics.boundsMicroseconds, nanoseconds: route.nanoseconds.value)
+            page.histogram("martlet_http_request_seconds", label: "route=\"\(route.pattern)\"", route.durations)
         }
     }
 
-    private func boltMetrics(_ bolt: BoltMetrics.Reading, _ page: inout Page) {
-        page.gauge("martlet_bolt_connections", "Open Bolt connections", bolt.openConnectionCount)
-        page.counter("martlet_bolt_connections_total", "Bolt connections so far", bolt.acceptedConnectionCount)
+    private func boltMetrics(_ bolt: BoltMetrics, _ page: inout Page) {
+        page.gauge("martlet_bolt_connections", "Open Bolt connections", bolt.openConnections.value)
+        page.counter("martlet_bolt_connections_total", "Bolt connections so far", bolt.acceptedConnections.value)
         page.head("martlet_bolt_errors_total", "counter", "Failures that Bolt clients were told of, by code")
         for (code, count) in bolt.errorCounts.sorted(by: { $0.key < $1.key }) {
             page.line("martlet_bolt_errors_total", "code=\"\(code)\"", count)
         }
         page.head(
             "martlet_bolt_statement_seconds", "histogram", "Time from a statement's arrival to its last row")
-        page.histogram(
-            "martlet_bolt_statement_seconds", label: nil, bolt.statementCounts,
-            boundsMicroseconds: BoltMetrics.boundsMicroseconds, nanoseconds: bolt.statementNanoseconds)
+        page.histogram("martlet_bolt_statement_seconds", label: nil, bolt.statements)
     }
 
     private struct Page {
@@ -200,18 +196,15 @@ struct MetricsPage: Sendable {
 
         mutating func flag(_ name: String, _ help: String, _ holds: Bool) { gauge(name, help, holds ? 1 : 0) }
 
-        /// - Parameter counts: one for each bound, and a last one for what took longer.
-        mutating func histogram(
-            _ name: String, label: String?, _ counts: [UInt64], boundsMicroseconds: [UInt64], nanoseconds: UInt64
-        ) {
-            let bounds = boundsMicroseconds.map { (Double($0) / 1_000_000).description } + ["+Inf"]
+        mutating func histogram(_ name: String, label: String?, _ durations: DurationHistogram) {
+            let bounds = DurationHistogram.boundsMicroseconds.map { (Double($0) / 1_000_000).description } + ["+Inf"]
             var sum: UInt64 = 0
-            for (bound, count) in zip(bounds, counts) {
+            for (bound, count) in zip(bounds, durations.counts) {
                 sum += count
                 line(name + "_bucket", (label.map { $0 + "," } ?? "") + "le=\"\(bound)\"", sum)
             }
             let labels = label.map { "{\($0)}" } ?? ""
-            text += "\(name)_sum\(labels) \(Double(nanoseconds) / 1e9)\n\(name)_count\(labels) \(sum)\n"
+            text += "\(name)_sum\(labels) \(Double(durations.sumNanoseconds) / 1e9)\n\(name)_count\(labels) \(sum)\n"
         }
 
         mutating func counter(_ name: String, _ help: String, _ value: UInt64) {
