@@ -6,12 +6,11 @@ internal import Synchronization
 // Read-only mode and drains.
 extension Database {
     /// By this server's setting, or by the mode of its cluster.
-    package var isReadOnly: Bool { refusalToWrite != nil }
+    package var isReadOnly: Bool { sharedOptions.all.isReadOnly || isClusterReadOnly }
 
-    var refusalOfCluster: GraphError? {
-        guard let clusterMember, clusterMember.isReadOnly.load(ordering: .relaxed) else { return nil }
-        return MemberEngine.readOnlyRefusal
-    }
+    private var isClusterReadOnly: Bool { clusterMember?.isReadOnly.load(ordering: .relaxed) ?? false }
+
+    var refusalOfCluster: GraphError? { isClusterReadOnly ? MemberEngine.readOnlyRefusal : nil }
 
     /// Returns once the coordinators have recorded it, and no transaction of before can commit any more. Only the master can.
     package func setClusterReadOnly(_ isOn: Bool) async throws(GraphError) {
