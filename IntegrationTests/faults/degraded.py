@@ -71,6 +71,21 @@ def master_is_far(cluster, probe, milliseconds):
     return is_replaced and pause <= 10, f"the master's links take {milliseconds} ms: replaced after {pause:.1f} s"
 
 
+def master_is_behind(cluster, probe, rounds):
+    """Slaves show a write while the master's disk still syncs it. The delay is too short for a hand-over."""
+    master = cluster.wait_for_master()
+    slave = next(member for member in cluster.members if member is not master)
+    master.set_sync_delay(200)
+    at_master, at_slave, count = master.client(), slave.client(), "MATCH (n:W) RETURN count(n)"
+    missed = 0
+    for _ in range(rounds):
+        before = at_slave.cypher(count).rows
+        wait_until("the slave shows another write", lambda before=before: at_slave.cypher(count).rows > before, pause=0)
+        shown = at_slave.cypher(count).rows
+        missed += at_master.cypher(count, headers={"X-HA-Read": "linearizable"}).rows < shown
+    return not missed, f"the master's disk is behind: {missed} of {rounds} linearizable reads miss a write"
+
+
 def hang_all_disks(master, slaves):
     for member in [master, *slaves]:
         member.set_sync_delay(8000)
@@ -142,6 +157,7 @@ def is_whole(cluster, probe):
 SHORT = [
     partial(master_dies, milliseconds=300, limit=10),
     partial(master_is_slow, milliseconds=3000),
+    partial(master_is_behind, rounds=10),
     partial(connections_break, count=20),
     partial(writes_stop, fault=hang_disks_of_slaves, codes={"slow_slaves"}),
 ]
@@ -150,6 +166,7 @@ CASES = [
     *[partial(master_dies, milliseconds=300, limit=10)] * 5,
     partial(master_is_slow, milliseconds=3000),
     partial(master_is_slow, milliseconds=8000),
+    partial(master_is_behind, rounds=50),
     partial(master_is_far, milliseconds=400),
     partial(master_is_far, milliseconds=700),
     partial(writes_stop, fault=hang_all_disks, codes={"slow_master_disk"}),

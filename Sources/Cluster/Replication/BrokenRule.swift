@@ -85,4 +85,8 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case ordersWhileReadOnly
     /// The mastership fails back from a member that an operator has chosen.
     case undoesSwitchover
+    /// A master orders the write set of a slave although others have locked what it changes.
+    case overtakesLockHolders
+    /// A master answers a linearizable read with what it has applied so far.
+    case readsBehindCommits
 }

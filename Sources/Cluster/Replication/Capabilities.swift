@@ -27,7 +27,7 @@ final class Capabilities {
 
     init(_ engine: MemberEngine) { self.engine = engine }
 
-    private var isEnabled: Bool {
+    var isEnabled: Bool {
         engine.options.announcesCapabilities && engine.options.member.protocolVersion >= 4
             && engine.core.clusterVersion >= 2
     }

@@ -138,6 +138,13 @@ extension MemberCore {
     /// Locks end with the mastership that has granted them. A commit that has waited beyond it is not passed on.
     func hasKeptLocks(of epoch: Epoch) -> Bool { epoch == masterEpoch || breaks(.forwardsLockedCommits) }
 
+    /// No write set overtakes a transaction that has all its locks.
+    var protectsLockHolders: Bool { !breaks(.overtakesLockHolders) }
+
+    /// What a master must have applied before it answers a linearizable read. Slaves show a commit, and confirm it to
+    /// their clients, while the master's own disk may still be writing it.
+    var readIndex: TransactionID { breaks(.readsBehindCommits) ? .zero : commitPoint }
+
     // MARK: Handing over
 
     /// While a master hands over, nothing new gets into its log.

@@ -73,13 +73,14 @@ extension MemberEngine {
                 owner, .failure(GraphError(.noMaster, "member \(options.member.id.rawValue) is not the master")))
         }
         let (isOptimistic, commitPoint, time) = (core.isOptimistic, core.commitPoint, host.entryTimestamp())
-        let lockHolder = canQueueForLocks(owner) ? store : nil
+        let ownLocks = lockSession(of: owner)
+        let lockHolder = mustRespectLocks(owner, holding: ownLocks) ? store : nil
         @Sendable func validate(_ sequencer: inout Sequencer?) -> Result<LogRecord?, GraphError> {
             Result { () throws(GraphError) in
                 if isOptimistic { try WriteSet.requireHistory(in: writeSet) }
                 return try sequencer?.order(
                     writeSet, epoch: epoch, commitPoint: commitPoint, wallClockMilliseconds: time,
-                    respecting: lockHolder
+                    respecting: lockHolder, besides: ownLocks?.id
                 ).record
             }
         }
@@ -91,10 +92,19 @@ extension MemberEngine {
         }
     }
 
-    /// Whether a write set comes without locks, from a member that asks for them after a conflict.
-    private func canQueueForLocks(_ owner: CommitWaiters.Owner) -> Bool {
-        guard case .member(let member, let id) = owner else { return false }
-        return capabilities.includes(member) && lockHolders.commits[.init(member: member, number: id)] == nil
+    /// What holds the locks that another member's commit has here.
+    private func lockSession(of owner: CommitWaiters.Owner) -> LockSession? {
+        guard case .member(let member, let id) = owner else { return nil }
+        return lockHolders.commits[.init(member: member, number: id)]?.session
+    }
+
+    /// Whether a write set may change what others have locked here. A transaction of this member has locked all that it
+    /// changes, and so has one that defers its locks.
+    ///
+    /// It does not matter whether the sender has announced its capabilities: its commit may arrive first.
+    private func mustRespectLocks(_ owner: CommitWaiters.Owner, holding session: LockSession?) -> Bool {
+        guard case .member = owner, session?.defersLocks != true else { return false }
+        return capabilities.isEnabled && core.protectsLockHolders
     }
 
     /// - Parameter entry: nil when the mastership has ended during the validation.

@@ -17,6 +17,7 @@ public final class MemberEngine {
     public internal(set) var core: MemberCore
     var client: RegisterClient
     package var sharedSequencer = SharedSequencer()
+    package var readIndex = ReadIndex()
     var sequencer: Sequencer? {
         get { sharedSequencer.value.withLock { $0 } }
         set { sharedSequencer.value.withLock { $0 = newValue } }
@@ -307,7 +308,7 @@ public final class MemberEngine {
         core.backlog = MemberCore.Backlog(
             appliedThrough: background.hasBacklog ? store?.applied.transactionID : nil,
             isSequencing: background.isSequencing, shippingTargets: bulk.shippingTargets)
-        core.step(event, log: store, now: now, into: &actions)
+        coreStep(event, now)
         // Carrying out an action may bring the next event; its actions queue up behind.
         var index = 0
         while index < actions.count {
@@ -323,6 +324,7 @@ public final class MemberEngine {
 
     func coreStep(_ event: MemberCore.Event, _ now: Instant) {
         core.step(event, log: store, now: now, into: &actions)
+        readIndex.set(core.readIndex)
     }
 
     func copyStore(from id: MemberID, setAside: Bool, _ now: Instant) {

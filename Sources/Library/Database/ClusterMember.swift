@@ -61,6 +61,7 @@ public final class ClusterMember: CommitPipeline {
     let onFailure: @Sendable (GraphError) -> Void
     public let reserve = IDReserve()
     let sequencer = SharedSequencer()
+    let readIndex = ReadIndex()
     private let epochs = CommitEpochs()
     private let fileSystem: any FileSystem
     private let directory: StoreDirectory
@@ -153,6 +154,7 @@ public final class ClusterMember: CommitPipeline {
             hardStatePath: configuration.directory + ".member", fileSystem: fileSystem, reserve: reserve,
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
         engine.sharedSequencer = sequencer
+        engine.readIndex = readIndex
         let confined = Confined(engine, host)
         host.enqueue = { [weak self] job in self?.enqueue(job) }
         host.storeChanged = { [weak self] store in self?.openStore.withLock { $0 = store } }

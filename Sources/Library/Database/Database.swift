@@ -227,7 +227,12 @@ public final class Database: Sendable {
     /// Returns once a request can be begun that asks for a bookmark; throws `.bookmarkTimeout`, and `.noMaster` where only a
     /// master may answer.
     public func waitUntilReady(for request: RequestOptions) async throws(GraphError) {
-        if request.isLinearizable { try pipeline.requireLinearizable() }
+        if request.isLinearizable {
+            // In this order: the lease proves that no other master had committed anything when the index was read.
+            let readIndex = clusterMember?.readIndex.transactionID
+            try pipeline.requireLinearizable()
+            if let readIndex { try await waitUntilApplied(readIndex) }
+        }
         if let bookmark = request.bookmark { try await waitUntilApplied(bookmark) }
     }
 

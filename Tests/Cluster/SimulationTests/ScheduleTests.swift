@@ -64,6 +64,8 @@ import Testing
     @Test func explicitTransactionsKeepTheirInvariants() {
         let (total, count) = runSome { schedule in
             schedule.runsBank = true
+            // Explicit locks send the commits of slaves another way.
+            schedule.locksCounter = schedule.seed.isMultiple(of: 2) && schedule.oldVersionCount == 0
             schedule.clientCount = max(schedule.clientCount, 5)
         } measure: {
             ($0.leftoverLocks(), $0.bankCommitCount)

@@ -24,6 +24,7 @@ struct Invariants {
     private var committedRequests: [UInt64: [RequestID: TransactionID]] = [:]
     private var acknowledged: [UInt64: UInt64] = [:]
     private(set) var highestAcknowledged = TransactionID.zero
+    private var highestApplied = TransactionID.zero
     private var highestCommittedEpoch = Epoch.zero
     private var seen: [Int: Seen] = [:]
 
@@ -100,9 +101,19 @@ struct Invariants {
                 }
             }
             before.applied = now
+            highestApplied = max(highestApplied, now)
         }
         before.isKnown = true
-        return nil
+        return checkReadIndex(of: node, engine)
+    }
+
+    /// A linearizable read shows what any member has shown, and so what any has confirmed to a client.
+    private func checkReadIndex(of node: SimulatedNode, _ engine: MemberEngine) -> String? {
+        let shown = max(engine.readIndex.transactionID, engine.store?.applied.transactionID ?? .zero)
+        guard shown < highestApplied, engine.core.masterEpoch != node.epochOfOldLease,
+            engine.core.leaseEnd(now: node.now) != nil
+        else { return nil }
+        return "13: a linearizable read at member \(node.memberID?.rawValue ?? 0) would miss \(highestApplied)"
     }
 
     /// Once an epoch has committed nobody may still believe to rule an older one: a linearizable read there would miss it.

@@ -217,6 +217,11 @@ extension Schedule {
             .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
+        case .overtakesLockHolders:
+            schedule.faults = [.reset]
+            schedule.runsBank = true
+            schedule.locksCounter = seed.isMultiple(of: 2)
+        case .readsBehindCommits: schedule.faults = [.slowDisk]
         case .ordersTwice: schedule.faults = [.badNetwork]
         case .forgetsOrders:
             // Who is paused does not hear that a connection broke, and waits on for the answer.

@@ -197,7 +197,10 @@ extension SimulatedCluster {
             _ = try transaction.createRelationship(type: "T\(random.below(2))", from: node, to: NodeID(0))
         }
         if random.below(4) == 0, node.rawValue > 3, transaction.nodeExists(NodeID(node.rawValue / 2)) {
-            try transaction.setProperty("p", to: .string("v\(mark)"), ofNode: NodeID(node.rawValue / 2))
+            // At a slave this write has no lock, and must not overtake a teller that has one.
+            let accounts = schedule.runsBank ? Bank(transaction)?.accounts : nil
+            let changed = accounts.map { $0[Int(node.rawValue) % $0.count] } ?? NodeID(node.rawValue / 2)
+            try transaction.setProperty("p", to: .string("v\(mark)"), ofNode: changed)
         }
     }
 

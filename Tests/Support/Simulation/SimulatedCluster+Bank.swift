@@ -87,12 +87,14 @@ final class Teller {
     var step = Step.runStatement
     var hasLocks = false
     let opensBank: Bool
+    let holdsLocksEverywhere: Bool
     let inbox = Inbox()
 
     init(at node: SimulatedNode, _ store: Store, number: UInt64, isSerializable: Bool, _ statements: [Bank.Statement]) {
         (self.node, self.store, incarnation, self.number) = (node, store, node.incarnation, number)
         self.statements = statements
         opensBank = statements == [.open]
+        holdsLocksEverywhere = node.engine?.options.announcesCapabilities ?? false
         session = store.locks.makeSession(.suspending, timeout: .init(.max))
         session.isolation = isSerializable ? .serializable : .snapshot
         session.deferLocks(name: "teller-\(number)")
@@ -213,6 +215,8 @@ extension SimulatedCluster {
         case .failure(let error):
             // Other clients write to the reference node without locks, so the transaction that opens the bank may lose.
             guard error.code == .conflict, error.conflictingTransaction != nil, !teller.opensBank else { return }
+            // In the releases without capabilities, locks hold only on their own member.
+            guard teller.holdsLocksEverywhere else { return }
             violation = violation ?? "11: a transaction that had all its locks was overtaken: \(error.message)"
         }
     }

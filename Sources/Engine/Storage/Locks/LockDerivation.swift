@@ -106,9 +106,12 @@ extension Store {
     }
 
     /// Throws `.conflict` when a write set that was made without locks would overtake the holder of one.
-    package func requireUnlocked(_ writeSet: WriteSet) throws(GraphError) {
+    ///
+    /// - Parameter own: holds the locks that the write set's transaction has after all, such as explicit ones.
+    package func requireUnlocked(_ writeSet: WriteSet, besides own: LockSessionID?) throws(GraphError) {
         guard locks.hasDeferringSessions else { return }
-        for request in LockDerivation(writeSet, over: state).requests where locks.isBlocked(request.key, request.mode) {
+        for request in LockDerivation(writeSet, over: state).requests
+        where locks.isBlocked(request.key, request.mode, for: own) {
             throw GraphError(.conflict, "another transaction holds the lock of \(request.key): run it again")
         }
     }

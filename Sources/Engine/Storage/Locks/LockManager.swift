@@ -117,8 +117,8 @@ public final class LockManager: Sendable {
         hasHadDeferring.store(true, ordering: .relaxed)
     }
 
-    func isBlocked(_ key: LockTable.Key, _ mode: LockMode) -> Bool {
-        uncontended.isBlocked(key, mode) ?? state.withLock { $0.table.isBlocked(key, mode) }
+    func isBlocked(_ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID?) -> Bool {
+        uncontended.isBlocked(key, mode, for: session) ?? state.withLock { $0.table.isBlocked(key, mode, for: session) }
     }
 
     /// What a session waits for; nil when it does not wait.

@@ -133,9 +133,11 @@ package struct LockTable: Sendable {
 
     func isLocked(_ key: Key) -> Bool { entries[key] != nil }
 
-    /// Whether a session that holds nothing would have to wait.
-    func isBlocked(_ key: Key, _ mode: LockMode) -> Bool {
-        entries[key].map { !$0.waiters.isEmpty || !$0.mode.allows(mode) } ?? false
+    /// Whether a session would have to wait. nil stands for one that holds nothing.
+    func isBlocked(_ key: Key, _ mode: LockMode, for session: LockSessionID?) -> Bool {
+        guard let entry = entries[key] else { return false }
+        if let session, entry.isHeld(by: session) { return !entry.rest.isEmpty && !entry.mode.allows(mode) }
+        return !entry.waiters.isEmpty || !entry.mode.allows(mode)
     }
 
     /// The lock that a session waits for, and the others that hold it.

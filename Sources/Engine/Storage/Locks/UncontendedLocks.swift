@@ -59,11 +59,11 @@ final class UncontendedLocks: Sendable {
         }
     }
 
-    /// Whether a session that holds nothing would have to wait; nil when the lock is in the table.
-    func isBlocked(_ key: LockTable.Key, _ mode: LockMode) -> Bool? {
+    /// Whether a session would have to wait; nil when the lock is in the table.
+    func isBlocked(_ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID?) -> Bool? {
         withPlaces(of: key) { places in
             guard let place = places[key.bits] else { return false }
-            return place.map { !$0.mode.allows(mode) }
+            return place.map { $0.session != session && !$0.mode.allows(mode) }
         }
     }
 

@@ -170,10 +170,12 @@ public struct Sequencer: Sendable {
 
     /// The same. It also returns the commands of the entry if these are the very ones that it has decoded.
     ///
-    /// - Parameter lockHolder: a store whose locks the write set must respect, because it was made without them.
+    /// - Parameters:
+    ///   - lockHolder: a store whose locks the write set must respect, because it was made without them.
+    ///   - own: holds those that its transaction has after all.
     package mutating func order(
         _ writeSetBytes: [UInt8], epoch: Epoch, commitPoint: TransactionID, wallClockMilliseconds: Int64,
-        respecting lockHolder: Store? = nil
+        respecting lockHolder: Store? = nil, besides own: LockSessionID? = nil
     ) throws(GraphError) -> (record: LogRecord, commands: [Command]?) {
         let writeSet: WriteSet
         do throws(MalformedBytes) { writeSet = try WriteSet(decoding: writeSetBytes) } catch {
@@ -181,7 +183,7 @@ public struct Sequencer: Sendable {
         }
         if let id = writeSet.requestID, let first = requests[id] { throw .committedBefore(id, in: first) }
         try check(writeSet, epoch)
-        try lockHolder?.requireUnlocked(writeSet)
+        try lockHolder?.requireUnlocked(writeSet, besides: own)
         var writer = ByteWriter(reservingByteCount: writeSetBytes.count)
         var commandCount = writeSet.commands.count
         let transaction = position.transactionID.next
