@@ -45,6 +45,9 @@ extension SimulatedCluster {
         let probes = addProbes()
         let unknownCountBefore = unknownOutcomeCount
         var settledEpoch = knownRegister.epoch
+        // A switchover that has begun in time may end later: the successor needs all entries first, and over a slow link
+        // large ones take several round trips.
+        var isSickMasterLeaving = false
         var truth = TruthChecker(self)
         var lastCommit = (count: committedCount, at: now)
         for elapsed in stride(
@@ -60,7 +63,10 @@ extension SimulatedCluster {
             if now - lastCommit.at > recoveryMilliseconds * 1_000_000 {
                 return "8: nothing was committed for \(recoveryMilliseconds) ms under \(fault)"
             }
-            if elapsed < recoveryMilliseconds, !sick.isEmpty { settledEpoch = knownRegister.epoch }
+            if !sick.isEmpty, elapsed < recoveryMilliseconds || isSickMasterLeaving {
+                settledEpoch = knownRegister.epoch
+                isSickMasterLeaving = sick.contains { nodes[$0].engine?.core.isHandingOver ?? false }
+            }
             if knownRegister.epoch != settledEpoch { return "8: another master came after \(elapsed) ms of \(fault)" }
         }
         if fault == .slowMinority || fault == .slowLinks, let leader, sick.contains(leader - 1) {
