@@ -362,7 +362,9 @@ if environment["MARTLET_CORE_ONLY"] != nil {
 // The sanitizer's build has only the files whose tests it runs, and what these need.
 if sanitizesThreads {
     let files = [
-        "StorageTests": ["ConcurrencyTests.swift"], "QueryEngineTests": ["VectorTests.swift", "Support.swift"],
+        "StorageTests": ["ConcurrencyTests.swift"],
+        "QueryEngineTests": ["VectorTests.swift", "SearchModelTests.swift", "Support.swift"],
+        "DatabaseTests": ["BackgroundWorkTests.swift", "TestMembers.swift", "Support.swift"],
     ]
     for target in targets {
         guard let wanted = files[target.name], let path = target.path else { continue }

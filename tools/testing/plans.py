@@ -79,7 +79,8 @@ def everything() -> list[Stage]:
 def soak() -> list[Stage]:
     suites = ["SimulationTests", "LongModelTests", "DifferentialTests|SnapshotRefreshTests", "BoltServerTests"]
     suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests"]
-    sanitize = "swift test -c release --sanitize=thread --scratch-path .build-tsan --filter ConcurrencyTests|VectorTests/random"
+    sanitized = "ConcurrencyTests|VectorTests/random|SearchModelTests/fullText|BackgroundWorkTests"
+    sanitize = f"swift test -c release --sanitize=thread --scratch-path .build-tsan --filter {sanitized}"
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [
         suite("package"),

@@ -5,6 +5,11 @@ import Storage
 import Synchronization
 import Testing
 
+#if MARTLET_TSAN
+/// The thread sanitizer does not see through the toolchain's mutex.
+typealias Mutex<Value: ~Copyable> = VisibleMutex<Value>
+#endif
+
 /// A database in a directory of its own, which goes with it.
 final class TestDatabase: Sendable {
     let database: Database
