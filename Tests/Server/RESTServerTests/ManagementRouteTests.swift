@@ -176,6 +176,18 @@ import Testing
         }
     }
 
+    @Test func aSlaveDoesNotClaimToKnowHowFarTheOthersAre() async throws {
+        var status = slaveStatus()
+        status.members[0].id = MemberID(1)
+        status.members[0].acknowledged = nil
+        try await withServer(try FakePipeline(status)) { client async throws in
+            let reply = try await client.send(
+                "POST", "/db/manage/server/jmx/query", ["X-Stream: true"],
+                body: #"["org.neo4j:*,name=High Availability"]"#)
+            #expect(reply.text.contains(#""name":"lastCommittedTransactionId"}"#))
+        }
+    }
+
     @Test func aClusterShowsItsMembers() async throws {
         try await withServer(try FakePipeline(masterStatus())) { client async throws in
             let reply = try await client.send(

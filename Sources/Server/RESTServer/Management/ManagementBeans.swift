@@ -61,8 +61,9 @@ struct ManagementBeans: Sendable {
     private func highAvailability(_ status: DatabaseStatus) -> ManagementBean {
         let (instance, slave) = ("org.neo4j.management.InstanceInfo", "org.neo4j.management.SlaveInfo")
         func number(_ id: MemberID?) -> Content { id.map { .integer(Int64($0.rawValue)) } ?? .null }
+        // Only the master knows how far the others are.
         func last(_ transactionID: TransactionID?) -> Content {
-            .integer(Int64(bitPattern: transactionID?.rawValue ?? 0))
+            transactionID.map { .integer(Int64(bitPattern: $0.rawValue)) } ?? .null
         }
         // The members that a status lists are the others.
         var instances: [Content] = [
