@@ -13,6 +13,7 @@ def test_no_page_shows_a_dead_member_as_alive(browser, tmp_path):
         for member, page in pages.items():
             page.goto(Site(f"http://127.0.0.1:{member.http}/").page + "#/cluster")
             expect(page.get_by_role("cell", name="leads", exact=True).first).to_be_visible(timeout=60_000)
+            expect(page.get_by_role("cell", name=member.bolt_address, exact=True)).to_be_visible()
         for _ in range(2):
             dead = members.master()
             dead.end(signal.SIGKILL)

@@ -157,7 +157,7 @@ export function create() {
       make(
         "tr",
         {},
-        ["Member", "Role", "State", "HTTP", "Backups from", "Protocol", ""].map(title =>
+        ["Member", "Role", "State", "HTTP", "Bolt", "Backups from", "Protocol", ""].map(title =>
           make("th", { scope: "col" }, title),
         ),
       ),
@@ -191,6 +191,7 @@ export function create() {
               : !member.in_sync_set && member.role === "slave" && make("small", {}, " catching up"),
           ),
           make("td", {}, member.http_address && make("a", { href: pageOf(member.http_address) }, member.http_address)),
+          make("td", { class: "mono" }, member.bolt_address),
           make("td", { class: "mono" }, member.backup_address),
           make("td", {}, member.protocol_version),
           make(
