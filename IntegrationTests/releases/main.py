@@ -25,6 +25,7 @@ from . import (
     interfaces,
     large,
     library,
+    modes,
     record,
     selftest,
     stores,
@@ -70,6 +71,8 @@ def _checks(release):
     # Releases with a large store have full-text indexes.
     if release.files(large.STORE, ".tar.xz"):
         found["upgrade of analyzers"] = analyzers.upgrade
+    if release.version() >= modes.FIRST_VERSION:
+        found["upgrade in read-only mode"] = modes.read_only
     return found
 
 

@@ -3,6 +3,7 @@ import Glibc
 import GraphModel
 import TestSupport
 import Testing
+import Tools
 
 extension EndToEnd {
     /// Clusters whose register lies in a real etcd.
@@ -34,6 +35,33 @@ extension EndToEnd {
             let key = try etcd.control(["get", "/martlet/martlet.ha/register", "--keys-only"])
             #expect(key.output.contains("/martlet/martlet.ha/register"), "\(key.output)")
             try await cluster.stopAndCompareStores()
+            await cluster.stop()
+            etcd.stop()
+        }
+
+        @Test func etcdKeepsReadOnlyModeThroughAFailover() async throws {
+            let etcd = try EtcdEnsemble("etcd-modes", count: 1)
+            let cluster = try await TestCluster("etcd-modes", etcdEndpoints: etcd.endpoints)
+            let first = try cluster.master()
+            func setReadOnly(_ isOn: Bool, at member: LocalCluster.Member) throws -> Int {
+                let body = #"{"read_only": \#(isOn)}"#
+                return try cluster.client(member.httpPort).request("POST", "/db/manage/server/ha/read-only", body: body)
+                    .status
+            }
+            func writes() throws -> [Int] {
+                try cluster.members.map { try cluster.client($0.httpPort).cypher("CREATE (n {p: 1})").status }
+            }
+            #expect(try setReadOnly(true, at: first) == 204)
+            cluster.signal(first, SIGKILL)
+            func successor() -> LocalCluster.Member? {
+                cluster.members.first { $0.id != first.id && cluster.status($0)?["role"] == .string("master") }
+            }
+            try waitUntil("another member is master") { successor() != nil }
+            try cluster.restart(first)
+            try waitUntil("it knows the mode") { cluster.status(first)?["read_only"] == .boolean(true) }
+            #expect(try writes() == [403, 403, 403])
+            #expect(try setReadOnly(false, at: try #require(successor())) == 204)
+            try waitUntil("all take writes") { (try? writes()) == [200, 200, 200] }
             await cluster.stop()
             etcd.stop()
         }
