@@ -87,8 +87,10 @@ def master_is_behind(cluster, probe, rounds):
 
 
 def hang_all_disks(master, slaves):
-    for member in [master, *slaves]:
-        member.set_sync_delay(8000)
+    """The master's first. If it had synced a write just before the others hang, that write would wait for them alone."""
+    master.set_sync_delay(8000)
+    wait_until("the master waits for its disk", lambda: master.status()["disk_wait_ms"] >= 100)
+    hang_disks_of_slaves(master, slaves)
 
 
 def hang_disks_of_slaves(master, slaves):
