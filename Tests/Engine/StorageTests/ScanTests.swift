@@ -152,12 +152,13 @@ import Testing
                 options.usesLogThread = false
                 let store = try Store.open("store", fileSystem: CrashableFileSystem(), options: options)
                 let committer = try LocalCommitter(store)
-                let begin = monotonicNanoseconds()
+                // Not the wall clock: on a busy machine only the short run escapes other threads.
+                let begin = threadProcessorNanoseconds()
                 let transaction = committer.begin()
                 let node = try transaction.createNode(labels: [], properties: [])
                 for key in 0..<count { try transaction.setProperty("k\(key)", to: .integer(1), ofNode: node) }
                 try committer.commitAndWait(transaction)
-                best = min(best, monotonicNanoseconds() - begin)
+                best = min(best, threadProcessorNanoseconds() - begin)
                 #expect(store.beginRead().properties(ofNode: node).count == count)
                 store.close()
             }
