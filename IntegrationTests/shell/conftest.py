@@ -46,6 +46,11 @@ class Terminal(pexpect.spawn):
         self.prompt = self.match[1]
         return re.split("\r*\n", self.before.rstrip("\r"))[1:]
 
+    def sendeof(self):
+        """libedit shows the prompt before it puts the terminal into raw mode, which loses a Ctrl-D from between."""
+        assert self.waitnoecho()
+        super().sendeof()
+
     def enter(self, line):
         self.sendline(line)
         return self.answer()
