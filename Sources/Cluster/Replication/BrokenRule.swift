@@ -89,4 +89,6 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case overtakesLockHolders
     /// A master answers a linearizable read with what it has applied so far.
     case readsBehindCommits
+    /// Only the coordinators tell the winner of an election.
+    case leavesWinnerUntold
 }

@@ -95,6 +95,7 @@ extension MemberCore {
         if let election, now >= election.givesUpAt {
             giveUp(election, now, &actions)
         }
+        tellSilentWinner(now, &actions)
         if let limit = takeOverUntil, now >= limit { takeOverUntil = nil }
         if let askAt = election?.asksAgainAt, now >= askAt { askForPromises(now, &actions) }
         if takesWhoAnswers {

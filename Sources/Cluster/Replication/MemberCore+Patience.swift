@@ -9,6 +9,8 @@ struct Patience: Sendable {
     var syncTime: Milliseconds = 0
     /// Until then it agrees to no new election: the one that has its promise may still bring a master.
     var awaitsOutcomeUntil: Instant?
+    /// When it tells the member that the register names, if that one has not begun by then.
+    var tellsWinnerAt: Instant?
 }
 
 // Every election needs syncs: the promises, the register, and the winner's mastership. With fixed deadlines, slow disks make
@@ -59,7 +61,18 @@ extension MemberCore {
         } else if namesNewMaster {
             let expectedBy = now + options.leaseTime / 2 + patience.syncTime
             patience.awaitsOutcomeUntil = expectedBy
+            patience.tellsWinnerAt = now + options.heartbeatInterval
             electionAt = max(electionAt, expectedBy + jitter(options.leaseTime / 2))
         }
+    }
+
+    /// A winner that does not reach the leading coordinator would miss its election, and win the next one too.
+    mutating func tellSilentWinner(_ now: Instant, _ actions: inout [Action]) {
+        guard let tellsAt = patience.tellsWinnerAt, now >= tellsAt else { return }
+        patience.tellsWinnerAt = nil
+        guard tellsWinners, case .pending = role, let register, let winner = register.master, winner != id else {
+            return
+        }
+        actions.append(.send(.register(register), to: winner))
     }
 }

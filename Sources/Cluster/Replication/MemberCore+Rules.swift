@@ -181,6 +181,9 @@ extension MemberCore {
     /// An election gets the time that its disks need: `MemberCore+Patience.swift`.
     var waitsForDisks: Bool { !breaks(.electsInFixedTime) }
 
+    /// A winner that stays silent is told of its election.
+    var tellsWinners: Bool { !breaks(.leavesWinnerUntold) }
+
     /// A master whose disk is much slower than a quorum's hands over.
     var leavesWhenSlow: Bool { !breaks(.keepsSlowMaster) }
 

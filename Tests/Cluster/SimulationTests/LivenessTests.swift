@@ -90,6 +90,20 @@ import Testing
         #expect(timeOfFailover(cluster, from: master) ?? .max < 5000)
     }
 
+    /// The logs are equal, so the higher id wins every election.
+    @Test(arguments: [false, true]) func aWinnerThatReachesNoCoordinatorIsTold(isBroken: Bool) throws {
+        let slowest = try (1...10 as ClosedRange<UInt64>).map { seed in
+            let (cluster, master) = try founded(seed) { $0.brokenRules = isBroken ? [.leavesWinnerUntold] : [] }
+            let winner = master == 3 ? 2 : 3
+            cluster.stopClients()
+            cluster.advance(milliseconds: 500)
+            cluster.cut([winner], from: [4, 5, 6])
+            cluster.crashForGood(master)
+            return time(in: cluster) { cluster.leader == winner } ?? .max
+        }.max()
+        #expect((slowest ?? .max > 5000) == isBroken, "\(slowest ?? 0) ms")
+    }
+
     /// The other two commit its first entry long before its own disk has that.
     @Test func aNewMasterAnswersNoReaderBeforeItHasAppliedItsEpoch() throws {
         let (cluster, master) = try founded(1)

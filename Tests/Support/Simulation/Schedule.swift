@@ -214,7 +214,8 @@ extension Schedule {
             schedule.arbiterSyncMilliseconds = 50
         // These do harm only while a fault lasts, or in a script.
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
-            .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover:
+            .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
+            .leavesWinnerUntold:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .overtakesLockHolders:
