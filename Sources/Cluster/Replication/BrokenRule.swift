@@ -91,4 +91,6 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case readsBehindCommits
     /// Only the coordinators tell the winner of an election.
     case leavesWinnerUntold
+    /// A member whose mastership has found no quorum takes part in the next election.
+    case winsAgainWithoutQuorum
 }

@@ -105,7 +105,7 @@ extension MemberCore {
         guard election == nil, now >= electionAt, mayVote, let register, register.epoch > .zero else { return }
         let epoch = Epoch(max(register.epoch, hard.promised).rawValue + 1 + contestedCount)
         electionAt = now + options.heartbeatInterval + jitter(options.heartbeatInterval)
-        guard now >= silentUntil else { return }
+        guard now >= silentUntil, !abstains(now) else { return }
         election = Election(
             epoch: epoch, revision: register.revision, phase: .preVote(agreed: [id]), answered: [id], phaseSince: now,
             givesUpAt: now + Milliseconds(options.leaseTime.rawValue / 2))

@@ -124,11 +124,23 @@ extension MemberCore {
     /// before this one drops them from the sync set, so it is well below `syncTimeout`.
     private var followingTime: Milliseconds { options.leaseTime * 2 }
 
-    /// Whether this is a master that no quorum answers. It takes no part in elections: it might have the longest log, and
-    /// would win again. Where its vote is needed, it is part of a quorum, which will answer it.
+    /// Long enough for two other members to fail in the same way, and for the last of them to fall silent.
+    private var standingBackTime: Milliseconds { options.leaseTime * 8 }
+
+    /// Whether this is a master that no quorum answers, or has lately been one. It takes no part in elections: it might have
+    /// the longest log, and would win again. Where its vote is needed, it is part of a quorum, which will answer it.
     func abstains(_ now: Instant) -> Bool {
-        guard case .master(let master) = role else { return false }
-        return isWithoutQuorum(master, now)
+        if case .master(let master) = role { return isWithoutQuorum(master, now) }
+        guard let until = patience.standsBackUntil, now < until, takeOverUntil == nil else { return false }
+        return roundTripToQuorum(now) == nil
+    }
+
+    /// With an even number of voters an election needs fewer answers than a commit. So two members that reach no write
+    /// quorum could depose each other in turns, each before it falls silent.
+    mutating func standBack(after master: MasterReplication, _ now: Instant) {
+        let hasCommitted = master.epochStart.map { master.commitPoint >= $0 } ?? false
+        guard standsBackAfterFailing, !hasCommitted, !isOptimistic else { return }
+        patience.standsBackUntil = now + standingBackTime
     }
 
     private func isWithoutQuorum(_ master: MasterReplication, _ now: Instant) -> Bool {

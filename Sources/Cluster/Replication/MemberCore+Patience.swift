@@ -11,6 +11,8 @@ struct Patience: Sendable {
     var awaitsOutcomeUntil: Instant?
     /// When it tells the member that the register names, if that one has not begun by then.
     var tellsWinnerAt: Instant?
+    /// Its last mastership has committed nothing. Until then it leaves elections to others, unless it reaches a quorum.
+    var standsBackUntil: Instant?
 }
 
 // Every election needs syncs: the promises, the register, and the winner's mastership. With fixed deadlines, slow disks make

@@ -199,6 +199,9 @@ extension MemberCore {
     /// A master that no quorum answers does not keep the others from electing.
     var fallsSilentWithoutQuorum: Bool { !breaks(.rulesWithoutQuorum) }
 
+    /// Nor does it win the next elections.
+    var standsBackAfterFailing: Bool { !breaks(.winsAgainWithoutQuorum) }
+
     /// The mastership fails back only to a member that can keep it, and more rarely after it could not.
     var choosesFitSuccessors: Bool { !breaks(.failsBackBlindly) }
 

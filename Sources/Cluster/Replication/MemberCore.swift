@@ -324,6 +324,7 @@ public struct MemberCore: Sendable {
         if case .master(let master) = role {
             let handedOver = master.handover?.isProposed == true ? master.commitPoint : .zero
             actions.append(.steppedDown(master.epoch, handedOver: handedOver))
+            standBack(after: master, now)
         }
         role = .pending
         election = nil

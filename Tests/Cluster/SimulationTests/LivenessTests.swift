@@ -104,6 +104,24 @@ import Testing
         #expect((slowest ?? .max > 5000) == isBroken, "\(slowest ?? 0) ms")
     }
 
+    /// Of six members three elect and four commit. Members 5 and 6 each reach two others.
+    @Test(arguments: [false, true]) func membersWithoutAQuorumDoNotWinInTurns(isBroken: Bool) throws {
+        let slowest = try (1...3 as ClosedRange<UInt64>).map { seed in
+            let (cluster, master) = try founded(seed, memberCount: 6) {
+                $0.syncTimeout = Schedule.defaultSyncTimeout
+                $0.brokenRules = isBroken ? [.winsAgainWithoutQuorum] : []
+            }
+            cluster.stopClients()
+            if master != 5 { cluster.switchOver(from: master, to: 5) }
+            _ = try #require(time(in: cluster) { cluster.leader == 5 })
+            cluster.advance(milliseconds: 500)
+            cluster.cut([5], from: [1, 2, 6])
+            cluster.cut([6], from: [1, 4])
+            return time(in: cluster) { cluster.leader ?? 5 < 5 } ?? .max
+        }.max()
+        #expect((slowest ?? .max > 10_000) == isBroken, "\(slowest ?? 0) ms")
+    }
+
     /// The other two commit its first entry long before its own disk has that.
     @Test func aNewMasterAnswersNoReaderBeforeItHasAppliedItsEpoch() throws {
         let (cluster, master) = try founded(1)

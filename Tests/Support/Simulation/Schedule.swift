@@ -215,7 +215,7 @@ extension Schedule {
         // These do harm only while a fault lasts, or in a script.
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
             .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
-            .leavesWinnerUntold:
+            .leavesWinnerUntold, .winsAgainWithoutQuorum:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .overtakesLockHolders:
