@@ -7,7 +7,6 @@ import TestSupport
 /// A member that says so gets a write and one more second: the cluster may just have recovered, or its clients have been idle.
 struct TruthChecker {
     private static let silenceNanoseconds: UInt64 = 5_000_000_000
-    private static let graceNanoseconds: UInt64 = 1_000_000_000
 
     private var commitPoints: [Int: TransactionID] = [:]
     private var committedAt: UInt64
@@ -15,13 +14,19 @@ struct TruthChecker {
 
     init(_ cluster: SimulatedCluster) { committedAt = cluster.now }
 
+    /// Slow links add two round trips: a write goes to the master and on to a quorum, or waits for the steps of a switchover.
+    private func graceNanoseconds(in cluster: SimulatedCluster) -> UInt64 {
+        let roundTrip = 2 * (cluster.network.distances.values.max() ?? 0)
+        return 1_000_000_000 + 2 * roundTrip
+    }
+
     mutating func check(_ cluster: SimulatedCluster) -> String? {
         for node in cluster.members {
             guard let engine = node.engine, engine.core.isMaster, let applied = engine.store?.applied else { continue }
             let before = commitPoints.updateValue(applied.transactionID, forKey: node.index)
             if before != applied.transactionID { (committedAt, claim) = (cluster.now, nil) }
         }
-        if let claim, cluster.now >= claim.at + Self.graceNanoseconds {
+        if let claim, cluster.now >= claim.at + graceNanoseconds(in: cluster) {
             return "12: member \(claim.node + 1) says that it takes writes, and nothing has been committed for 5 s"
         }
         guard claim == nil, cluster.isNewest, cluster.now >= committedAt + Self.silenceNanoseconds else { return nil }
