@@ -39,7 +39,11 @@ struct Invariants {
     ) -> String? {
         // Optimistic commits are not promised to outlive their master.
         if cluster.schedule.commitMode == .optimistic { return nil }
-        if let epoch = node.engine?.core.masterEpoch, epoch < highestCommittedEpoch, epoch != node.epochOfOldLease {
+        // What an earlier master has confirmed to this member does not depend on this member's lease.
+        let confirmedIn = node.engine?.epochs.epoch(of: transactionID)
+        if let epoch = node.engine?.core.masterEpoch, epoch < highestCommittedEpoch, epoch != node.epochOfOldLease,
+            confirmedIn ?? epoch >= epoch
+        {
             return
                 "6: member \(node.memberID?.rawValue ?? 0) acknowledged \(transactionID) as master of \(epoch) after \(highestCommittedEpoch) had committed"
         }
