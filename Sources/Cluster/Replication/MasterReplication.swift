@@ -172,6 +172,9 @@ struct MasterReplication: Sendable {
         if reached >= epochStart { commitPoint = max(commitPoint, reached) }
     }
 
+    /// Whether the first entry of this epoch is committed.
+    var hasCommitted: Bool { epochStart.map { commitPoint >= $0 } ?? false }
+
     /// Until when no quorum answers another candidate; nil before the first round of heartbeats.
     func leaseEnd(now: Instant, leaseTime: Milliseconds) -> Instant? {
         let from =
@@ -194,7 +197,7 @@ struct MasterReplication: Sendable {
     /// A narrower set needs no commit of this epoch before: with two members, one of them dead, there would never be
     /// one. What earlier epochs acknowledged lies before the start position; that much the narrower set must hold.
     var neededBySyncSet: TransactionID {
-        guard let epochStart, commitPoint >= epochStart else { return max(commitPoint, startPosition) }
+        guard hasCommitted else { return max(commitPoint, startPosition) }
         return commitPoint
     }
 

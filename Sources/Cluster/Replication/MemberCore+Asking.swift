@@ -8,7 +8,7 @@ extension MemberCore {
         guard case .master(let master) = role else {
             return GraphError(.noMaster, "member \(id.rawValue) is not the master")
         }
-        guard let start = master.epochStart, master.commitPoint >= start else {
+        guard master.hasCommitted else {
             return GraphError(.noQuorum, "the new master has no quorum yet: try again")
         }
         guard mayOrder(master, now) else {

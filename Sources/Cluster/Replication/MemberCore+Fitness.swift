@@ -138,8 +138,7 @@ extension MemberCore {
     /// With an even number of voters an election needs fewer answers than a commit. So two members that reach no write
     /// quorum could depose each other in turns, each before it falls silent.
     mutating func standBack(after master: MasterReplication, _ now: Instant) {
-        let hasCommitted = master.epochStart.map { master.commitPoint >= $0 } ?? false
-        guard standsBackAfterFailing, !hasCommitted, !isOptimistic else { return }
+        guard standsBackAfterFailing, !master.hasCommitted, !isOptimistic else { return }
         patience.standsBackUntil = now + standingBackTime
     }
 

@@ -28,7 +28,7 @@ extension MemberCore {
         if !mayOrder(master, now) { return isNew ? .masterChanges : .noQuorum }
         if master.lacksZones(now: now, leaseTime: options.leaseTime) { return isNew ? .masterChanges : .noSecondZone }
         if reportsStalls, let stall = master.stall, now >= stall.since + Self.stallTime { return stall.cause }
-        guard let start = master.epochStart, master.commitPoint >= start else { return .masterChanges }
+        guard master.hasCommitted else { return .masterChanges }
         return modes.isReadOnly ? .readOnly : nil
     }
 
