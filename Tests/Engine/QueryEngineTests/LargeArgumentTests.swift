@@ -1,10 +1,18 @@
 import GraphModel
 import QueryEngine
+import TestSupport
 import Testing
 
 /// Each of these statements would take minutes if its time were quadratic.
-@Suite(.timeLimit(.minutes(1))) struct LargeArgumentTests {
+@Suite struct LargeArgumentTests {
     private static let keyCount = 200_000
+
+    private func expectSoon(_ query: String, _ parameters: [String: Value] = [:], gives expected: String) throws {
+        var lines: [String] = []
+        let seconds = try processorSeconds { lines = try Graph().lines(query, parameters) }
+        #expect(lines == [expected])
+        #expect(seconds < 20)
+    }
 
     private static func map(reversed: Bool) -> Value {
         let entries = (0..<keyCount).map { (key: "key\($0)", value: Value.integer(Int64($0))) }
@@ -21,7 +29,7 @@ import Testing
     ]) func largeMaps(expression: String, expected: String) throws {
         let parameters = ["m": Self.map(reversed: false), "reversed": Self.map(reversed: true)]
         let query = "WITH $m AS m RETURN " + expression.replacing("$m {", with: "m {")
-        #expect(try Graph().lines(query, parameters) == [expected])
+        try expectSoon(query, parameters, gives: expected)
     }
 
     @Test func aHashedKeyIsComparedByCodeUnits() {
@@ -40,6 +48,6 @@ import Testing
         (#"apoc.text.clean('a' + apoc.text.repeat('\u0301\u0323', 200000))"#, "a"),
         (#"apoc.text.clean(apoc.text.repeat('U\u0308-', 20000)) = apoc.text.repeat('ue', 20000)"#, "true"),
     ]) func longTexts(expression: String, expected: String) throws {
-        #expect(try Graph().lines("RETURN " + expression) == [expected])
+        try expectSoon("RETURN " + expression, gives: expected)
     }
 }

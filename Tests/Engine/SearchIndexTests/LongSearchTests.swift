@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 /// Searches that take long can be ended, and the faster algorithms give what the plain ones give.
-@Suite(.timeLimit(.minutes(2))) struct LongSearchTests {
+@Suite struct LongSearchTests {
+    private static let secondsMaximum = 20.0
+
     private static func times(_ count: Int, _ text: String) -> String { String(repeating: text, count: count) }
 
     @Test(
@@ -15,7 +17,10 @@ import Testing
         ].map(Input.init)) func aLongSearchIsInterrupted(input: Input) throws
     {
         let index = try SmallIndex(input.analyzer, documents: ["a", "b", "c", "d", "e"].map { [input.text + $0] })
-        #expect(throws: SmallIndex.interruption) { try index.find(input.query, checkCount: 3) }
+        let seconds = processorSeconds {
+            #expect(throws: SmallIndex.interruption) { try index.find(input.query, checkCount: 3) }
+        }
+        #expect(seconds < Self.secondsMaximum)
     }
 
     struct Input: CustomTestStringConvertible {
@@ -28,7 +33,10 @@ import Testing
 
     @Test func aPhraseOfRepeatedWordsTakesNoCubicTime() throws {
         let index = try SmallIndex("simple", documents: [[Self.times(2000, "la ")], [Self.times(999, "la ")]])
-        #expect(try Array(index.find("\"\(Self.times(1000, "la "))\"").keys) == [0])
+        var found: [Int] = []
+        let seconds = try processorSeconds { found = try Array(index.find("\"\(Self.times(1000, "la "))\"").keys) }
+        #expect(found == [0])
+        #expect(seconds < Self.secondsMaximum)
     }
 
     @Test func aQueryOfVeryManyWordsIsRefusedBeforeItsEnd() throws {
