@@ -36,6 +36,11 @@ extension CrashableFileSystem {
     /// Makes the next sync of any file fail with an I/O error.
     public func failNextSync() { state.withLock { $0.failsNextSync = true } }
 
+    /// Runs `body` once, on the thread of the next operation that can fail.
+    package func beforeNextOperation(_ body: @escaping @Sendable () -> Void) {
+        state.withLock { $0.interruption = body }
+    }
+
     /// Makes the directory a mount point, so that it cannot be renamed.
     public func mount(at directory: String) {
         state.withLock {
