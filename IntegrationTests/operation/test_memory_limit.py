@@ -46,6 +46,16 @@ def test_a_label_brings_much_text_into_an_index(tmp_path):
         assert server.connect().rows(search, word=text.split()[0]) == [[40_000]]
 
 
+def test_one_long_text_is_indexed(tmp_path):
+    with limited(tmp_path) as server:
+        client = server.connect()
+        client.rows("CREATE FULLTEXT INDEX words FOR (n:Doc) ON EACH [n.text]")
+        client.rows("CALL db.awaitIndexes()")
+        client.rows("CREATE (:Doc {text: apoc.text.repeat('x y z ', 4000000) + 'last'})")
+        client.rows("CALL db.checkpoint()")
+        assert client.rows("CALL db.index.fulltext.queryNodes('words', 'last') YIELD node RETURN count(node)") == [[1]]
+
+
 def test_a_range_that_is_larger_than_the_limit_is_compacted(tmp_path):
     server = limited(tmp_path)
     with server:

@@ -1,4 +1,5 @@
 import FileSystem
+import GraphModel
 import SearchIndex
 import TestSupport
 import Testing
@@ -76,6 +77,21 @@ import Testing
             differences.append("\(question.definition.name), \(question.mode): \(question.text)")
         }
         #expect(differences.count == 0, "of \(questions.count):\n\(differences.prefix(40).joined(separator: "\n"))")
+    }
+
+    @Test(arguments: [AnalyzerVersion.one, .two])
+    func piecesOfATextGiveItsTerms(version: AnalyzerVersion) throws {
+        let afterBlanks = " \u{301}a \u{200D}👍 🏽 \u{FF9E}カ 🇩 🇪 \u{20E3} \u{E31}ก \"a b\"@example.org\r\n_x 's "
+        for definition in AnalyzerDefinition.all where TextAnalyzer.exists(definition.name, in: version) {
+            let text =
+                try questions(for: definition, spliceCount: 100).map(\.text).joined(separator: "\n") + afterBlanks
+            var analyzer = try TextAnalyzer(named: definition.name, version: version)
+            analyzer.pieceByteCount = .max
+            let whole = terms(of: text, by: analyzer, spelling: hexadecimal)
+            analyzer.pieceByteCount = 0
+            let isSame = terms(of: text, by: analyzer, spelling: hexadecimal) == whole
+            #expect(isSame, "\(definition.name)")
+        }
     }
 
     /// As in Lucene 9.

@@ -4,6 +4,8 @@ package import GraphModel
 package struct TextAnalyzer {
     private let analysis: any Analysis
     package let version: AnalyzerVersion
+    /// A longer text is analyzed in pieces, because the analysis holds five bytes or more for each character.
+    package var pieceByteCount = 64 << 10
 
     /// Throws `.argumentError` when there is none.
     package init(named name: String, version: AnalyzerVersion = .newest) throws(GraphError) {
@@ -39,7 +41,18 @@ package struct TextAnalyzer {
 
     /// Calls `body` with each term as UTF-8, and with its position. A stop word leaves a gap.
     package func forEachTerm(in string: String, position: inout Int, _ body: ([UInt8], Int) -> Void) {
-        analysis.forEachTerm(in: string, position: &position, body)
+        guard string.utf8.count > pieceByteCount, analysis.restartsAfterBlanks else {
+            return analysis.forEachTerm(in: string, position: &position, body)
+        }
+        var rest = string.utf8[...]
+        while !rest.isEmpty {
+            let blank = rest.dropFirst(pieceByteCount).firstIndex {
+                $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\n")
+            }
+            let end = blank.map(rest.index(after:)) ?? rest.endIndex
+            analysis.forEachTerm(in: String(decoding: rest[..<end], as: UTF8.self), position: &position, body)
+            rest = rest[end...]
+        }
     }
 
     func hasTerms(in string: String) -> Bool {

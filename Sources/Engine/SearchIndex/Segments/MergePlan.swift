@@ -9,14 +9,14 @@ package struct MergePlan {
     /// - Parameter byteCountMaximum: the memory for building a segment.
     package init?(_ stack: SegmentStack, byteCountMaximum: Int) {
         let isText = stack.parts.first?.part is TextPart
-        // Text is analyzed again, which needs more memory than its result. A graph is reused, and each further one costs a search.
-        let (limit, ratio) = isText ? (byteCountMaximum / 4, 2) : (byteCountMaximum, 8)
+        // Text is analyzed again. A graph is reused, and each further one costs a search.
+        let ratio = isText ? 2 : 8
         let parts = Dictionary(grouping: stack.parts, by: \.segment)
         let counts = stack.segments.indices.map { parts[$0, default: []].reduce(0) { $0 + $1.count } }
-        let sizes = zip(stack.segments, counts).map { $0.byteCount / max(1, $0.entityCount) * $1 }
+        let sizes = zip(stack.segments, counts).map { $0.buildByteCount / max(1, $0.entityCount) * $1 }
         for (first, segment) in stack.segments.enumerated() {
             var (end, size, newerCount) = (first + 1, sizes[first], 0)
-            while end < sizes.count, size + sizes[end] <= limit {
+            while end < sizes.count, size + sizes[end] <= byteCountMaximum {
                 newerCount += counts[end] + stack.segments[end].tombstones.count
                 (size, end) = (size + sizes[end], end + 1)
             }

@@ -32,6 +32,11 @@ package final class SearchSegment: @unchecked Sendable {
     package var entityCount: Int { parts.reduce(0) { $0 + $1.count } }
     package var isEmpty: Bool { parts.isEmpty && tombstones.isEmpty }
 
+    /// The memory for building it again. Text needs more than its result.
+    var buildByteCount: Int {
+        (parts.first as? TextPart).map { $0.buildByteCount + sections[0].bytes.count } ?? byteCount
+    }
+
     func contains(_ id: UInt64) -> Bool { parts.contains { $0.ordinal(of: id) != nil } }
 }
 

@@ -1,132 +1,149 @@
 internal import GraphModel
 
-/// Inverts documents by a counting sort of their tokens.
+/// Inverts documents by a counting sort of their tokens. One document can have millions, so they stay compressed.
+///
+/// 1. Each token is kept as its term's number and the gap to that term's last position in the document. Each term counts
+///    its postings and the bytes of its gaps.
+/// 2. Sums of these counts, in the order of the terms, give each term its ranges in the result.
+/// 3. A pass over the tokens fills the ranges. It keeps their order, so the documents and positions of a term ascend.
 final class TextBuilder: PartBuilder {
-    private typealias Occurrence = (document: UInt32, position: UInt32)
-
-    private let analyzer: TextAnalyzer
-    /// For each field the numbers of its terms, in the order of their first use.
-    private var numbers: [[[UInt8]: UInt32]]
-    /// By the number of a term, how often it occurs.
-    private var counts: [Int] = []
-    private let tokens = Buffer<(term: UInt32, position: UInt32)>()
-    private let ids = Buffer<UInt64>()
-    private let lengths = Buffer<UInt32>()
-    private var termByteCount = 0
-
-    init(_ analyzer: TextAnalyzer, fieldCount: Int) {
-        (self.analyzer, numbers) = (analyzer, Array(repeating: [:], count: fieldCount))
+    private struct Usage {
+        var lastDocument = UInt32.max
+        var lastPosition: UInt32 = 0
+        /// Counts in step 1, and the next free places from step 2 on.
+        var postingEnd: UInt32 = 0
+        var gapEnd: UInt32 = 0
     }
 
-    var byteCount: Int { 24 * tokens.count + 12 * lengths.count + 96 * counts.count + 2 * termByteCount }
+    private let analyzer: TextAnalyzer
+    private let fieldCount: Int
+    private let terms = TermTable()
+    /// By the number of a term.
+    private let usages = Buffer<Usage>()
+    /// Pairs of LEB128.
+    private var tokens = Buffer<UInt8>()
+    private let ids = Buffer<UInt64>()
+    private let lengths = Buffer<UInt32>()
+    private var postingCount = 0
+    private var gapByteCount = 0
+
+    init(_ analyzer: TextAnalyzer, fieldCount: Int) {
+        self.analyzer = analyzer
+        self.fieldCount = fieldCount
+    }
+
+    var byteCount: Int {
+        Self.byteCount(
+            fields: lengths.count, terms: terms.count, termBytes: terms.termByteCount, postings: postingCount,
+            gapBytes: gapByteCount)
+    }
+
+    /// The memory for building a part of such sizes. Growing buffers are half empty at worst.
+    static func byteCount(fields: Int, terms: Int, termBytes: Int, postings: Int, gapBytes: Int) -> Int {
+        let perField = 12
+        let perTerm = 64
+        let perTermByte = 3
+        let perPosting = 10
+        let perGapByte = 6
+        return perField * fields + perTerm * terms + perTermByte * termBytes + perPosting * postings
+            + perGapByte * gapBytes
+    }
 
     func add(_ id: UInt64, _ values: [Value]) -> Bool {
         var hasText = false
         for (field, value) in values.enumerated() {
-            let first = tokens.count
+            var length: UInt32 = 0
             var position = 0
             func add(_ value: Value) {
                 guard case .string(let string) = value else { return }
                 hasText = true
                 analyzer.forEachTerm(in: string.text, position: &position) {
-                    tokens.append((number($0, field), UInt32(clamping: $1)))
+                    addToken(terms.number(of: $0, inField: field), at: UInt32(clamping: $1))
+                    length += 1
                 }
             }
             if case .list(let list) = value { list.elements.forEach(add) } else { add(value) }
-            lengths.append(UInt32(tokens.count - first))
+            lengths.append(length)
         }
         if hasText { ids.append(id) } else { lengths.count -= values.count }
         return hasText
     }
 
-    private func number(_ term: [UInt8], _ field: Int) -> UInt32 {
-        if let known = numbers[field][term] {
-            counts[Int(known)] += 1
-            return known
+    private func addToken(_ term: UInt32, at position: UInt32) {
+        if term == usages.count { usages.append(Usage()) }
+        var usage = usages[Int(term)]
+        let document = UInt32(ids.count)
+        if usage.lastDocument != document {
+            usage.lastDocument = document
+            usage.lastPosition = 0
+            usage.postingEnd += 1
+            postingCount += 1
         }
-        // A copy, because the analyzer's array has room for its longest term.
-        numbers[field][term.map(\.self)] = UInt32(counts.count)
-        counts.append(1)
-        termByteCount += term.count
-        return UInt32(counts.count - 1)
+        tokens.append(leb128: term)
+        let gapStart = tokens.count
+        tokens.append(leb128: position - usage.lastPosition)
+        usage.lastPosition = position
+        usage.gapEnd += UInt32(tokens.count - gapStart)
+        gapByteCount += tokens.count - gapStart
+        usages[Int(term)] = usage
     }
 
     func finish() -> [SegmentPart] {
         guard ids.count > 0 else { return [] }
-        let terms = numbers.map { $0.sorted { $0.key.lexicographicallyPrecedes($1.key) } }
-        let occurrences = sortTokens(by: terms.joined().map(\.value))
-        let (termStarts, termBytes, postings) = (
-            Buffer<UInt32>([0]), Buffer<UInt8>(), PostingWriter(capacity: tokens.count)
-        )
-        var next = 0
-        for (field, statistics) in TextPart.statistics(lengths.elements(), terms.count).enumerated() {
-            let ranking = BM25(weight: 1, averageLength: statistics.averageLength)
-            for (term, number) in terms[field] {
-                termBytes.append(UInt8(field))
-                termBytes.append(contentsOf: term)
-                termStarts.append(UInt32(termBytes.count))
-                let end = next + counts[Int(number)]
-                while next < end {
-                    let document = occurrences[next].document
-                    let run = (next..<end).prefix { occurrences[$0].document == document }
-                    postings.add(
-                        document, run.lazy.map { occurrences[$0].position },
-                        length: lengths[Int(document) * terms.count + field], ranking)
-                    next = run.upperBound
-                }
-                postings.endTerm()
+        let order = terms.sortedNumbers()
+        placeTerms(in: order)
+        var writer = PostingWriter(sortTokens(), termCount: terms.count)
+        let rankings = TextPart.statistics(lengths.elements(), fieldCount).map {
+            BM25(weight: 1, averageLength: $0.averageLength)
+        }
+        let termBytes = Buffer<UInt8>(capacity: terms.termByteCount)
+        let termStarts = Buffer<UInt32>(capacity: terms.count + 1)
+        termStarts.append(0)
+        for number in order {
+            for byte in terms[number] { termBytes.append(byte) }
+            termStarts.append(UInt32(termBytes.count))
+            let field = Int(terms[number][0])
+            writer.addTerm(endingAt: usages[Int(number)].postingEnd, rankings[field]) { document in
+                lengths[document * fieldCount + field]
             }
         }
-        return [TextPart([ids, lengths, termStarts, termBytes] + postings.sections, fieldCount: terms.count)]
+        return [TextPart([ids, lengths, termStarts, termBytes] + writer.sections, fieldCount: fieldCount)]
     }
 
-    private func sortTokens(by order: [UInt32]) -> Buffer<Occurrence> {
-        var (places, total, next) = (counts, 0, 0)
-        for number in order { (places[Int(number)], total) = (total, total + counts[Int(number)]) }
-        let sorted = Buffer<Occurrence>(repeating: (0, 0), count: total)
+    private func placeTerms(in order: [UInt32]) {
+        var next = Usage()
+        for number in order {
+            let counted = exchange(&usages[Int(number)], with: next)
+            next.postingEnd += counted.postingEnd
+            next.gapEnd += counted.gapEnd
+        }
+        invariant(next.postingEnd == postingCount && next.gapEnd == gapByteCount, "the terms do not fill the result")
+    }
+
+    /// Frees the tokens.
+    private func sortTokens() -> SortedPostings {
+        let tokens = exchange(&self.tokens, with: Buffer())
+        let sorted = SortedPostings(count: postingCount, gapByteCount: gapByteCount)
+        var offset = 0
         for (index, length) in lengths.all.enumerated() {
-            let document = UInt32(index / numbers.count)
-            for (term, position) in tokens.all[next..<next + Int(length)] {
-                sorted[places[Int(term)]] = (document, position)
-                places[Int(term)] += 1
+            let document = UInt32(index / fieldCount)
+            for _ in 0..<length {
+                let term = Int(tokens.readLEB128(at: &offset))
+                var usage = usages[term]
+                if usage.lastDocument != document {
+                    usage.lastDocument = document
+                    sorted.documents[Int(usage.postingEnd)] = document
+                    usage.postingEnd += 1
+                }
+                sorted.frequencies[Int(usage.postingEnd) - 1] += 1
+                tokens.forEachByte(ofLEB128At: &offset) { byte in
+                    sorted.gaps[Int(usage.gapEnd)] = byte
+                    usage.gapEnd += 1
+                }
+                usages[term] = usage
             }
-            next += Int(length)
         }
+        invariant(offset == tokens.count, "the lengths of the fields do not cover their tokens")
         return sorted
-    }
-}
-
-/// Writes the last six sections of a ``TextPart``.
-private struct PostingWriter {
-    private let starts = Buffer<UInt32>([0])
-    private let documents: Buffer<UInt32>
-    private let impacts: Buffer<UInt16>
-    private let bounds = Buffer<Float>()
-    private let positionStarts = Buffer<UInt32>()
-    private let positionBytes = Buffer<UInt8>()
-
-    init(capacity: Int) { (documents, impacts) = (Buffer(capacity: capacity), Buffer(capacity: capacity)) }
-
-    var sections: [any Section] { [starts, documents, impacts, bounds, positionStarts, positionBytes] }
-
-    func add(_ document: UInt32, _ positions: some Collection<UInt32>, length: UInt32, _ ranking: BM25) {
-        if documents.count % TextPart.blockSize == 0 {
-            bounds.append(.infinity)
-            positionStarts.append(UInt32(positionBytes.count))
-        }
-        let (frequency, norm) = (positions.count, BM25.norm(length: length))
-        documents.append(document)
-        impacts.append(UInt16(norm) << 8 | UInt16(min(frequency, 255)))
-        bounds[bounds.count - 1] = min(bounds[bounds.count - 1], ranking.saturation(norm) / Float(frequency))
-        if frequency >= 255 { write(UInt32(frequency)) }
-        var last: UInt32 = 0
-        for position in positions { write(position - exchange(&last, with: position)) }
-    }
-
-    func endTerm() { starts.append(UInt32(documents.count)) }
-
-    private func write(_ number: UInt32) {
-        positionBytes.append(UInt8(number & 127) | (number < 128 ? 0 : 128))
-        if number >= 128 { write(number >> 7) }
     }
 }

@@ -40,6 +40,13 @@ final class TextPart: SegmentPart, @unchecked Sendable {
         }
     }
 
+    /// The memory for building it again.
+    var buildByteCount: Int {
+        TextBuilder.byteCount(
+            fields: lengths.count, terms: terms.count, termBytes: termBytes.count, postings: documents.count,
+            gapBytes: positionBytes.count)
+    }
+
     func length(_ document: Int, _ field: Int) -> UInt32 { lengths[document * fields.count + field] }
 
     var terms: Range<Int> { 0..<termStarts.count - 1 }

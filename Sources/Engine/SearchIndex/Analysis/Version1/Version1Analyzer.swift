@@ -21,6 +21,7 @@ final class Version1Analyzer: Analysis {
         definition = known
     }
 
+    var restartsAfterBlanks: Bool { definition.tokenizer != .keyword }
     var usesSnowball: Bool { stemmer != nil }
     var usesNormalForms: Bool { definition.foldsAccents || definition.tokenizer == .cjkBigrams }
 

@@ -3,8 +3,14 @@ typealias Word = [Unicode.Scalar]
 
 /// Splits text into tokens.
 protocol Tokenizer {
+    /// See ``Analysis/restartsAfterBlanks``.
+    var restartsAfterBlanks: Bool { get }
     /// Each token takes one position.
     mutating func forEachToken(in text: [Unicode.Scalar], _ body: (ArraySlice<Unicode.Scalar>) -> Void)
+}
+
+extension Tokenizer {
+    var restartsAfterBlanks: Bool { true }
 }
 
 /// One step from a token to a term. It allocates nothing per token.
@@ -47,6 +53,7 @@ final class AnalysisPipeline: Analysis {
         if chain.filters.contains(where: { ($0 as? SnowballFilter)?.isAvailable == false }) { return nil }
     }
 
+    var restartsAfterBlanks: Bool { tokenizer.restartsAfterBlanks }
     var usesSnowball: Bool { chain.filters.contains { $0 is SnowballFilter } }
     var usesNormalForms: Bool { false }
 
@@ -73,6 +80,7 @@ extension [Unicode.Scalar] {
     /// Keeps the capacity. Unlike `append(contentsOf:)` it does not count the characters first.
     fileprivate mutating func replace(withScalarsOf string: String) {
         removeAll(keepingCapacity: true)
+        reserveCapacity(string.utf8.count)
         for scalar in string.unicodeScalars { append(scalar) }
     }
 }

@@ -8,6 +8,9 @@ struct AddressTokenizer: Tokenizer {
 
     private var words = WordScanner()
 
+    /// An address may have blanks between quotes.
+    var restartsAfterBlanks: Bool { false }
+
     mutating func forEachToken(in text: [Unicode.Scalar], _ body: (ArraySlice<Unicode.Scalar>) -> Void) {
         words.load(text)
         defer { words.unload() }

@@ -14,6 +14,9 @@ struct ThaiTokenizer: Tokenizer {
     private var limit = 0
     private var segmenter = ThaiSegmenter()
 
+    /// Blocks count from the start of the text.
+    var restartsAfterBlanks: Bool { false }
+
     mutating func forEachToken(in text: [Unicode.Scalar], _ body: (ArraySlice<Unicode.Scalar>) -> Void) {
         self.text = text
         defer { self.text = [] }
