@@ -7,7 +7,12 @@ public struct ByteWriter: Sendable {
     public init(reservingByteCount count: Int = 0) {
         storage = []
         storage.reserveCapacity(count)
+        guard count >= Self.hugeByteCountMinimum else { return }
+        storage.withUnsafeBytes { if let start = $0.baseAddress { preferHugePages(start, byteCount: count) } }
     }
+
+    /// From this size on, the faults of small pages take longer than the writing.
+    private static var hugeByteCountMinimum: Int { 8 << 20 }
 
     @inlinable public var byteCount: Int { storage.count }
 
@@ -55,6 +60,9 @@ public struct ByteWriter: Sendable {
             for (index, byte) in source.enumerated() { storage[offset + index] = byte }
         }
     }
+
+    /// Returns what was written, and forgets it. So the caller can change it without a copy.
+    package mutating func takeBytes() -> [UInt8] { exchange(&storage, with: []) }
 
     /// Removes the last bytes that were written.
     public mutating func removeLast(byteCount: Int) { storage.removeLast(byteCount) }
@@ -159,7 +167,7 @@ public struct ByteReader: Sendable {
 }
 
 extension UnsafeRawBufferPointer {
-    fileprivate var isASCII: Bool {
+    package var isASCII: Bool {
         var seen: UInt64 = 0
         var index = 0
         while index + 8 <= count {

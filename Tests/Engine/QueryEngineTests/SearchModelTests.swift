@@ -15,6 +15,7 @@ import Testing
 
         init(seed: UInt64, buildByteCount: Int = 1 << 30) throws {
             random = SeededGenerator(seed: seed)
+            if seed.isMultiple(of: 2) { options.preparedByteCountMinimum = 0 }
             (options.usesLogThread, options.logPreallocationByteCount, options.searchBuildByteCount) = (
                 false, 4096, buildByteCount
             )

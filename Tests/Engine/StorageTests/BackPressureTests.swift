@@ -39,4 +39,35 @@ import Testing
         try store.checkpoint()
         #expect(store.commitDelayNanoseconds == 0)
     }
+
+    /// A checkpoint that fails stands for one that is still at work.
+    @Test func smallCommitsHaveAnAllowanceWhileALargeOneIsMerged() throws {
+        var options = Store.Options()
+        options.usesLogThread = false
+        options.checkpointByteCount = 4 << 20
+        options.commitDelayMaximum = 1
+        let disk = CrashableFileSystem()
+        let store = try Store.open("store", fileSystem: disk, options: options)
+        defer { store.close() }
+        let committer = try LocalCommitter(store)
+        func commit(byteCount: Int) throws {
+            let transaction = committer.begin()
+            _ = try transaction.createNode(properties: [("text", .string(String(repeating: "x", count: byteCount)))])
+            try committer.commitAndWait(transaction)
+        }
+        func beginCheckpoint() {
+            disk.failNextSync()
+            #expect(throws: GraphError.self) { try store.checkpoint() }
+        }
+        try commit(byteCount: 13 << 20)
+        #expect(!store.admitsSmallCommits)
+        beginCheckpoint()
+        #expect(store.isSaturated && store.admitsSmallCommits)
+        try commit(byteCount: 2 << 20)
+        #expect(!store.admitsSmallCommits)
+        beginCheckpoint()
+        #expect(!store.admitsSmallCommits, "another try grants nothing more")
+        try store.checkpoint()
+        #expect(!store.isSaturated && store.admitsSmallCommits)
+    }
 }

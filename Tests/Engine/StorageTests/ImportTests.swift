@@ -326,18 +326,21 @@ import Testing
         let count = source.operationCount - first
         #expect(count > 50)
         var failureCount = 0
-        for operation in stride(from: 3, to: count, by: max(1, count / 12)) {
+        var generator = SeededGenerator(seed: 1)
+        // The count varies, because the import goes by the capacities that the allocator gives. So a fault may be left over.
+        for operation in Array(stride(from: 3, to: count, by: max(1, count / 12))) + [count + 1] {
             let disk = CrashableFileSystem()
             let (nodes, relationships) = try Self.randomGraph(disk, 3)
             disk.inject(.ioError, at: disk.operationCount + operation)
             do {
                 _ = try Self.load(disk, nodes: nodes, relationships: relationships, options)
-                try Self.read(disk) { #expect($0.nodeCount() == 3000) }
             } catch let error as GraphError {
                 failureCount += 1
                 #expect(error.code == .storageIO || error.code == .argumentError, "operation \(operation): \(error)")
                 #expect(try disk.list("store").isEmpty, "operation \(operation)")
+                continue
             }
+            try Self.read(disk.crashClone(using: &generator)) { #expect($0.nodeCount() == 3000) }
         }
         #expect(failureCount > 5)
     }

@@ -12,6 +12,7 @@ import Testing
         var options = Store.Options()
         options.usesLogThread = false
         options.nodeRangeBits = 4
+        if seed.isMultiple(of: 3) { options.preparedByteCountMinimum = 200 }
         if seed > 6 { options.compaction = .forTinyRanges }
         options.relationshipRangeBits = 5
         options.logRotationByteCount = 4096

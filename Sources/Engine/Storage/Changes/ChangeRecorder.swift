@@ -18,12 +18,12 @@ struct ChangeRecorder {
     private var nodes = DescribedEntities()
     private var relationships = DescribedEntities()
 
-    init(_ commands: [Command], over state: AppliedState) {
+    init(_ writes: Writes, over state: AppliedState) {
         self.state = state
         view = state.view
         at = state.position.transactionID.rawValue
         note = ChangeNote(mode: view.schema.schema.capture.mode)
-        for command in commands { add(command) }
+        writes.forEachEntityCommand { add($0) }
     }
 
     /// The command that holds the note.
@@ -33,7 +33,7 @@ struct ChangeRecorder {
         return .noteChanges(note.encode()[...])
     }
 
-    private mutating func add(_ command: Command) {
+    private mutating func add(_ command: EntityCommand) {
         let isFull = note.mode == .full
         switch command {
         case .createNode(_, let labels, _): for label in labels { useRules(of: label, ofNodes: true) }
@@ -47,17 +47,18 @@ struct ChangeRecorder {
             useRules(of: label, ofNodes: true)
             // Whole, because the new label may make any property a key.
             if describe(node: id, isWhole: true) { rename(id) }
-        case .setNodeProperty(let id, let key, _):
+        case .setNodeProperty(let id, let property):
+            let key = property.key
             guard describe(node: id, isWhole: isFull) else { break }
             if note.rules.contains(where: { $0.isOfNodes && $0.keys.contains(key) }) { rename(id) }
             guard !isFull, let old = view.property(key, ofNode: id, at: at) else { break }
             note.before.append(.setNodeProperty(id, key: key, value: old))
-        case .setRelationshipProperty(let id, let key, _):
+        case .setRelationshipProperty(let id, let property):
+            let key = property.key
             guard describe(relationship: id, isWhole: isFull), !isFull,
                 let old = view.property(key, ofRelationship: id, at: at)
             else { break }
             note.before.append(.setRelationshipProperty(id, key: key, value: old))
-        default: return
         }
         changesEntities = true
     }

@@ -29,15 +29,11 @@ struct CheckpointInvariants {
         func sample(_ ids: [UInt64]) -> [UInt64] {
             stride(from: 0, to: ids.count, by: ids.count / Self.sampleCount + 1).map { ids[$0] }
         }
-        var changed: (nodes: [UInt64], relationships: [UInt64]) = ([], [])
-        for layer in before.layers {
-            layer.nodes.forEach { id, _ in changed.nodes.append(id) }
-            layer.relationships.forEach { id, _ in changed.relationships.append(id) }
-        }
-        for id in sample(changed.nodes) where node(id, in: before) != node(id, in: after) {
+        for id in sample(before.changedIDs(ofNodes: true)) where node(id, in: before) != node(id, in: after) {
             return "node \(id)"
         }
-        for id in sample(changed.relationships) where relationship(id, in: before) != relationship(id, in: after) {
+        for id in sample(before.changedIDs(ofNodes: false))
+        where relationship(id, in: before) != relationship(id, in: after) {
             return "relationship \(id)"
         }
         return nil

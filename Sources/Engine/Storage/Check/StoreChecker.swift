@@ -65,7 +65,7 @@ extension Store {
                     if let checksum, record.previousChecksum != checksum {
                         report.add("the log's chain is broken before \(record.position)")
                     }
-                    do throws(MalformedBytes) { _ = try record.commands() } catch {
+                    do throws(MalformedBytes) { _ = try record.validated() } catch {
                         report.add("log entry \(record.position): \(error)")
                     }
                     checksum = record.position.checksum

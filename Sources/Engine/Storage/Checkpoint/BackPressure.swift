@@ -7,10 +7,18 @@ internal import Synchronization
 /// Above the limit the log stalls before each write, as long as a checkpoint runs. To the cluster that is a slow disk, so it
 /// slows every writer, and a master whose slave is behind. A stall is short, or the member would leave the sync set. The
 /// member's own writers also wait before they commit.
+///
+/// One large transaction may exceed the limit by itself, and its checkpoint takes long. Meanwhile small commits go on, until
+/// they have used up an allowance.
 final class BackPressure: Sendable {
     private static let stallNanoseconds: UInt64 = 1_000_000_000
 
+    private static let smallByteCountMaximum = 256 << 10
+
     private let limit: Int
+    private let allowance: Int
+    /// The backlog that a checkpoint has begun to merge.
+    private let frozenBacklog = Atomic(0)
     private let size = Atomic(0)
     private let searchBacklog = Atomic(0)
     private let checkpointing = Monitor(false)
@@ -18,6 +26,7 @@ final class BackPressure: Sendable {
 
     init(checkpointByteCount: Int, _ memory: MemoryBudget) {
         limit = max(min(checkpointByteCount, .max / 3) * 3, 8 << 20)
+        allowance = limit / 8
         reservation = MemoryReservation(.unmergedChanges, in: memory)
     }
 
@@ -41,13 +50,26 @@ final class BackPressure: Sendable {
 
     var isSaturated: Bool { backlogByteCount >= limit }
 
+    var holdsBackSmallCommits: Bool {
+        isSaturated && backlogByteCount - frozenBacklog.load(ordering: .relaxed) >= allowance
+    }
+
+    /// Call it when a checkpoint has frozen all changes. One that follows a failure grants nothing more.
+    func grantAllowance() {
+        _ = frozenBacklog.compareExchange(expected: 0, desired: backlogByteCount, ordering: .relaxed)
+    }
+
+    /// Call it when the frozen changes are merged.
+    func endAllowance() { frozenBacklog.store(0, ordering: .relaxed) }
+
     var isCheckpointing: Bool {
         get { checkpointing.withLock { $0 } }
         set { checkpointing.change { $0 = newValue } }
     }
 
-    func stall() {
-        guard isSaturated else { return }
+    /// - Parameter byteCount: of the entries that are about to be written.
+    func stall(before byteCount: Int) {
+        guard byteCount <= Self.smallByteCountMaximum ? holdsBackSmallCommits : isSaturated else { return }
         _ = checkpointing.wait(untilNanoseconds: monotonicNanoseconds() + Self.stallNanoseconds) {
             $0 && isSaturated ? nil : true
         }

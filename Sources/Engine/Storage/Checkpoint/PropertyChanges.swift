@@ -4,33 +4,63 @@ internal import GraphModel
 /// What the frozen overlays change about the properties of one range, by key. Merges that with the range's columns.
 struct PropertyChanges {
     /// Null removes a property.
-    private typealias Cell = (slot: Int, value: Value)
+    private typealias Cell = (slot: Int, property: PackedProperty)
     private typealias Columns = UnsafeBufferPointer<ColumnSet.Column>
 
-    private let old: ColumnSet?
-    /// Ascending by slot.
-    private var cells: [TokenID: [Cell]] = [:]
+    /// Texts lie wherever their transactions have put them, so they are loaded some slots before they are copied.
+    private static var lookAhead: Int { 12 }
 
-    init(to old: ColumnSet?) { self.old = old }
+    private let old: ColumnSet?
+    private let oldSlotCount: Int
+    /// By key, ascending by slot. Their bytes are in the overlays.
+    private var cells = IDMap<[Cell]>()
+    /// Those of one slot, sorted by key.
+    private var changes: [PackedProperty] = []
+
+    init(to old: ColumnSet?, slotCount: Int) {
+        self.old = old
+        oldSlotCount = slotCount
+    }
 
     /// Adds the next slot.
     ///
     /// - Parameter versions: the newest of each overlay, the oldest overlay first.
-    mutating func add(slot: Int, exists: Bool, versions: some Sequence<EntityVersion>) {
-        var (changes, isPartial) = ([Property](), exists)
+    mutating func add(slot: Int, exists: Bool, versions: [EntityVersion]) {
+        // Mostly there is one overlay, and no stored property has to be removed.
+        if exists, versions.count == 1, versions[0].isPartial || slot >= oldSlotCount {
+            for change in versions[0].cells { add(slot, change) }
+            return
+        }
+        changes.removeAll(keepingCapacity: true)
+        var isPartial = exists
         for version in versions where exists {
-            if version.isPartial, !changes.isEmpty {
-                for change in version.properties { changes.set(change.key, change.value) }
-            } else {
-                (changes, isPartial) = (version.properties, isPartial && version.isPartial)
+            if !version.isPartial {
+                changes.removeAll(keepingCapacity: true)
+                isPartial = false
+            }
+            if changes.isEmpty { changes += version.cells } else { for change in version.cells { set(change) } }
+        }
+        if !isPartial, let old {
+            old.forEachProperty(slot: slot) { column, _ in
+                if changes.property(column.key) == nil { set(PackedProperty(removing: column.key)) }
             }
         }
-        if !isPartial {
-            old?.forEachProperty(slot: slot) { column, _ in
-                if changes.value(column.key) == nil { changes.set(column.key, .null) }
-            }
+        for change in changes { add(slot, change) }
+    }
+
+    @inline(__always)
+    private mutating func add(_ slot: Int, _ change: PackedProperty) {
+        invariant(cells[UInt64(change.key)]?.last?.slot ?? -1 < slot, "the slots of key \(change.key) do not ascend")
+        cells[UInt64(change.key), default: []].append((slot, change))
+    }
+
+    private mutating func set(_ change: PackedProperty) {
+        let place = changes.place(of: change.key)
+        if place < changes.count, changes[place].key == change.key {
+            changes[place] = change
+        } else {
+            changes.insert(change, at: place)
         }
-        for change in changes { cells[change.key, default: []].append((slot, change.value)) }
     }
 
     /// Adds the columns of a new file. Returns how many bytes of the kept files they supersede.
@@ -50,11 +80,12 @@ struct PropertyChanges {
         builder.allowsFormat3 = context.allowsFormat3
         let keptDepth = kept?.depth ?? -1
         var replaced = Set(merged.flatMap(\.replacedKeys))
-        let keys = replaced.union(cells.keys).union(
+        let keys = replaced.union(cells.entries.map { TokenID($0.id) }).union(
             (old?.columns ?? []).lazy.filter { $0.depth > keptDepth }.map(\.key))
         var superseded = 0
         for key in keys.sorted() {
-            let (all, lower, changes) = (old?.columns(of: key) ?? [], kept?.columns(of: key) ?? [], cells[key] ?? [])
+            let (all, lower) = (old?.columns(of: key) ?? [], kept?.columns(of: key) ?? [])
+            let changes = cells[UInt64(key)] ?? []
             let upper = all.filter { $0.depth > keptDepth }
             let (lowerSize, count) = (
                 lower.reduce(0) { $0 + $1.byteCount }, upper.reduce(changes.count) { $0 + $1.indexCount }
@@ -90,8 +121,9 @@ struct PropertyChanges {
             if slot >= slotCount { return superseded }
             var isRemoved: Bool?
             if slot == changedSlot {
-                isRemoved = changes[next].value.isNull
-                if isRemoved == false { builder.add(slot: slot, key, changes[next].value) }
+                if next + lookAhead < changes.count { changes[next + lookAhead].property.prefetch() }
+                isRemoved = changes[next].property.isNull
+                if isRemoved == false { builder.add(slot: slot, changes[next].property) }
                 next += 1
             }
             for number in cursors.indices where cursors[number].slot == slot {

@@ -6,6 +6,8 @@ struct RelationshipMerge: RangeMerge {
     private typealias Tag = RelationshipSegment.Tag
 
     static var kind: SegmentFile.Kind { .relationships }
+    /// New relationships mostly have consecutive ids.
+    private static var lookAhead: UInt64 { 32 }
 
     private let context: MergeContext
     private let old: RelationshipSegment?
@@ -16,17 +18,20 @@ struct RelationshipMerge: RangeMerge {
 
     init(_ ids: ArraySlice<UInt64>, firstID: UInt64, to old: RelationshipSegment?, _ context: MergeContext) {
         (self.context, self.old) = (context, old)
-        properties = PropertyChanges(to: old?.columns)
+        properties = PropertyChanges(to: old?.columns, slotCount: old?.file.slotCount ?? 0)
         let (view, transaction) = (context.view, context.transaction.rawValue)
         var versions: [EntityVersion] = []
+        let layers = Array(view.layers.reversed())
+        created.reserveCapacity(ids.count)
         for id in ids {
+            for layer in layers { layer.relationships.prefetch(id + Self.lookAhead) }
             let (slot, record) = (Int(id - firstID), view.relationship(id, at: transaction))
             let existed = old?.exists(slot) ?? false
             occupancy.add(slot: slot, existed: existed, exists: record != nil)
             if let record, !existed { created.append(record) }
             versions.removeAll(keepingCapacity: true)
-            for layer in view.layers.reversed() {
-                layer.read(relationship: id, at: transaction) { versions.append($0) }
+            for layer in layers {
+                if let version = layer.version(ofRelationship: id, at: transaction) { versions.append(version) }
             }
             properties.add(slot: slot, exists: record != nil, versions: versions)
         }

@@ -38,29 +38,10 @@ extension Store {
         try checkpointing.withLock { isClosed throws(GraphError) in
             if isClosed { return checkpointed.transactionID }
             try damage.requireNone()
-            backPressure.isCheckpointing = true
             defer { backPressure.isCheckpointing = false }
-            let frozen = applying.withLock { _ -> (state: AppliedState, requests: [RequestLedger.Entry])? in
-                let state = state
-                guard let overlay = state.view.layers.first,
-                    populated != nil || built != nil
-                        || state.position.transactionID > state.view.base.manifest.position.transactionID
-                else { return nil }
-                // After a failed checkpoint there are frozen overlays already. This one merges them too.
-                let lower = state.view.layers.count > 1 ? state.view.layers : [overlay]
-                publish(
-                    state,
-                    StoreView(
-                        base: state.view.base, layers: [Overlay()] + lower,
-                        schema: state.view.schema.withFreshLayers(installing: populated?.rule)))
-                let merged = AppliedState(
-                    view: StoreView(base: state.view.base, layers: lower, schema: state.view.schema),
-                    position: state.position,
-                    counts: state.counts, tokens: state.tokens, nextNodeID: state.nextNodeID,
-                    nextRelationshipID: state.nextRelationshipID, wallClockMilliseconds: state.wallClockMilliseconds)
-                return (merged, requests.entries)
-            }
-            guard let (frozen, requests) = frozen else { return checkpointed.transactionID }
+            let hasOtherWork = populated != nil || built != nil
+            let freezing = applying.withLock { _ in freeze(installing: populated?.rule, evenIfUnchanged: hasOtherWork) }
+            guard let (frozen, freshSchema, requests) = freezing else { return checkpointed.transactionID }
             var search = SearchCheckpoint()
             let manifest: Manifest
             do throws(GraphError) {
@@ -88,12 +69,13 @@ extension Store {
                 let state = state
                 let merged = frozen.view.layers.map(ObjectIdentifier.init)
                 let layers = state.view.layers.filter { !merged.contains(ObjectIdentifier($0)) }
-                let schema = state.view.schema.merged(frozen.view.schema, into: base)
+                let schema = state.view.schema.merged(frozen.view.schema, continuedAs: freshSchema, into: base)
                 let unmergedBefore = overlayByteCount
                 publish(state, StoreView(base: base, layers: layers, schema: schema))
+                backPressure.endAllowance()
                 Overlay.retire(frozen.view.layers, byteCount: unmergedBefore - overlayByteCount, in: memory)
             }
-            if populated != nil || built != nil { schemaWatch.wake() }
+            if hasOtherWork { schemaWatch.wake() }
             let kept = Set(base.files.map(\.name))
             for file in frozen.view.base.files + (populated?.run.files ?? []) + search.newFiles
             where !kept.contains(file.name) {
@@ -102,6 +84,20 @@ extension Store {
             try pruneLogWhileCheckpointing(options.changeRetention)
             return manifest.position.transactionID
         }
+    }
+
+    /// Puts empty layers on top, and returns the state below them. That has several overlays after a prepared commit or a
+    /// failed checkpoint. The caller holds `applying`.
+    private func freeze(
+        installing populated: SchemaRuleID?, evenIfUnchanged: Bool
+    ) -> (frozen: AppliedState, freshSchema: SchemaView, requests: [RequestLedger.Entry])? {
+        let frozen = state
+        guard evenIfUnchanged || frozen.position.transactionID > checkpointed.transactionID else { return nil }
+        let schema = frozen.view.schema.withFreshLayers(installing: populated)
+        publish(frozen, StoreView(base: frozen.view.base, layers: [Overlay()] + frozen.view.layers, schema: schema))
+        backPressure.grantAllowance()
+        backPressure.isCheckpointing = true
+        return (frozen, schema, requests.entries)
     }
 
     /// Writes the segments, and the manifest beside the one that is in force.
@@ -136,21 +132,16 @@ extension Store {
     ) throws(FileError) -> Manifest {
         var manifest = frozen.view.base.manifest
         manifest.generation += uncertainManifests.load(ordering: .relaxed)
-        var changed: (nodes: [UInt64], relationships: [UInt64]) = ([], [])
-        for layer in frozen.view.layers {
-            layer.nodes.forEach { id, _ in changed.nodes.append(id) }
-            layer.relationships.forEach { id, _ in changed.relationships.append(id) }
-        }
         let base = frozen.view.base
         let context = MergeContext(
             view: frozen.view, transaction: frozen.position.transactionID, nodeLimit: frozen.nextNodeID,
             policy: options.compaction.adapted(toRangeCount: base.nodeSegments.count + base.relationshipSegments.count),
             allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3)
         manifest.nodeSegments = try writeRanges(
-            NodeMerge.self, changed.nodes, base.nodeSegments, bits: manifest.nodeRangeBits, manifest.generation, context
-        )
+            NodeMerge.self, frozen.view.changedIDs(ofNodes: true), base.nodeSegments, bits: manifest.nodeRangeBits,
+            manifest.generation, context)
         manifest.relationshipSegments = try writeRanges(
-            RelationshipMerge.self, changed.relationships, base.relationshipSegments,
+            RelationshipMerge.self, frozen.view.changedIDs(ofNodes: false), base.relationshipSegments,
             bits: manifest.relationshipRangeBits, manifest.generation, context)
         manifest.noteFormats(hasVectors: frozen.view.layers.contains(where: \.hasVectors))
         manifest.indexRuns = try writeIndexRuns(frozen, installing: populated, generation: manifest.generation)
@@ -167,12 +158,14 @@ extension Store {
     }
 
     /// Writes a file for each range with changes. Returns the files of all ranges.
+    ///
+    /// - Parameter changed: ascending.
     private func writeRanges<Merge: RangeMerge>(
         _ merge: Merge.Type, _ changed: [UInt64], _ segments: [Merge.Stored?], bits: UInt8, _ generation: UInt64,
         _ context: MergeContext
     ) throws(FileError) -> [Manifest.SegmentReference] {
         var references: [Manifest.SegmentReference] = []
-        var rest = changed.sortedWithoutDuplicates()[...]
+        var rest = changed[...]
         for range in 0..<max(UInt64(segments.count), rest.last.map { $0 >> bits + 1 } ?? 0) {
             let (ids, old) = (rest.prefix { $0 >> bits == range }, range < segments.count ? segments[Int(range)] : nil)
             rest.removeFirst(ids.count)

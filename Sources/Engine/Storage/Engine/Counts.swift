@@ -17,6 +17,13 @@ struct Counts: Sendable, Equatable {
     mutating func add(_ change: Int, label: TokenID) { Self.add(change, at: label, in: &nodesByLabel) }
     mutating func add(_ change: Int, type: TokenID) { Self.add(change, at: type, in: &relationshipsByType) }
 
+    mutating func add(_ other: Counts, times factor: Int = 1) {
+        nodes += factor * other.nodes
+        relationships += factor * other.relationships
+        for (label, count) in other.nodesByLabel.enumerated() { add(factor * count, label: TokenID(label)) }
+        for (type, count) in other.relationshipsByType.enumerated() { add(factor * count, type: TokenID(type)) }
+    }
+
     private static func add(_ change: Int, at token: TokenID, in list: inout [Int]) {
         while list.count <= Int(token) { list.append(0) }
         list[Int(token)] += change

@@ -39,7 +39,7 @@ extension Store {
         logOptions.syncs = options.syncsLog
         logOptions.retention = options.logRetention
         let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount, memory)
-        if options.usesLogThread { logOptions.beforeWrite = backPressure.stall }
+        if options.usesLogThread { logOptions.beforeWrite = backPressure.stall(before:) }
         let (log, recovery) = try TransactionLog.open(
             directory: directory, fileSystem: fileSystem, storeID: manifest.storeID, checkpoint: manifest.position,
             options: logOptions, tailMayBeCut: options.isClustered,

@@ -71,6 +71,8 @@ public final class Store: Sendable {
         package var checkpointInterval: Milliseconds = 900_000
         /// The pause between two passes of the scrubber; 0 is never.
         package var scrubInterval: Milliseconds = 86_400_000
+        /// A write set of this size is a ``PreparedCommit``. Smaller ones are not worth a layer of their own.
+        package var preparedByteCountMinimum = 4 << 20
         package var compaction = CompactionPolicy()
         /// The budget of the server that has the store; nil gives the store one of its own, without a limit.
         package var memory: MemoryBudget?
@@ -130,9 +132,8 @@ public final class Store: Sendable {
     let unappliedSize = Atomic<Int>(0)
     /// The size of those entries. It tells how long ``apply(upTo:)`` may take.
     package var unappliedByteCount: Int { unappliedSize.load(ordering: .relaxed) }
+    package let waitingLayers = WaitingLayers()
     package let commitTags = CommitTagWatch()
-    /// One of them that was decoded when it was ordered, and need not be decoded again.
-    let lastDecoded = BriefMutex<DecodedEntry?>(nil)
     /// Held while a checkpoint is made. The value says whether the store is closed and makes no more checkpoints.
     let checkpointing = Mutex(false)
     /// How many checkpoints failed at their last step, so that nobody knows whether their manifest is in force. The
@@ -252,6 +253,10 @@ public final class Store: Sendable {
     package var backlogByteCount: Int { backPressure.backlogByteCount }
     /// Whether writers have to wait for a checkpoint.
     package var isSaturated: Bool { backPressure.isSaturated }
+    /// Whether a small commit need not wait: checkpoints keep up, or one of them is merging what is too much.
+    package var admitsSmallCommits: Bool {
+        isSaturated ? !backPressure.holdsBackSmallCommits : commitDelayNanoseconds == 0
+    }
 
     /// How long the next commit should wait, in ns, so that checkpoints keep up with the writers. It is 0 until the
     /// overlay has twice the size at which a checkpoint is due. Beyond that it grows with the square of the excess, up

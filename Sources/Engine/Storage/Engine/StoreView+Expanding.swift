@@ -12,7 +12,7 @@ extension StoreView {
         var isChanged = false
         for index in 0..<layers.count {
             var entry: UnsafeMutablePointer<NodeEntry>?
-            if layers[index].relationships.count > 0, let found = layers[index].node(node),
+            if let found = withLayer(index, { $0.relationships.count > 0 ? $0.node(node) : nil }),
                 !found.pointee.withDelta(isIncoming: isIncoming, { $0.isEmpty })
             {
                 entry = found

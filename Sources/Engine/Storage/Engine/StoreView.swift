@@ -32,6 +32,12 @@ final class StoreView: Sendable {
         return nil
     }
 
+    /// Asks one of them in the same way.
+    @inline(__always)
+    func withLayer<Answer>(_ index: Int, _ ask: (Overlay) -> Answer) -> Answer {
+        uncountedLayers[index]._withUnsafeGuaranteedRef(ask)
+    }
+
     /// Whether any overlay has changed a relationship.
     var hasRelationships: Bool { layers.contains { $0.relationships.count > 0 } }
 
@@ -43,32 +49,30 @@ final class StoreView: Sendable {
     /// Whether an overlay may have changed this node. A few of the other nodes get true as well.
     @inline(__always)
     func mayHaveChanged(_ node: UInt64) -> Bool {
-        for index in 0..<layers.count where layers[index].nodes.mayHave(node) { return true }
-        return false
+        firstAnswer { $0.nodes.mayHave(node) ? true : nil } ?? false
     }
 
-    /// Reads a part of a node's newest version; nil when the base has the node as it is.
+    /// A node's newest version; nil when the base has the node as it is.
     @inline(__always)
-    private func read<Part>(node id: UInt64, at transaction: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
-        firstAnswer { $0.nodes.mayHave(id) ? $0.read(node: id, at: transaction, part) : nil }
+    func version(ofNode id: UInt64, at transaction: UInt64) -> EntityVersion? {
+        firstAnswer { $0.version(ofNode: id, at: transaction) }
     }
 
     func nodeExists(_ id: UInt64, at transaction: UInt64) -> Bool {
         // Fast way for the usual case: while no overlay has deleted a node, all nodes of the base exist.
-        var hasDeletions = false
-        for index in 0..<layers.count where layers[index].hasDeletedNodes { hasDeletions = true }
+        let hasDeletions = firstAnswer { $0.hasDeletedNodes ? true : nil } ?? false
         if !hasDeletions && base.hasNode(id) { return true }
         return firstAnswer { $0.nodeExists(id, at: transaction) } ?? base.hasNode(id)
     }
 
     func hasLabel(_ label: TokenID, _ id: UInt64, at transaction: UInt64) -> Bool {
-        if let hasLabel = read(node: id, at: transaction, { $0.labels.contains(label) }) { return hasLabel }
+        if let version = version(ofNode: id, at: transaction) { return version.hasLabel(label) }
         guard let (segment, slot) = base.node(id) else { return false }
         return segment.hasLabel(label, slot)
     }
 
     func labels(ofNode id: UInt64, at transaction: UInt64) -> [TokenID] {
-        if let labels = read(node: id, at: transaction, { $0.labels }) { return labels }
+        if let version = version(ofNode: id, at: transaction) { return version.labels }
         guard let (segment, slot) = base.node(id) else { return [] }
         return segment.labels(slot)
     }
@@ -78,7 +82,7 @@ final class StoreView: Sendable {
             // The marks are in the cache far more often than the versions.
             guard layer.nodes.mayHave(id), layer.nodeMarks.changedOrReplaced(.property(key), around: id) &>> id & 1 != 0
             else { return nil }
-            return layer.read(node: id, at: transaction) { $0.value(key) } ?? nil
+            return layer.version(ofNode: id, at: transaction)?.value(key)
         }
         if let changed { return changed.stored }
         return base.property(key, ofNode: id)
@@ -86,8 +90,8 @@ final class StoreView: Sendable {
 
     /// - Parameter first: the newest overlay that counts.
     func properties(ofNode id: UInt64, at transaction: UInt64, fromLayer first: Int = 0) -> [Property] {
-        for index in first..<layers.count where layers[index].nodes.mayHave(id) {
-            guard let version = layers[index].read(node: id, at: transaction, { $0 }) else { continue }
+        for index in first..<layers.count {
+            guard let version = layers[index].version(ofNode: id, at: transaction) else { continue }
             guard version.isPartial else { return version.properties }
             return properties(ofNode: id, at: transaction, fromLayer: index + 1).changed(by: version.properties)
         }
@@ -100,8 +104,8 @@ final class StoreView: Sendable {
         for index in 0..<layers.count {
             let isChanged =
                 isNode
-                ? layers[index].nodes.mayHave(id) && layers[index].read(node: id, at: transaction) { _ in } != nil
-                : layers[index].read(relationship: id, at: transaction) { _ in } != nil
+                ? layers[index].version(ofNode: id, at: transaction) != nil
+                : layers[index].version(ofRelationship: id, at: transaction) != nil
             if isChanged { return nil }
         }
         return isNode
@@ -125,8 +129,8 @@ final class StoreView: Sendable {
     // MARK: Relationships
 
     func relationship(_ id: UInt64, at transaction: UInt64) -> RelationshipRecord? {
-        for layer in layers {
-            guard let entry = layer.relationship(id) else { continue }
+        for layer in uncountedLayers {
+            guard let entry = layer._withUnsafeGuaranteedRef({ $0.relationship(id) }) else { continue }
             if entry.pointee.deletedBy.load(ordering: .acquiring) <= transaction { return nil }
             if entry.pointee.createdBy > transaction { return nil }
             if entry.pointee.createdBy > 0 {
@@ -150,7 +154,7 @@ final class StoreView: Sendable {
     }
 
     func property(_ key: TokenID, ofRelationship id: UInt64, at transaction: UInt64) -> Value? {
-        let changed = firstAnswer { layer in layer.read(relationship: id, at: transaction) { $0.value(key) } ?? nil }
+        let changed = firstAnswer { $0.version(ofRelationship: id, at: transaction)?.value(key) }
         if let changed { return changed.stored }
         return base.property(key, ofRelationship: id)
     }
@@ -158,7 +162,7 @@ final class StoreView: Sendable {
     /// - Parameter first: the newest overlay that counts.
     func properties(ofRelationship id: UInt64, at transaction: UInt64, fromLayer first: Int = 0) -> [Property] {
         for index in first..<layers.count {
-            guard let version = layers[index].read(relationship: id, at: transaction, { $0 }) else { continue }
+            guard let version = layers[index].version(ofRelationship: id, at: transaction) else { continue }
             guard version.isPartial else { return version.properties }
             return properties(ofRelationship: id, at: transaction, fromLayer: index + 1).changed(by: version.properties)
         }

@@ -21,6 +21,8 @@ package struct Property: Sendable, Equatable {
 /// ``provisionalBit`` stands for a name that is new to the store: it is an index into the write set's own list of
 /// names.
 ///
+/// This is the decoded form. Code that sees every command of every commit reads an ``EntityCommand`` instead.
+///
 /// Rare commands are indirect, because they would make all others longer.
 package enum Command: Sendable, Equatable {
     case createToken(TokenKind, TokenID, name: String)
@@ -57,7 +59,7 @@ package enum Command: Sendable, Equatable {
 
     package static let provisionalBit: TokenID = 0x8000_0000
 
-    private enum Tag: UInt8 {
+    enum Tag: UInt8 {
         case createToken = 1
         case createNode, deleteNode, createRelationship, deleteRelationship
         case setNodeProperty, removeNodeProperty, setRelationshipProperty, removeRelationshipProperty

@@ -16,10 +16,6 @@ extension [Property] {
         return nil
     }
 
-    /// The value of a key, null if it is not set; nil when these are only changes, and none of them concerns the key.
-    @inline(__always)
-    func value(_ key: TokenID, isPartial: Bool) -> Value? { value(key) ?? (isPartial ? nil : .null) }
-
     /// The index of the first property whose key is not less.
     private func place(of key: TokenID) -> Int {
         // New keys have the highest numbers and are often set last.
@@ -60,33 +56,6 @@ extension [Property] {
         } else if let value {
             let property = Property(key: key, value: value)
             if index == count { append(property) } else { insert(property, at: index) }
-        }
-    }
-}
-
-/// Lets entities share one array where the same value for one key is their only change, as in `SET n.done = true`.
-struct SharedChange {
-    private var last: [Property] = []
-
-    /// Sets a value among the changes of an entity. Null stands for a removal.
-    mutating func set(_ key: TokenID, _ value: Value, in changes: inout [Property]) {
-        guard changes.isEmpty || changes.count == 1 && changes[0].key == key else { return changes.set(key, value) }
-        if last.isEmpty || last[0].key != key || !last[0].value.isSurelySame(as: value) {
-            last = [Property(key: key, value: value)]
-        }
-        changes = last
-    }
-}
-
-extension Value {
-    /// Whether both are stored as the same bytes. Tells that only of null, booleans, integers and strings.
-    func isSurelySame(as other: Value) -> Bool {
-        switch (self, other) {
-        case (.null, .null): true
-        case (.boolean(let a), .boolean(let b)): a == b
-        case (.integer(let a), .integer(let b)): a == b
-        case (.string(let a), .string(let b)): a == b
-        default: false
         }
     }
 }

@@ -21,13 +21,20 @@ package import GraphModel
 /// | 14 | point: `UInt32` SRID, two or three `Double` as in 4 |
 /// | 15 | vector: the marker of its ``CoordinateType``, then packed coordinates as in 6 |
 package enum ValueCodec {
+    static let falseTag: UInt8 = 1
+    static let trueTag: UInt8 = 2
     static let integerTag: UInt8 = 3
     static let floatTag: UInt8 = 4
     static let stringTag: UInt8 = 5
+    static let bytesTag: UInt8 = 6
+    static let listTag: UInt8 = 7
+    static let firstTemporalTag: UInt8 = 8
+    static let pointTag: UInt8 = 14
+    static let vectorTag: UInt8 = 15
 
     package static func encode(_ value: Value, into writer: inout ByteWriter) {
         switch value {
-        case .boolean(let flag): writer.write(UInt8(flag ? 2 : 1))
+        case .boolean(let flag): writer.write(flag ? trueTag : falseTag)
         case .integer(let number):
             writer.write(integerTag)
             writer.write(number)
@@ -38,19 +45,19 @@ package enum ValueCodec {
             writer.write(stringTag)
             writer.write(string: string.text)
         case .bytes(let bytes):
-            writer.write(UInt8(6))
+            writer.write(bytesTag)
             writer.write(data: bytes.bytes)
         case .temporal(let temporal): encode(temporal.content, into: &writer)
         case .point(let point):
-            writer.write(UInt8(14))
+            writer.write(pointTag)
             writer.write(point.system.rawValue)
             for number in point.coordinates { writer.write(number.bitPattern) }
         case .list(let list):
             if let type = list.coordinateType {
-                writer.write(raw: [15, type.rawValue])
+                writer.write(raw: [vectorTag, type.rawValue])
                 return writer.write(data: type.pack(list.elements))
             }
-            writer.write(UInt8(7))
+            writer.write(listTag)
             writer.write(UInt32(list.elements.count))
             for element in list.elements { encode(element, into: &writer) }
         case .null, .map, .node, .relationship, .path:
@@ -59,7 +66,7 @@ package enum ValueCodec {
     }
 
     private static func encode(_ temporal: Temporal, into writer: inout ByteWriter) {
-        writer.write(8 + temporal.sort.rawValue)
+        writer.write(firstTemporalTag + temporal.sort.rawValue)
         switch temporal {
         case .date(let days): writer.write(days)
         case .localTime(let nanoseconds): writer.write(nanoseconds)
@@ -131,26 +138,28 @@ package enum ValueCodec {
     private static func decode(_ reader: inout ByteReader, allowsList: Bool) throws(MalformedBytes) -> Value {
         let tag: UInt8 = try reader.read()
         switch tag {
-        case 1: return .boolean(false)
-        case 2: return .boolean(true)
-        case 3: return .integer(try reader.read())
-        case 4: return .float(Double(bitPattern: try reader.read()))
-        case 5: return .string(try reader.readString())
-        case 6: return .bytes(BytesValue(try reader.readData()))
-        case 7 where allowsList:
+        case falseTag: return .boolean(false)
+        case trueTag: return .boolean(true)
+        case integerTag: return .integer(try reader.read())
+        case floatTag: return .float(Double(bitPattern: try reader.read()))
+        case stringTag: return .string(try reader.readString())
+        case bytesTag: return .bytes(BytesValue(try reader.readData()))
+        case listTag where allowsList:
             let count = try reader.readCount(minimumByteCountOfElement: 1)
             var elements: [Value] = []
             elements.reserveCapacity(count)
             for _ in 0..<count { elements.append(try decode(&reader, allowsList: false)) }
             return .list(elements)
-        case 14: return try decodePoint(&reader)
-        case 15 where allowsList:
+        case pointTag: return try decodePoint(&reader)
+        case vectorTag where allowsList:
             guard let vector = try CoordinateType(rawValue: reader.read())?.unpack(reader.readData()) else {
                 throw MalformedBytes(offset: reader.offset, detail: "a vector has a wrong type, length or coordinate")
             }
             return vector
         default:
-            if tag >= 8, let sort = Temporal.Sort(rawValue: tag - 8) { return try decodeTemporal(sort, &reader) }
+            if tag >= firstTemporalTag, let sort = Temporal.Sort(rawValue: tag - firstTemporalTag) {
+                return try decodeTemporal(sort, &reader)
+            }
             throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no tag of a stored value")
         }
     }

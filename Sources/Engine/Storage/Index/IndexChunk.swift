@@ -283,11 +283,17 @@ struct IndexChunkBuilder {
     }
 
     private func keysWithIDs(_ idByteCount: Int) -> [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(keyBytes.count + ids.count * idByteCount)
-        for (number, id) in ids.enumerated() {
-            bytes.append(contentsOf: keyBytes[Int(keyStarts[number])..<Int(keyStarts[number + 1])])
-            withUnsafeBytes(of: id.littleEndian) { bytes.append(contentsOf: $0[..<idByteCount]) }
+        var bytes = [UInt8](repeating: 0, count: keyBytes.count + ids.count * idByteCount)
+        bytes.withUnsafeMutableBytes { target in
+            keyBytes.withUnsafeBytes { keys in
+                var writer = PlainWriter(rest: target)
+                for (number, id) in ids.enumerated() {
+                    writer.write(
+                        raw: UnsafeRawBufferPointer(rebasing: keys[Int(keyStarts[number])..<Int(keyStarts[number + 1])])
+                    )
+                    if idByteCount == 4 { writer.write(UInt32(id)) } else { writer.write(id) }
+                }
+            }
         }
         return bytes
     }

@@ -58,6 +58,19 @@ package enum IndexKey {
         return true
     }
 
+    /// The same without decoding a string.
+    @inline(__always)
+    static func append(_ property: PackedProperty, to key: inout [UInt8]) -> Bool {
+        switch property.content {
+        case .integer(let number): append(number, to: &key)
+        case .text(let text):
+            append(textPrefix: text, to: &key)
+            key.append(0)
+        default: return append(property.value, to: &key)
+        }
+        return true
+    }
+
     /// Appends the key of several properties of an entity, in the order of `tokens`. Returns false when one of them is
     /// not set.
     static func append(_ properties: [Property], _ tokens: [TokenID], to key: inout [UInt8]) -> Bool {
@@ -149,8 +162,9 @@ package enum IndexKey {
     }
 
     private static func append(_ number: Double, remainder: UInt16, to key: inout [UInt8]) {
-        key.append(Tag.number)
-        append(raw: ordered(number), to: &key)
+        // Tag and number at once: the tag is the last byte of the first word.
+        let words = SIMD2(UInt64(Tag.number).bigEndian, ordered(number).bigEndian)
+        withUnsafeBytes(of: words) { key.append(contentsOf: UnsafeRawBufferPointer(rebasing: $0[7...])) }
         if number.magnitude >= 0x1p53 {
             key.append(UInt8(remainder >> 8))
             key.append(UInt8(remainder & 0xFF))

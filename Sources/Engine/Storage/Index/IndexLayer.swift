@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// One thread writes. Any number of threads read, and never wait. This works because entries are in a skip list within
 /// the layer's own memory. An entry is complete before a releasing store links it in, and it stays until the whole
-/// layer is freed. Layers that several threads read also have a hash table, for look-ups by equality.
+/// layer is freed. Large layers also have a hash table, for look-ups by equality.
 ///
 /// A change costs O(log n) in the size of the layer, however large the index is.
 final class IndexLayer: @unchecked Sendable {
@@ -18,29 +18,31 @@ final class IndexLayer: @unchecked Sendable {
     /// Where the last change was, on every level of the skip list. The next change is often close behind. There is one
     /// such place for each kind of key, told apart by the key's first byte.
     private let fingers: UnsafeMutablePointer<Node>
-    private let byHash: Table?
+    /// Not an object, because each look-up would count a reference to it.
+    private let byHash: UnsafeMutablePointer<IDTable>?
     private let nodeCount = Atomic<Int>(0)
     private let balance = Atomic<Int>(0)
     private let lastTransaction = Atomic<UInt64>(0)
     private static let heightMaximum = 12
     private static let fingerCount = 4
 
-    private final class Table: Sendable {
-        let table = IDTable(minimumCapacity: 64)
-    }
-
-    /// - Parameter isShared: whether other threads read the layer, and many entries may come.
-    init(isShared: Bool = true) {
-        var memory = Arena(firstChunkByteCount: isShared ? 1 << 14 : 1 << 10)
+    /// - Parameter isLarge: whether many entries may come, and many look-ups.
+    init(isLarge: Bool = true) {
+        var memory = Arena(firstChunkByteCount: isLarge ? 1 << 14 : 1 << 10)
         head = Node.make(
-            in: &memory, UnsafeRawBufferPointer(start: nil, count: 0), id: 0, height: Self.heightMaximum, sameHash: 0)
+            in: &memory, UnsafeRawBufferPointer(start: nil, count: 0), id: 0, stamp: 0, height: Self.heightMaximum,
+            sameHash: 0)
         self.memory = memory
         fingers = .allocate(capacity: Self.fingerCount * Self.heightMaximum)
         fingers.initialize(repeating: head, count: Self.fingerCount * Self.heightMaximum)
-        byHash = isShared ? Table() : nil
+        byHash = isLarge ? .allocate(capacity: 1) : nil
+        byHash?.initialize(to: IDTable(minimumCapacity: 64, hasMarks: false))
     }
 
-    deinit { fingers.deallocate() }
+    deinit {
+        fingers.deallocate()
+        byHash?.deinitialize(count: 1).deallocate()
+    }
 
     /// The number of entries that were ever changed in this layer.
     var count: Int { nodeCount.load(ordering: .relaxed) }
@@ -52,95 +54,7 @@ final class IndexLayer: @unchecked Sendable {
         return lastTransaction.load(ordering: .relaxed) <= transaction ? count : nil
     }
     /// Memory of the layer, in bytes.
-    var byteCount: Int { memory.byteCount + (byHash?.table.byteCount ?? 0) }
-
-    /// An entry of the skip list, as an address in the layer's memory. Valid as long as the layer exists.
-    struct Node: Equatable {
-        private struct Fields: ~Copyable {
-            /// The address of the newest ``Change``.
-            let newest = Atomic<UInt>(0)
-            let id: UInt64
-            let keyHead: UInt64
-            /// The next older entry whose key has the same hash; 0 at the end.
-            let sameHash: UInt
-            let keyByteCount: Int
-            let height: Int
-        }
-        /// One transaction's change to an entry: `transaction << 1`, plus 1 if the transaction added the entry and 0 if
-        /// it removed it.
-        private struct Change {
-            let stamp: UInt64
-            let older: UInt
-        }
-        private let address: UnsafeMutableRawPointer
-
-        init?(_ bits: UInt) {
-            guard let address = UnsafeMutableRawPointer(bitPattern: bits) else { return nil }
-            self.address = address
-        }
-        private init(address: UnsafeMutableRawPointer) { self.address = address }
-
-        static func make(
-            in memory: inout Arena, _ key: UnsafeRawBufferPointer, id: UInt64, height: Int, sameHash: UInt
-        ) -> Node {
-            let towers = MemoryLayout<Fields>.stride
-            let keyOffset = towers + height * 8
-            let address = memory.allocate(byteCount: keyOffset + key.count)
-            address.bindMemory(to: Fields.self, capacity: 1).initialize(
-                to: Fields(
-                    id: id, keyHead: IndexKey.head(key), sameHash: sameHash, keyByteCount: key.count, height: height))
-            for level in 0..<height {
-                (address + towers + level * 8).bindMemory(to: Atomic<UInt>.self, capacity: 1).initialize(to: Atomic(0))
-            }
-            if let source = key.baseAddress { (address + keyOffset).copyMemory(from: source, byteCount: key.count) }
-            return Node(address: address)
-        }
-
-        var bits: UInt { UInt(bitPattern: address) }
-        private var fields: UnsafeMutablePointer<Fields> { address.assumingMemoryBound(to: Fields.self) }
-        private func link(_ level: Int) -> UnsafeMutablePointer<Atomic<UInt>> {
-            (address + MemoryLayout<Fields>.stride + level * 8).assumingMemoryBound(to: Atomic<UInt>.self)
-        }
-
-        var id: UInt64 { fields.pointee.id }
-        var sameHash: Node? { Node(fields.pointee.sameHash) }
-        var key: UnsafeRawBufferPointer {
-            UnsafeRawBufferPointer(
-                start: address + MemoryLayout<Fields>.stride + fields.pointee.height * 8,
-                count: fields.pointee.keyByteCount)
-        }
-        var next: Node? { next(0) }
-        func next(_ level: Int) -> Node? { Node(link(level).pointee.load(ordering: .acquiring)) }
-        func setNext(_ node: Node?, _ level: Int) { link(level).pointee.store(node?.bits ?? 0, ordering: .releasing) }
-
-        /// Compares this entry with (key, id): -1 when it comes before, 0 when it is equal, 1 when it comes after.
-        @inline(__always)
-        func order(_ key: UnsafeRawBufferPointer, _ keyHead: UInt64, _ id: UInt64) -> Int {
-            let mine = fields.pointee.keyHead
-            if mine != keyHead { return mine < keyHead ? -1 : 1 }
-            return IndexKey.order(self.key, self.id, key, id)
-        }
-
-        /// Whether the index has this entry in a snapshot as of `transaction`. nil when this layer had not changed the
-        /// entry by then.
-        func isPresent(at transaction: UInt64) -> Bool? {
-            var bits = fields.pointee.newest.load(ordering: .acquiring)
-            while let change = UnsafePointer<Change>(bitPattern: bits) {
-                if change.pointee.stamp >> 1 <= transaction { return change.pointee.stamp & 1 == 1 }
-                bits = change.pointee.older
-            }
-            return nil
-        }
-
-        /// Adds a change. Returns whether the entry was present before; nil when this is its first change.
-        func add(_ isPresent: Bool, _ transaction: UInt64, in memory: inout Arena) -> Bool? {
-            let older = fields.pointee.newest.load(ordering: .relaxed)
-            let before = UnsafePointer<Change>(bitPattern: older).map { $0.pointee.stamp & 1 == 1 }
-            let change = memory.make(Change(stamp: transaction << 1 | (isPresent ? 1 : 0), older: older))
-            fields.pointee.newest.store(UInt(bitPattern: change), ordering: .releasing)
-            return before
-        }
-    }
+    var byteCount: Int { memory.byteCount + (byHash?.pointee.byteCount ?? 0) }
 
     // MARK: Reading, any thread
 
@@ -177,8 +91,7 @@ final class IndexLayer: @unchecked Sendable {
     @inline(__always)
     func forEach(_ key: UnsafeRawBufferPointer, hash: UInt64, _ body: (Node) -> Void) {
         if let byHash {
-            var node = byHash.table.find(Self.slotKey(hash)).flatMap { UnsafePointer<Atomic<UInt>>(bitPattern: $0) }
-                .flatMap { Node($0.pointee.load(ordering: .acquiring)) }
+            var node = byHash.pointee.lookUp(Self.slotKey(hash)).flatMap { Node($0) }
             while let current = node {
                 if IndexKey.areEqual(current.key, key) { body(current) }
                 node = current.sameHash
@@ -208,7 +121,50 @@ final class IndexLayer: @unchecked Sendable {
 
     /// Starts loading the memory that ``set(_:_:hash:id:transaction:)`` will read first.
     @inline(__always)
-    func prefetch(hash: UInt64) { byHash?.table.prefetch(Self.slotKey(hash)) }
+    func prefetch(hash: UInt64) { byHash?.pointee.prefetch(Self.slotKey(hash)) }
+
+    /// Loads the entries that the searches for some ascending keys will pass. One search waits for memory at each step; these take
+    /// their steps in turns, and so wait together.
+    @inline(__always)
+    func prefetchPaths(count: Int, entry: (Int) -> (key: UnsafeRawBufferPointer, id: UInt64)) {
+        withUnsafeTemporaryAllocation(of: (node: Node, level: Int).self, capacity: count) { searches in
+            searches.initialize(repeating: commonStart(entry(0), entry(count - 1)))
+            var isUnderWay = true
+            while exchange(&isUnderWay, with: false) {
+                for number in 0..<count where searches[number].level >= 0 {
+                    var (node, level) = searches[number]
+                    let (key, id) = entry(number)
+                    if let next = node.next(level), next.order(key, IndexKey.head(key), id) < 0 {
+                        node = next
+                    } else {
+                        level -= 1
+                    }
+                    if level >= 0 { node.next(level)?.prefetch() }
+                    searches[number] = (node, level)
+                    isUnderWay = true
+                }
+            }
+        }
+    }
+
+    /// Where the searches for all entries between two part. The level is -1 if they do not.
+    private func commonStart(
+        _ first: (key: UnsafeRawBufferPointer, id: UInt64), _ last: (key: UnsafeRawBufferPointer, id: UInt64)
+    ) -> (node: Node, level: Int) {
+        var node = head
+        for level in (0..<Self.heightMaximum).reversed() {
+            while let next = node.next(level), next.order(first.key, IndexKey.head(first.key), first.id) < 0 {
+                node = next
+            }
+            if let next = node.next(level), next.order(last.key, IndexKey.head(last.key), last.id) < 0 {
+                return (node, level)
+            }
+        }
+        return (node, -1)
+    }
+
+    /// Makes room for so many more keys.
+    func reserve(_ keyCount: Int) { byHash?.pointee.reserve(IDSpan(count: keyCount)) }
 
     /// Records that a transaction has added an entry to the index (`isPresent`) or removed it.
     func set(_ isPresent: Bool, _ key: UnsafeRawBufferPointer, id: UInt64, transaction: UInt64) {
@@ -241,22 +197,13 @@ final class IndexLayer: @unchecked Sendable {
         // repeated exactly.
         let draw = (hash ^ id &* 0x9E37_79B9_7F4A_7C15) &* 0xBF58_476D_1CE4_E5B9
         let height = min(Self.heightMaximum, 1 + (draw | 1).leadingZeroBitCount / 2)
-        let chain = byHash?.table.find(Self.slotKey(hash)).flatMap {
-            UnsafeMutablePointer<Atomic<UInt>>(bitPattern: $0)
-        }
-        let newest = chain.flatMap { Node($0.pointee.load(ordering: .relaxed)) }
+        let newest = byHash?.pointee.lookUp(Self.slotKey(hash)).flatMap { Node($0) }
+        let stamp = Node.stamp(isPresent, transaction)
         func make() -> Node {
-            let node = Node.make(in: &memory, key, id: id, height: height, sameHash: newest?.bits ?? 0)
-            _ = node.add(isPresent, transaction, in: &memory)
-            return node
+            Node.make(in: &memory, key, id: id, stamp: stamp, height: height, sameHash: newest?.bits ?? 0)
         }
         func publish(_ node: Node) {
-            if let chain {
-                chain.pointee.store(node.bits, ordering: .releasing)
-            } else if let byHash {
-                let made = memory.make(Atomic<UInt>(node.bits))
-                byHash.table.insert(Self.slotKey(hash), UInt(bitPattern: made))
-            }
+            byHash?.pointee.insert(Self.slotKey(hash), node.bits)
             nodeCount.store(count + 1, ordering: .relaxed)
         }
         // Entities are mostly added in the order of their ids. Then the place is right behind the last entry with this
@@ -273,7 +220,7 @@ final class IndexLayer: @unchecked Sendable {
         let finger = fingers + Int(key.first ?? 0) % Self.fingerCount * Self.heightMaximum
         seek(key, keyHead, id, finger)
         if let known = finger[0].next, known.order(key, keyHead, id) == 0 {
-            return known.add(isPresent, transaction, in: &memory)
+            return known.add(stamp, in: &memory)
         }
         let node = make()
         for level in 0..<height {

@@ -137,6 +137,7 @@ extension Transaction {
                         at: place, to: (start..<bytes.count, IndexKey.hash(key), run?.chunk(for: key, id: 0) ?? 0))
                 }
             }
+            for layer in index.layers where layer.count > 0 { for key in keys { layer.prefetch(hash: key.hash) } }
             if let run {
                 for stage in 0..<3 { for key in keys { run[key.chunk].prefetch(hash: key.hash, stage: stage) } }
             }
@@ -165,19 +166,25 @@ extension Transaction {
     ) {
         let hash = IndexKey.hash(key)
         if let reads, !index.keys.isEmpty { reads.record(.index, index.id.rawValue, hash) }
-        var words: [(id: UInt64, isPresent: Bool)] = []
+        // A unique key has no more than one word, which needs no array.
+        var firstWord: (id: UInt64, isPresent: Bool)?
+        var laterWords: [(id: UInt64, isPresent: Bool)] = []
         func ask(_ layer: IndexLayer, _ transaction: UInt64) {
             layer.forEach(key, hash: hash) { node in
-                if let isPresent = node.isPresent(at: transaction) { words.append((node.id, isPresent)) }
+                guard let isPresent = node.isPresent(at: transaction) else { return }
+                if firstWord == nil {
+                    firstWord = (node.id, isPresent)
+                } else {
+                    laterWords.append((node.id, isPresent))
+                }
             }
         }
         if seesOwnChanges, let own = ownLayer(of: index) { ask(own, .max) }
         for layer in index.layers where layer.count > 0 { ask(layer, at) }
         let start = ids.count
         index.run?.forEachRun(key, hash: hash) { $0.append($1, to: &ids) }
-        if words.isEmpty { return }
-        if words.count == 1 {
-            let (id, isPresent) = words[0]
+        guard let (id, isPresent) = firstWord else { return }
+        if laterWords.isEmpty {
             let index = ids[start...].firstIndex { $0 >= id } ?? ids.endIndex
             let isFound = index < ids.endIndex && ids[index] == id
             if isPresent && !isFound { ids.insert(id, at: index) }
@@ -185,8 +192,8 @@ extension Transaction {
             return
         }
         // The layers were asked from the newest to the oldest, so the first answer for an entity counts.
-        var decided: [UInt64: Bool] = [:]
-        for word in words where decided[word.id] == nil { decided[word.id] = word.isPresent }
+        var decided: [UInt64: Bool] = [id: isPresent]
+        for word in laterWords where decided[word.id] == nil { decided[word.id] = word.isPresent }
         var found = ids[start...].filter { decided[$0] == nil }
         for (id, isPresent) in decided where isPresent { found.append(id) }
         found.sort()

@@ -11,7 +11,7 @@ struct CommandReplay {
     func run(upTo savepoint: Savepoint) -> Bool {
         guard let writes = old.writes else { return false }
         for claim in writes.claims[..<savepoint.claimCount] { new.writes?.claims.append(claim) }
-        for command in writes.commands[..<savepoint.commandCount] {
+        for command in writes.commands.decoded(0..<savepoint.commandCount) {
             // Another transaction may have introduced the same names.
             let renumbered =
                 writes.newNames.isEmpty
@@ -35,21 +35,16 @@ struct CommandReplay {
     /// Automatic indexes have commands of their own, so nothing here updates them.
     private func replay(_ command: Command) throws(GraphError) {
         switch command {
-        case .createNode(let id, let labels, let properties): try new.insertNode(id, labels, properties.settled())
-        case .createRelationship(let id, let type, let start, let end, let properties):
+        case .createNode: try new.recordCreation(command)
+        case .createRelationship(_, _, let start, let end, _):
             try new.requireAttachable(NodeID(start))
             try new.requireAttachable(NodeID(end))
-            try new.insertRelationship(id, type, NodeID(start), NodeID(end), properties.settled())
+            try new.recordCreation(command)
         case .deleteNode(let id): try new.deleteNode(NodeID(id))
         case .deleteRelationship(let id): try new.deleteRelationship(RelationshipID(id))
-        case .setNodeProperty(let id, let key, let value):
-            let place = try new.nodeDraft(NodeID(id))
-            try new.record(command)
-            new.writes?.nodes.set(key, value ?? .null, at: place)
-        case .setRelationshipProperty(let id, let key, let value):
-            let place = try new.relationshipDraft(RelationshipID(id))
-            try new.record(command)
-            new.writes?.relationships.set(key, value ?? .null, at: place)
+        case .setNodeProperty(let id, _, _): try new.record(command, at: try new.nodeDraft(NodeID(id)))
+        case .setRelationshipProperty(let id, _, _):
+            try new.record(command, at: try new.relationshipDraft(RelationshipID(id)))
         case .addLabel(let id, let label): try new.addLabel(new.name(.label, label), to: NodeID(id))
         case .removeLabel(let id, let label): try new.removeLabel(new.name(.label, label), from: NodeID(id))
         case .addToManualIndex(let id, let entity, let key, let value):

@@ -17,50 +17,62 @@ struct ReadValidator {
         hasReadNamedIndexes = reads.contains(.init(.namedIndexes), 0)
     }
 
-    mutating func isInvalidated(by command: Command) -> Bool { changesEntity(command) || changesIndex(command) }
+    mutating func isInvalidated(by command: EntityCommand) -> Bool {
+        changesEntity(command) || changesIndex(IndexedChange(command))
+    }
 
-    /// What an entity got after the old snapshot is tested with the command that gave it. So the old snapshot tells
-    /// enough about a deletion.
-    private func changesEntity(_ command: Command) -> Bool {
+    /// The same for a command that changes no entity.
+    func isInvalidated(by command: Command) -> Bool {
         switch command {
-        case .createNode(let id, let labels, let properties): return hasRead(node: id, labels, properties)
-        case .deleteNode(let id):
-            return hasReadNamedIndexes
-                || hasRead(
-                    node: id, old.view.labels(ofNode: id, at: old.at), old.view.properties(ofNode: id, at: old.at))
-        case .createRelationship(let id, let type, let start, let end, let properties):
-            return hasRead(
-                .init(id: RelationshipID(id), type: type, start: NodeID(start), end: NodeID(end)), properties)
-        case .deleteRelationship(let id):
-            guard let record = old.view.relationship(id, at: old.at) else { return false }
-            return hasReadNamedIndexes || hasRead(record, old.view.properties(ofRelationship: id, at: old.at))
-        case .setNodeProperty(let id, let key, _): return reads.contains(.nodeProperty, key, id)
-        case .setRelationshipProperty(let id, let key, _): return reads.contains(.relationshipProperty, key, id)
-        case .addLabel(let id, let label), .removeLabel(let id, let label): return reads.contains(.labels, label, id)
         // A query skips the reads that need a name which the store does not have.
-        case .createToken(let kind, _, let name):
-            return reads.contains(.unknownName, TokenID(kind.rawValue), name.stableHash)
-        case .addToManualIndex, .removeFromManualIndex, .createManualIndex, .dropManualIndex: return hasReadNamedIndexes
+        case .createToken(let kind, _, let name): reads.contains(.unknownName, TokenID(kind.rawValue), name.stableHash)
+        case .addToManualIndex, .removeFromManualIndex, .createManualIndex, .dropManualIndex: hasReadNamedIndexes
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .setAutoIndexing, .noteRequest, .compareGraphs,
             .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
-            return false
+            false
+        case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
+            .setRelationshipProperty, .addLabel, .removeLabel:
+            true
         }
     }
 
-    private func hasRead(node id: UInt64, _ labels: [TokenID], _ properties: [Property]) -> Bool {
-        reads.contains(.init(.node), id) || labels.contains { reads.contains(.labels, $0, id) }
-            || properties.contains { reads.contains(.nodeProperty, $0.key, id) }
+    /// What an entity got after the old snapshot is tested with the command that gave it. So the old snapshot tells
+    /// enough about a deletion.
+    private func changesEntity(_ command: EntityCommand) -> Bool {
+        switch command {
+        case .createNode(let id, let labels, let properties):
+            return hasRead(node: id, labels, keys: properties.lazy.map(\.key))
+        case .deleteNode(let id):
+            if hasReadNamedIndexes { return true }
+            let keys = old.view.properties(ofNode: id, at: old.at).map(\.key)
+            return hasRead(node: id, old.view.labels(ofNode: id, at: old.at), keys: keys)
+        case .createRelationship(let id, let type, let start, let end, let properties):
+            let record = RelationshipRecord(id: RelationshipID(id), type: type, start: NodeID(start), end: NodeID(end))
+            return hasRead(record, keys: properties.lazy.map(\.key))
+        case .deleteRelationship(let id):
+            guard let record = old.view.relationship(id, at: old.at) else { return false }
+            return hasReadNamedIndexes
+                || hasRead(record, keys: old.view.properties(ofRelationship: id, at: old.at).map(\.key))
+        case .setNodeProperty(let id, let property): return reads.contains(.nodeProperty, property.key, id)
+        case .setRelationshipProperty(let id, let property):
+            return reads.contains(.relationshipProperty, property.key, id)
+        case .addLabel(let id, let label), .removeLabel(let id, let label): return reads.contains(.labels, label, id)
+        }
     }
 
-    private func hasRead(_ record: RelationshipRecord, _ properties: [Property]) -> Bool {
+    private func hasRead(node id: UInt64, _ labels: some Sequence<TokenID>, keys: some Sequence<TokenID>) -> Bool {
+        reads.contains(.init(.node), id) || labels.contains { reads.contains(.labels, $0, id) }
+            || keys.contains { reads.contains(.nodeProperty, $0, id) }
+    }
+
+    private func hasRead(_ record: RelationshipRecord, keys: some Sequence<TokenID>) -> Bool {
         reads.contains(.relationship, record.type, record.id.rawValue)
             || reads.contains(.outgoing, record.type, record.start.rawValue)
             || reads.contains(.incoming, record.type, record.end.rawValue)
-            || properties.contains { reads.contains(.relationshipProperty, $0.key, record.id.rawValue) }
+            || keys.contains { reads.contains(.relationshipProperty, $0, record.id.rawValue) }
     }
 
-    private mutating func changesIndex(_ command: Command) -> Bool {
-        guard !indexes.isEmpty, let change = IndexedChange(command) else { return false }
+    private mutating func changesIndex(_ change: IndexedChange) -> Bool {
         for index in indexes {
             // It was dropped, so its keys are unknown.
             guard let index else { return true }

@@ -24,29 +24,42 @@ extension Transaction {
 
     /// The locks that the writes since a savepoint need.
     package func locksNeeded(since savepoint: Savepoint) -> LockBatch {
-        guard savepoint != self.savepoint, let commands = writes?.commands[savepoint.commandCount...],
-            let claims = writes?.claims[savepoint.claimCount...]
-        else { return LockBatch([]) }
+        guard savepoint != self.savepoint, let writes else { return LockBatch([]) }
+        func commands() -> DecodedCommands { writes.commands.decoded(savepoint.commandCount..<writes.commands.count) }
         var derivation = LockDerivation(over: state)
-        derivation.addEntities(commands)
-        derivation.addClaims(claims, commands)
+        writes.forEachEntityCommand(since: savepoint.commandCount) { derivation.add($0) }
+        derivation.addClaims(writes.claims[savepoint.claimCount...], commands: commands)
         if let checkedClaims, checkedClaims.changeCount == changeCount {
-            derivation.addClaims(checkedClaims.claims[...], [])
+            for claim in checkedClaims.claims { derivation.add(LockBatch.Request(claim.lockKey)) }
         } else {
             forEachUniqueKey(since: savepoint.commandCount) { index, _, key in
-                derivation.add(.init(WriteSet.Claim(rule: index.id, keyHash: IndexKey.hash(key)).lockKey))
+                derivation.add(LockBatch.Request(WriteSet.Claim(rule: index.id, keyHash: IndexKey.hash(key)).lockKey))
             }
         }
-        for command in writes?.schema == nil ? [] : commands where command.changesSchema {
+        for command in writes.schema == nil ? DecodedCommands([]) : commands() where command.changesSchema {
             let rule: SchemaRule? =
                 switch command {
                 case .createSchemaRule(let rule): rule
                 case .dropSchemaRule(let id): view.schema.schema.rule(id)
                 default: nil
                 }
-            derivation.add(.init(LockTable.Key(schemaOf: rule.map { name($0.tokenKind, $0.token) } ?? "")))
+            derivation.add(LockBatch.Request(LockTable.Key(schemaOf: rule.map { name($0.tokenKind, $0.token) } ?? "")))
         }
         return LockBatch(derivation.requests)
+    }
+
+    /// Continues this transaction on its own snapshot, without the writes since a savepoint and without the reads of the
+    /// running statement. The result takes its place.
+    package func rolledBack(to savepoint: Savepoint) throws(GraphError) -> Transaction {
+        reads?.discardStatement()
+        if savepoint == self.savepoint, failure == nil { return self }
+        let new = Transaction(continuing: self, on: state)
+        guard untracked({ CommandReplay(from: self, into: new).run(upTo: savepoint) }) else {
+            throw GraphError(
+                .conflict, "a statement of this transaction cannot be taken back: run the transaction again")
+        }
+        close()
+        return new
     }
 
     /// Continues this transaction on the newest snapshot, without the writes since a savepoint and without the reads of

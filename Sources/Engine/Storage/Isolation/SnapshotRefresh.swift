@@ -52,19 +52,20 @@ struct SnapshotRefresh {
                 return false
             }
             for record in records where record.position.transactionID <= end {
-                guard let commands = try? record.commands() else { return false }
-                for command in commands {
-                    if validator?.isInvalidated(by: command) == true { return false }
-                    noteOverlap(command)
+                guard let commands = try? record.validated().commands else { return false }
+                var isInvalidated = commands.otherCommands.contains { validator?.isInvalidated(by: $0) == true }
+                commands.forEachEntityCommand { command in
+                    isInvalidated = isInvalidated || validator?.isInvalidated(by: command) == true
+                    noteOverlap(IndexedChange(command))
                 }
+                if isInvalidated { return false }
                 position = record.position.transactionID
             }
         }
         return true
     }
 
-    private mutating func noteOverlap(_ command: Command) {
-        guard let change = IndexedChange(command) else { return }
+    private mutating func noteOverlap(_ change: IndexedChange) {
         let isOwn =
             switch change.entity {
             case .node where change.isDeletion: old.writes?.coversAttaching(change.id) == true
@@ -75,9 +76,9 @@ struct SnapshotRefresh {
     }
 
     private var hasLostUpdate: Bool {
-        guard !overlap.isEmpty, let commands = old.writes?.commands[..<savepoint.commandCount] else { return false }
+        guard !overlap.isEmpty, let writes = old.writes else { return false }
         var written = LockDerivation(over: old.state)
-        written.addEntities(commands)
+        writes.commands.forEachEntityCommand(0..<savepoint.commandCount) { written.add($0) }
         return written.requests.contains { $0.mode == .exclusive && overlap.contains($0.key) }
     }
 

@@ -12,45 +12,42 @@ struct LockDerivation {
     /// Everything that a write set needs.
     init(_ writeSet: WriteSet, over state: AppliedState) {
         self.init(over: state)
-        addEntities(writeSet.commands[...])
-        addClaims(writeSet.claims[...], writeSet.commands[...])
+        writeSet.commands.forEachEntityCommand { add($0) }
+        addClaims(writeSet.claims[...]) { writeSet.commands.decoded }
+        for bits in writeSet.claimedKeys { add(LockBatch.Request(LockTable.Key(bits: bits))) }
     }
 
     mutating func add(_ request: LockBatch.Request) { if requests.last != request { requests.append(request) } }
 
     private mutating func add(node id: UInt64, _ mode: LockMode) {
-        if view.nodeExists(id, at: at) { add(.init(LockTable.Key(NodeID(id)), mode)) }
+        if view.nodeExists(id, at: at) { add(LockBatch.Request(LockTable.Key(NodeID(id)), mode)) }
     }
 
     @discardableResult
     private mutating func add(relationship id: UInt64) -> RelationshipRecord? {
         let record = view.relationship(id, at: at)
-        if let record { add(.init(LockTable.Key(record.id))) }
+        if let record { add(LockBatch.Request(LockTable.Key(record.id))) }
         return record
     }
 
-    mutating func addEntities(_ commands: ArraySlice<Command>) {
-        for command in commands {
-            switch command {
-            case .createRelationship(_, _, let start, let end, _):
-                add(node: start, .attaching)
-                add(node: end, .attaching)
-            case .setNodeProperty(let id, _, _), .addLabel(let id, _), .removeLabel(let id, _), .deleteNode(let id):
-                add(node: id, .exclusive)
-            case .setRelationshipProperty(let id, _, _): add(relationship: id)
-            case .deleteRelationship(let id):
-                guard let record = add(relationship: id) else { continue }
-                add(node: record.start.rawValue, .attaching)
-                add(node: record.end.rawValue, .attaching)
-            case .createNode, .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
-                .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest,
-                .compareGraphs, .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
-                break
-            }
+    mutating func add(_ command: EntityCommand) {
+        switch command {
+        case .createRelationship(_, _, let start, let end, _):
+            add(node: start, .attaching)
+            add(node: end, .attaching)
+        case .setNodeProperty(let id, _), .addLabel(let id, _), .removeLabel(let id, _), .deleteNode(let id):
+            add(node: id, .exclusive)
+        case .setRelationshipProperty(let id, _): add(relationship: id)
+        case .deleteRelationship(let id):
+            guard let record = add(relationship: id) else { return }
+            add(node: record.start.rawValue, .attaching)
+            add(node: record.end.rawValue, .attaching)
+        case .createNode: break
         }
     }
 
-    mutating func addClaims(_ claims: ArraySlice<WriteSet.Claim>, _ commands: ArraySlice<Command>) {
+    /// - Parameter commands: asked only for merged relationships.
+    mutating func addClaims(_ claims: ArraySlice<WriteSet.Claim>, commands: () -> DecodedCommands) {
         var merged = IDMap<MergeBinding>()
         for claim in claims {
             if let binding = claim.mergeBinding {
@@ -58,12 +55,12 @@ struct LockDerivation {
             } else if let entity = claim.touchedEntity {
                 if entity.isNode { add(node: entity.id, .exclusive) } else { add(relationship: entity.id) }
             } else {
-                add(.init(claim.lockKey))
+                add(LockBatch.Request(claim.lockKey))
             }
         }
         if merged.isEmpty { return }
         var scratch: [UInt8] = []
-        for new in CreatedRelationship.all(in: Array(commands), withAddedLabels: false) {
+        for new in CreatedRelationship.all(in: Array(commands()), withAddedLabels: false) {
             if let binding = merged[new.id] { addPattern(new, binding, &scratch) }
         }
     }
@@ -85,23 +82,29 @@ struct LockDerivation {
         hash(end: new.start, isBound: hasStart, new.newStart)
         hash(end: new.end, isBound: hasEnd, new.newEnd)
         for property in new.properties { hash(property.value) }
-        add(.init(LockTable.Key(predicate: sum)))
+        add(LockBatch.Request(LockTable.Key(predicate: sum)))
         let node = NodeID(hasStart ? new.start : new.end)
-        add(.init(key: LockTable.Key(node), mode: .attaching, dependsOnRelationships: true))
+        add(LockBatch.Request(key: LockTable.Key(node), mode: .attaching, dependsOnRelationships: true))
     }
 }
 
 extension WriteSet.Claim {
-    var lockKey: LockTable.Key { .init(predicate: (keyHash ^ UInt64(rule.rawValue) << 32) &* 0x9E37_79B9_7F4A_7C15) }
+    var lockKey: LockTable.Key { .init(predicate: Self.mixed(Self.salted(keyHash, by: rule))) }
+
+    /// Tells the same key of different rules apart. It is its own inverse.
+    static func salted(_ hash: UInt64, by rule: SchemaRuleID) -> UInt64 { hash ^ UInt64(rule.rawValue) << 32 }
+
+    /// Different hashes stay different.
+    static func mixed(_ hash: UInt64) -> UInt64 { hash &* 0x9E37_79B9_7F4A_7C15 }
 }
 
 extension Store {
     /// The locks on entities that a write set needs. A master takes them when it orders a write set from another member.
     /// Returns nil when the bytes are not a write set.
-    package func locksNeeded(by writeSetBytes: [UInt8]) -> [(key: LockTable.Key, mode: LockMode)]? {
-        guard let writeSet = try? WriteSet(decoding: writeSetBytes) else { return nil }
+    package func locksNeeded(by submission: Submission) -> [(key: LockTable.Key, mode: LockMode)]? {
+        guard let writeSet = try? submission.writeSet() else { return nil }
         var derivation = LockDerivation(over: state)
-        derivation.addEntities(writeSet.commands[...])
+        writeSet.commands.forEachEntityCommand { derivation.add($0) }
         return derivation.requests.map { ($0.key, $0.mode) }
     }
 

@@ -197,6 +197,30 @@ public final class LockManager: Sendable {
         return outcome
     }
 
+    /// The same for a session that does not wait. Returns whether it has the lock.
+    func acquireAtOnce(
+        _ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID, held: inout [LockTable.Key]
+    ) -> Bool {
+        let claim = uncontended.claim(key, mode, for: session)
+        if claim == .isNew { held.append(key) }
+        guard claim == .isContended else { return true }
+        return state.withLock { state in
+            if let holder = uncontended.mark(key) { _ = state.table.acquire(key, holder.mode, for: holder.session) }
+            if state.table.isBlocked(key, mode, for: session) { return false }
+            if state.table.mode(of: key, heldBy: session) == nil { held.append(key) }
+            let outcome = state.table.acquire(key, mode, for: session)
+            invariant(outcome == .granted, "\(session) waits for \(key), which was not blocked")
+            return true
+        }
+    }
+
+    /// See ``LockSession/acquireUncontended(_:_:)``.
+    func acquireUncontended(
+        _ keys: [LockTable.Key], _ mode: LockMode, for session: LockSessionID, held: inout [LockTable.Key]
+    ) -> Bool {
+        uncontended.claim(keys, mode, for: session, held: &held)
+    }
+
     /// Releases all locks of a session. `held` must contain every key that it holds or waits for. If it still waits,
     /// the wait ends with an error.
     func release(_ held: [LockTable.Key], of session: LockSessionID) {

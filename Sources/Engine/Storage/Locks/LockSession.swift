@@ -120,6 +120,15 @@ public final class LockSession: Sendable {
         return batch
     }
 
+    /// Takes back ``register(_:)`` for requests that were not carried out, so that they are made again.
+    package func unregister(_ batch: LockBatch) {
+        state.withLock { state in
+            for request in batch.requests {
+                if let index = state.batched.index(of: request.key.bits) { state.batched.remove(at: index) }
+            }
+        }
+    }
+
     /// Calls `body` when the session is gone.
     package func atEnd(_ body: @escaping @Sendable () -> Void) { state.withLock { $0.atEnd = body } }
 
@@ -155,6 +164,16 @@ public final class LockSession: Sendable {
             if let failure { throw failure }
             return true
         }
+    }
+
+    /// Acquires a lock if that needs no wait.
+    package func acquireAtOnce(_ key: LockTable.Key, _ mode: LockMode) -> Bool {
+        state.withLock { manager.acquireAtOnce(key, mode, for: id, held: &$0.held) }
+    }
+
+    /// Acquires locks in their order, up to the first that another session has or wants. Returns whether it has them all.
+    func acquireUncontended(_ keys: [LockTable.Key], _ mode: LockMode) -> Bool {
+        state.withLock { manager.acquireUncontended(keys, mode, for: id, held: &$0.held) }
     }
 
     /// Acquires an explicit lock, first in this process, then from the ``authority``.

@@ -39,16 +39,44 @@ final class UncontendedLocks: Sendable {
 
     /// Takes a lock that is free or belongs to the session already.
     func claim(_ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID) -> Claim {
-        withPlaces(of: key) { places in
-            guard let place = places[key.bits] else {
-                _ = places.add(key.bits, Holder(session: session, mode: mode))
-                return .isNew
+        withPlaces(of: key) { Self.claim(key, mode, for: session, in: &$0) }
+    }
+
+    /// The same for many, up to the first one that is contended. Returns whether there was none.
+    ///
+    /// - Parameter held: gets those that are new.
+    func claim(_ keys: [LockTable.Key], _ mode: LockMode, for session: LockSessionID, held: inout [LockTable.Key])
+        -> Bool
+    {
+        var next = 0
+        while next < keys.count {
+            // Neighbouring ids share a stripe.
+            let stripe = keys[next].stripe
+            let areGranted = withPlaces(of: keys[next]) { places in
+                while next < keys.count, keys[next].stripe == stripe {
+                    let claim = Self.claim(keys[next], mode, for: session, in: &places)
+                    if claim == .isContended { return false }
+                    if claim == .isNew { held.append(keys[next]) }
+                    next += 1
+                }
+                return true
             }
-            guard let holder = place, holder.session == session else { return .isContended }
-            let joined = holder.mode.joined(with: mode)
-            if joined != holder.mode { places.set(key.bits, Holder(session: session, mode: joined)) }
-            return .isHeld
+            if !areGranted { return false }
         }
+        return true
+    }
+
+    @inline(__always)
+    private static func claim(
+        _ key: LockTable.Key, _ mode: LockMode, for session: LockSessionID, in places: inout Places
+    ) -> Claim {
+        guard let index = places.index(of: key.bits) else {
+            _ = places.add(key.bits, Holder(session: session, mode: mode))
+            return .isNew
+        }
+        guard let holder = places[at: index], holder.session == session else { return .isContended }
+        places[at: index]?.mode = holder.mode.joined(with: mode)
+        return .isHeld
     }
 
     /// Whether a lock is free or belongs to the session. Returns false when it is in the table.

@@ -1,6 +1,14 @@
 package import FileSystem
 package import GraphModel
 
+/// What the header of an entry says about its place in the log.
+struct EntryPlace {
+    let epoch: Epoch
+    let previous: LogPosition
+    let wallClockMilliseconds: Int64
+    let commitPoint: TransactionID
+}
+
 /// The header of a log entry. Its functions build and verify entries. All integers are little-endian.
 ///
 /// | offset | field |
@@ -50,29 +58,46 @@ package struct LogEntryHeader: Sendable, Equatable {
         kind: Kind, epoch: Epoch, following previous: LogPosition, wallClockMilliseconds: Int64,
         commitPoint: TransactionID, commandCount: Int, commands: ArraySlice<UInt8>
     ) -> LogRecord {
-        var writer = ByteWriter(reservingByteCount: byteCount + commands.count)
-        let transactionID = previous.transactionID.next
-        writer.write(UInt32(byteCount + commands.count))
-        writer.write(UInt32(0))
-        writer.write(formatVersion)
-        writer.write(kind.rawValue)
-        writer.write(UInt8(0))
-        writer.write(UInt32(commandCount))
-        writer.write(epoch.rawValue)
-        writer.write(transactionID.rawValue)
-        writer.write(wallClockMilliseconds)
-        writer.write(previous.checksum)
-        writer.write(UInt64(0))
-        writer.write(commitPoint.rawValue)
-        writer.write(raw: commands)
-        let content = contentCRC(writer.bytes[...])
-        let checksum = chain(previous.checksum, content, transactionID.rawValue)
-        writer.patch(checksum, at: 48)
-        let whole = writer.bytes.withUnsafeBytes { CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[8...])) }
-        writer.patch(whole, at: 4)
+        let place = EntryPlace(
+            epoch: epoch, previous: previous, wallClockMilliseconds: wallClockMilliseconds, commitPoint: commitPoint)
+        return encode(kind: kind, at: place, expectedByteCount: commands.count) { writer in
+            writer.write(raw: commands)
+            return commandCount
+        }
+    }
+
+    /// The same without a copy of the commands.
+    ///
+    /// - Parameter writeCommands: returns their number.
+    static func encode(
+        kind: Kind, at place: EntryPlace, expectedByteCount: Int, writeCommands: (inout ByteWriter) -> Int
+    ) -> LogRecord {
+        var writer = ByteWriter(reservingByteCount: byteCount + expectedByteCount)
+        writer.write(raw: repeatElement(0, count: byteCount))
+        let commandCount = writeCommands(&writer)
+        var entry = writer.takeBytes()
+        entry.store(UInt32(entry.count), at: 0)
+        entry.store(formatVersion, at: 8)
+        entry.store(kind.rawValue, at: 10)
+        entry.store(UInt32(commandCount), at: 12)
+        return seal(&entry, at: place)
+    }
+
+    /// Gives an entry its place and its checksums. Its commands are not copied.
+    static func seal(_ entry: inout [UInt8], at place: EntryPlace) -> LogRecord {
+        let transactionID = place.previous.transactionID.next
+        entry.store(place.epoch.rawValue, at: 16)
+        entry.store(transactionID.rawValue, at: 24)
+        entry.store(place.wallClockMilliseconds, at: 32)
+        entry.store(place.previous.checksum, at: 40)
+        entry.store(place.commitPoint.rawValue, at: 56)
+        let checksum = chain(place.previous.checksum, contentCRC(entry[...]), transactionID.rawValue)
+        entry.store(checksum, at: 48)
+        let whole = entry.withUnsafeBytes { CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[8...])) }
+        entry.store(whole, at: 4)
         return LogRecord(
-            position: LogPosition(epoch: epoch, transactionID: transactionID, checksum: checksum),
-            previousChecksum: previous.checksum, bytes: writer.bytes)
+            position: LogPosition(epoch: place.epoch, transactionID: transactionID, checksum: checksum),
+            previousChecksum: place.previous.checksum, bytes: entry)
     }
 
     /// The CRC of the content that the chained checksum covers: all but the length, the CRC and the chained checksum
@@ -184,15 +209,25 @@ extension LogRecord {
 
     /// Verifies the entry and decodes its header and commands.
     func decoded() throws(MalformedBytes) -> (header: LogEntryHeader, commands: [Command]) {
+        let (header, commands) = try validated()
+        return (header, Array(commands.decoded))
+    }
+
+    /// Verifies the entry, decodes its header, and validates its commands.
+    func validated() throws(MalformedBytes) -> (header: LogEntryHeader, commands: CommandList) {
         let header = try LogEntryHeader.decode(bytes[...])
-        var reader = ByteReader(bytes[LogEntryHeader.byteCount...])
-        var commands: [Command] = []
-        commands.reserveCapacity(min(header.commandCount, reader.remainingByteCount))
-        for _ in 0..<header.commandCount { commands.append(try Command.decode(&reader)) }
-        guard reader.isAtEnd else {
-            throw MalformedBytes(
-                offset: reader.offset, detail: "\(reader.remainingByteCount) bytes after the last command")
+        let commands = try CommandList(in: bytes, from: LogEntryHeader.byteCount, count: header.commandCount)
+        let end = commands.bytes.endIndex
+        guard end == bytes.count else {
+            throw MalformedBytes(offset: end, detail: "\(bytes.count - end) bytes after the last command")
         }
         return (header, commands)
+    }
+}
+
+extension [UInt8] {
+    fileprivate mutating func store<Number: FixedWidthInteger & BitwiseCopyable>(_ number: Number, at offset: Int) {
+        precondition(offset + MemoryLayout<Number>.size <= count, "an entry is shorter than its header")
+        withUnsafeMutableBytes { $0.storeBytes(of: number.littleEndian, toByteOffset: offset, as: Number.self) }
     }
 }

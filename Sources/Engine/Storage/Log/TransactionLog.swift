@@ -22,8 +22,8 @@ package final class TransactionLog: Sendable {
         package var retention = LogRetention.bytes(512 << 20)
         /// Whether entries are synced before they are reported as durable.
         package var syncs = true
-        /// Called before each write, which it may delay.
-        var beforeWrite: (@Sendable () -> Void)?
+        /// Called with the size of each write before it, which it may delay.
+        var beforeWrite: (@Sendable (_ byteCount: Int) -> Void)?
         package init() {}
     }
 
@@ -181,7 +181,7 @@ package final class TransactionLog: Sendable {
 
     private func write(_ batch: [LogRecord]) {
         guard let end = batch.last?.position else { return }
-        options.beforeWrite?()
+        options.beforeWrite?(batch.reduce(0) { $0 + $1.bytes.count })
         do throws(FileError) {
             var current = state.withLock { $0.files[$0.files.count - 1] }
             if current.endOffset >= options.rotationByteCount, let first = batch.first {
@@ -192,15 +192,13 @@ package final class TransactionLog: Sendable {
             // Drops this copy's reference to the offsets. With two references the array would be copied as a whole when
             // the new ones are appended.
             current.offsets = nil
-            var buffer: [UInt8] = []
-            buffer.reserveCapacity(batch.reduce(0) { $0 + $1.bytes.count })
             var offsets: [UInt64] = []
             offsets.reserveCapacity(batch.count)
+            var newEnd = current.endOffset
             for record in batch {
-                offsets.append(current.endOffset + UInt64(buffer.count))
-                buffer.append(contentsOf: record.bytes)
+                offsets.append(newEnd)
+                newEnd += UInt64(record.bytes.count)
             }
-            let newEnd = current.endOffset + UInt64(buffer.count)
             var allocated = current.allocatedByteCount
             if newEnd > allocated {
                 // Files that are rotated early also grow in smaller steps.
@@ -208,12 +206,10 @@ package final class TransactionLog: Sendable {
                 allocated = (newEnd / step + 1) * step
                 try current.file.preallocate(to: allocated)
             }
-            if options.syncs {
-                buffer += repeatElement(0, count: Self.zeroCount(behind: current.endOffset..<newEnd, within: allocated))
-            }
+            let zeroCount = options.syncs ? Self.zeroCount(behind: current.endOffset..<newEnd, within: allocated) : 0
             let start = monotonicNanoseconds()
             do throws(FileError) {
-                try current.file.write(buffer, at: current.endOffset)
+                try Self.write(batch, zeroCount: zeroCount, to: current.file, at: current.endOffset)
                 if options.syncs { try current.file.sync() }
             } catch {
                 // No entry of this batch has been acknowledged. They are cut off, so that the next opening does not
@@ -251,6 +247,32 @@ package final class TransactionLog: Sendable {
             state.signal()
             onFailure(failure)
         }
+    }
+
+    /// Entries from this size on are written from their own bytes. Shorter ones are joined, to save calls.
+    private static let joinedByteCountLimit = 1 << 20
+
+    private static func write(
+        _ batch: [LogRecord], zeroCount: Int, to file: any File, at start: UInt64
+    ) throws(FileError) {
+        var offset = start
+        func write(_ bytes: [UInt8]) throws(FileError) {
+            if !bytes.isEmpty { try file.write(bytes, at: offset) }
+            offset += UInt64(bytes.count)
+        }
+        var joined: [UInt8] = []
+        joined.reserveCapacity(batch.reduce(zeroCount) { $0 + min($1.bytes.count, joinedByteCountLimit) })
+        for record in batch {
+            guard record.bytes.count >= joinedByteCountLimit else {
+                joined += record.bytes
+                continue
+            }
+            try write(joined)
+            joined.removeAll(keepingCapacity: true)
+            try write(record.bytes)
+        }
+        joined += repeatElement(0, count: zeroCount)
+        try write(joined)
     }
 
     private func rotate(before: LogPosition) throws(FileError) -> LogFile {

@@ -8,7 +8,7 @@ struct GatheredAdditions {
         let index: SchemaRuleID
         let section: UInt8
         let layer: IndexLayer
-        var additions = LayerAdditions()
+        var additions = PendingEntries()
     }
     private var parts: [Part] = []
     /// An index that entries are added to. It is a class because it is looked up for every entry.
@@ -24,8 +24,6 @@ struct GatheredAdditions {
     /// The index that was looked up last.
     private var last: Target?
     private var memory: [UInt8] = []
-    /// The most bytes of keys that are collected. Sorting more of them together brings nothing.
-    private static let byteCountMaximum = 16 << 20
 
     /// Looks an index up; nil when it does not exist.
     mutating func target(_ id: SchemaRuleID, _ schema: SchemaView) -> Target? {
@@ -45,8 +43,8 @@ struct GatheredAdditions {
             if number == parts.count {
                 parts.append(Part(index: target.index.id, section: section, layer: target.layer))
             }
-            parts[number].additions.add(key, id: id)
-            if parts[number].additions.byteCount >= Self.byteCountMaximum {
+            parts[number].additions.set(true, key, id: id)
+            if parts[number].additions.isFull {
                 parts[number].additions.put(into: target.layer, transaction: transaction)
             }
         }
@@ -54,6 +52,7 @@ struct GatheredAdditions {
 
     /// Puts all collected entries into the layers of their indexes.
     mutating func put(_ transaction: UInt64) {
+        if last == nil { return }
         for number in parts.indices { parts[number].additions.put(into: parts[number].layer, transaction: transaction) }
         // Later commands may write to other layers.
         last = nil
@@ -89,6 +88,7 @@ extension Application {
 
     /// Removes an entity that is being deleted from all named indexes.
     mutating func dropManualEntries(_ entity: SchemaRule.EntityKind, _ id: UInt64, _ transaction: UInt64) {
+        if view.schema.manualIndexes.isEmpty { return }
         gathered.put(transaction)
         for index in view.schema.schema.manualIndexes
         where index.entity == entity && index.id != .referenceNodeReservation {

@@ -182,7 +182,7 @@ extension Transaction {
 
     private func ownLayer(of index: ManualIndex) -> IndexLayer {
         if let known = writes?.indexLayers[index.id] { return known }
-        let layer = IndexLayer(isShared: false)
+        let layer = IndexLayer(isLarge: false)
         writes?.indexLayers[index.id] = layer
         writes?.fillings[index.id]?.own = layer
         return layer

@@ -40,6 +40,7 @@ struct ChangeMarks: ~Copyable {
     }
 
     /// Only for the thread that applies transactions.
+    @inline(__always)
     func record(_ aspect: Aspect, _ id: UInt64, isPresent: Bool = true, _ transaction: UInt64, in arena: inout Arena) {
         let known = group(aspect, id)
         let group = known ?? arena.make(Group())

@@ -1,7 +1,9 @@
 /// Remembers roughly which ids are in use, with one bit for each group of 64 neighbouring ids. Groups that are far
 /// apart share a bit. So the answer may be yes for an unused group, but is never no for a used one.
 struct IDGroups {
+    /// Empty while all bits are in one word, as those of most transactions are.
     private var words: ContiguousArray<UInt64> = []
+    private var only = (word: 0, bits: 0 as UInt64)
     static let wordCount = 512
 
     /// The word and the bit for an id.
@@ -23,22 +25,28 @@ struct IDGroups {
         return end
     }
 
-    var isEmpty: Bool { words.isEmpty }
+    var isEmpty: Bool { only.bits == 0 }
+
+    @inline(__always)
+    private subscript(word: Int) -> UInt64 { !words.isEmpty ? words[word] : word == only.word ? only.bits : 0 }
 
     mutating func insert(_ id: UInt64) {
-        if words.isEmpty { words = ContiguousArray(repeating: 0, count: Self.wordCount) }
         let (word, bit) = Self.place(of: id)
+        if words.isEmpty {
+            if isEmpty || word == only.word { return only = (word, only.bits | bit) }
+            words = ContiguousArray(repeating: 0, count: Self.wordCount)
+            words[only.word] = only.bits
+        }
         words[word] |= bit
     }
 
     @inline(__always)
     func mayHave(_ id: UInt64) -> Bool {
-        if words.isEmpty { return false }
         let (word, bit) = Self.place(of: id)
-        return words[word] & bit != 0
+        return self[word] & bit != 0
     }
 
     func first(from id: UInt64, upTo end: UInt64) -> UInt64 {
-        words.isEmpty ? end : Self.first(from: id, upTo: end) { words[$0] }
+        isEmpty ? end : Self.first(from: id, upTo: end) { self[$0] }
     }
 }

@@ -1,4 +1,3 @@
-internal import CMartlet
 internal import Synchronization
 
 /// A hash table from ids of entities to addresses. One thread writes, any number of threads read without waiting.
@@ -7,81 +6,57 @@ internal import Synchronization
 /// address. The writer stores the address first, and then releases the key. So a reader that sees the key also sees the
 /// address.
 ///
-/// When the table becomes too full, it is copied to one of twice the size. The old one is kept until the whole table is
+/// Ids that lie close together, as those of a bulk load do, go into a *window* instead: a plain array of addresses, by id.
+/// It is chosen whenever the table grows, like the array part of a table in Lua (Ierusalimschy et al. 2005).
+///
+/// When the table becomes too full, it is copied to a larger one. The old one is kept until the whole table is
 /// freed, for threads that are still reading it.
 struct IDTable: ~Copyable, @unchecked Sendable {
     // Safety: everything in `groups` and the tables is atomic. Only the thread that holds `Store.applying` inserts, so
     // there is a single writer.
-    private typealias Word = Atomic<UInt64>
     private let current: Atomic<UInt>
     private let entryCount = Atomic<Int>(0)
     /// The ``IDGroups`` of the table. They answer most look-ups for absent ids, and let scans skip whole groups.
-    private let groups: UnsafeMutablePointer<Word>
+    private let groups: UnsafeMutablePointer<Atomic<UInt64>>
+    /// Whether it answers ``mayHave(_:)`` and its like. That is of no use for keys that are hashes, and nor is a window.
+    private let hasMarks: Bool
 
-    init(minimumCapacity: Int) {
-        var capacity = 16
-        while capacity < minimumCapacity * 2 { capacity *= 2 }
-        current = Atomic(UInt(bitPattern: Self.makeTable(capacity)))
-        groups = .allocate(capacity: IDGroups.wordCount)
-        for word in 0..<IDGroups.wordCount { (groups + word).initialize(to: Atomic(0)) }
+    /// A window is made where at least one in so many ids is there. It then takes no more memory than slots would.
+    private static var windowSparsenessMaximum: Int { 4 }
+    /// Beside a window, there are slots for one in so many ids. So growing costs constant time for each id.
+    private static var idsPerSpareSlot: Int { 16 }
+
+    init(minimumCapacity: Int, hasMarks: Bool = true) {
+        self.hasMarks = hasMarks
+        current = Atomic(IDSlots(room: minimumCapacity, window: 0..<0, hasMarks: hasMarks, replacing: nil).address)
+        let groupWordCount = hasMarks ? IDGroups.wordCount : 0
+        groups = .allocate(capacity: groupWordCount)
+        for word in 0..<groupWordCount { (groups + word).initialize(to: Atomic(0)) }
     }
 
     deinit {
-        var next: UnsafeMutablePointer<Word>? = table
-        while let table = next {
-            next = UnsafeMutablePointer(bitPattern: UInt(table[1].load(ordering: .relaxed)))
-            table.deallocate()
-        }
+        slots.deallocateWithOlder()
         groups.deallocate()
     }
 
-    /// The layout of a table: word 0 is the mask, word 1 the address of the table before, then key and address of each
-    /// slot, then the marks.
-    private static func makeTable(_ capacity: Int) -> UnsafeMutablePointer<Word> {
-        let wordCount = 2 + 2 * capacity + capacity / 2
-        let words = UnsafeMutablePointer<Word>.allocate(capacity: wordCount)
-        (words + 0).initialize(to: Atomic(UInt64(capacity - 1)))
-        for index in 1..<wordCount { (words + index).initialize(to: Atomic(0)) }
-        return words
-    }
-
-    /// The word with the mark of an id: a bit, which distant ids share. Neighbours have theirs in the same word.
     @inline(__always)
-    private static func markIndex(_ id: UInt64, mask: UInt64) -> Int {
-        Int(truncatingIfNeeded: 4 &+ 2 &* mask &+ (id >> 6) & (mask >> 1))
-    }
+    private var slots: IDSlots { IDSlots(address: current.load(ordering: .acquiring)) }
 
-    /// True for the ids that the table has, and for about one in 50 of the others.
+    /// True for the ids that the table has, and for a few of the others.
     @inline(__always)
-    func mayHave(_ id: UInt64) -> Bool { mayHave(id, table) }
-
-    @inline(__always)
-    private func mayHave(_ id: UInt64, _ table: UnsafeMutablePointer<Word>) -> Bool {
-        let marks = table[Self.markIndex(id, mask: table[0].load(ordering: .relaxed))].load(ordering: .relaxed)
-        return marks &>> id & 1 != 0 && id != .max && mayHaveGroup(of: id)
-    }
+    func mayHave(_ id: UInt64) -> Bool { slots.isMarked(id) && id != .max && mayHaveGroup(of: id) }
 
     /// Calls `body` with the position of each id that the table ``mayHave(_:)``.
     @inline(__always)
     func forEachPossible(among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
-        let table = self.table
-        for row in ids.indices where mayHave(ids[row], table) { body(row) }
+        let slots = slots
+        for row in ids.indices where slots.isMarked(ids[row]) && ids[row] != .max && mayHaveGroup(of: ids[row]) {
+            body(row)
+        }
     }
 
     /// The number of ids. A reader sees at least those of all transactions in its snapshot.
     var count: Int { entryCount.load(ordering: .relaxed) }
-
-    private var table: UnsafeMutablePointer<Word> {
-        guard let pointer = UnsafeMutablePointer<Word>(bitPattern: current.load(ordering: .acquiring)) else {
-            preconditionFailure("an id table without storage")
-        }
-        return pointer
-    }
-
-    private static func hash(_ id: UInt64) -> UInt64 {
-        let mixed = id &* 0x9E37_79B9_7F4A_7C15
-        return mixed ^ (mixed >> 32)
-    }
 
     /// Whether the table may have an id of the same group of 64. Any thread may ask.
     @inline(__always)
@@ -97,67 +72,87 @@ struct IDTable: ~Copyable, @unchecked Sendable {
 
     /// The address for `id`; nil when the table does not have it. Any thread may ask.
     @inline(__always)
-    func find(_ id: UInt64) -> UInt? { mayHaveGroup(of: id) ? lookUp(id) : nil }
+    func find(_ id: UInt64) -> UInt? { mayHaveGroup(of: id) && mayHave(id) ? lookUp(id) : nil }
 
     /// Starts loading the slot where ``find(_:)`` or ``insert(_:_:)`` will look.
     @inline(__always)
-    func prefetch(_ id: UInt64) {
-        let table = self.table
-        martlet_prefetch(table + 2 + 2 * Int(Self.hash(id) & table[0].load(ordering: .relaxed)))
-    }
+    func prefetch(_ id: UInt64) { slots.prefetch(id) }
 
-    private func lookUp(_ id: UInt64) -> UInt? {
-        let table = self.table
-        let mask = table[0].load(ordering: .relaxed)
-        var slot = Self.hash(id) & mask
-        while true {
-            let index = 2 + 2 * Int(slot)
-            let key = table[index].load(ordering: .acquiring)
-            if key == id &+ 1 { return UInt(table[index + 1].load(ordering: .relaxed)) }
-            if key == 0 { return nil }
-            slot = (slot + 1) & mask
-        }
-    }
+    /// The same without a look at the marks.
+    func lookUp(_ id: UInt64) -> UInt? { slots.lookUp(id) }
 
-    /// Adds an id that the table does not have yet. Only for the writing thread.
+    /// Adds an id, or gives it another address. Only for the writing thread.
     func insert(_ id: UInt64, _ address: UInt) {
-        let mask = table[0].load(ordering: .relaxed)
-        if UInt64(count) * 4 > mask * 3 { grow() }
-        Self.put(table, id, address)
-        let (word, bit) = IDGroups.place(of: id)
-        groups[word].store(groups[word].load(ordering: .relaxed) | bit, ordering: .releasing)
+        if slots.room == 0 { grow(for: IDSpan(id)) }
+        guard slots.put(id, address) else { return }
+        if hasMarks {
+            let (word, bit) = IDGroups.place(of: id)
+            groups[word].store(groups[word].load(ordering: .relaxed) | bit, ordering: .releasing)
+        }
         entryCount.store(count + 1, ordering: .relaxed)
     }
 
-    private static func put(_ table: UnsafeMutablePointer<Word>, _ id: UInt64, _ address: UInt) {
-        let mask = table[0].load(ordering: .relaxed)
-        var slot = hash(id) & mask
-        while table[2 + 2 * Int(slot)].load(ordering: .relaxed) != 0 { slot = (slot + 1) & mask }
-        let marks = table + markIndex(id, mask: mask)
-        marks.pointee.store(marks.pointee.load(ordering: .relaxed) | 1 &<< id, ordering: .relaxed)
-        table[3 + 2 * Int(slot)].store(UInt64(address), ordering: .relaxed)
-        table[2 + 2 * Int(slot)].store(id &+ 1, ordering: .releasing)
+    /// Makes room for more ids. One large step leaves fewer old tables behind than many small ones.
+    @inline(__always)
+    func reserve(_ coming: IDSpan) {
+        if coming.count > slots.room, !slots.hasInWindow(coming) { grow(for: coming) }
     }
 
-    private func grow() {
-        let old = table
-        let capacity = Int(old[0].load(ordering: .relaxed)) + 1
-        let larger = Self.makeTable(capacity * 2)
-        Self.forEach(old) { Self.put(larger, $0, $1) }
-        larger[1].store(UInt64(UInt(bitPattern: old)), ordering: .relaxed)
-        current.store(UInt(bitPattern: larger), ordering: .releasing)
-    }
-
-    private static func forEach(_ table: UnsafeMutablePointer<Word>, _ body: (UInt64, UInt) -> Void) {
-        for slot in 0...Int(table[0].load(ordering: .relaxed)) {
-            let key = table[2 + 2 * slot].load(ordering: .acquiring)
-            if key != 0 { body(key &- 1, UInt(table[3 + 2 * slot].load(ordering: .relaxed))) }
+    private func grow(for coming: IDSpan) {
+        let old = slots
+        var all = coming
+        if hasMarks { old.forEach { id, _ in all.add(id) } }
+        let total = count + coming.count
+        let larger: IDSlots
+        if hasMarks, all.highest - all.lowest < total * Self.windowSparsenessMaximum, all.highest < 1 << 63 {
+            // New entities get higher ids.
+            let window = all.lowest..<all.highest + 1 + UInt64(count)
+            larger = IDSlots(room: total / Self.idsPerSpareSlot, window: window, hasMarks: true, replacing: old)
+        } else {
+            larger = IDSlots(room: total, window: 0..<0, hasMarks: hasMarks, replacing: old)
         }
+        old.forEach { _ = larger.put($0, $1) }
+        current.store(larger.address, ordering: .releasing)
     }
 
     /// Calls `body` with every id and its address, in no particular order.
-    func forEach(_ body: (UInt64, UInt) -> Void) { Self.forEach(table, body) }
+    func forEach(_ body: (UInt64, UInt) -> Void) { slots.forEach(body) }
 
     /// Memory of the current table, in bytes.
-    var byteCount: Int { (Int(table[0].load(ordering: .relaxed)) + 2) * 20 }
+    var byteCount: Int { slots.byteCount }
+}
+
+/// A number of ids, with the lowest and the highest of them.
+struct IDSpan {
+    private(set) var count = 0
+    private(set) var lowest = UInt64.max
+    private(set) var highest: UInt64 = 0
+
+    init() {}
+
+    init(_ id: UInt64) { add(id) }
+
+    /// So many ids, which may be anywhere.
+    init(count: Int) {
+        self.count = count
+        lowest = 0
+        highest = .max
+    }
+
+    @inline(__always)
+    mutating func add(_ id: UInt64) {
+        count += 1
+        lowest = min(lowest, id)
+        highest = max(highest, id)
+    }
+
+    /// Adds the ids of another span, of which so many do not count.
+    func joined(with other: IDSpan, less knownCount: Int) -> IDSpan {
+        guard other.count > knownCount else { return self }
+        var both = self
+        both.count += other.count - knownCount
+        both.lowest = min(lowest, other.lowest)
+        both.highest = max(highest, other.highest)
+        return both
+    }
 }

@@ -2,37 +2,6 @@ internal import CMartlet
 internal import GraphModel
 internal import Synchronization
 
-/// The state of a node, or the properties of a relationship, as of one transaction. Immutable once readers can see it.
-final class EntityVersion: Sendable {
-    let transactionID: UInt64
-    let exists: Bool
-    let labels: [TokenID]
-    /// Whether ``properties`` are only the changes to what is below the overlay, with null for a removed one. So a change
-    /// of one property does not copy the others.
-    let isPartial: Bool
-    /// The properties, sorted by key. Only the transaction that made this version changes them, before any reader can
-    /// see it. A reader that looks for an earlier version reads only ``transactionID`` and ``older`` of this one.
-    @exclusivity(unchecked) nonisolated(unsafe) fileprivate(set) var properties: [Property]
-    /// The address of the next older version in the same overlay; 0 when there is none. The overlay keeps it.
-    let older: UInt
-
-    init(
-        transactionID: UInt64, exists: Bool = true, labels: [TokenID] = [], properties: [Property],
-        isPartial: Bool = false, older: UInt
-    ) {
-        self.isPartial = isPartial
-        self.transactionID = transactionID
-        self.exists = exists
-        self.labels = labels
-        self.properties = properties
-        self.older = older
-    }
-
-    /// The value of a property, null if it is not set; nil when what is below the overlay has to be asked.
-    @inline(__always)
-    func value(_ key: TokenID) -> Value? { properties.value(key, isPartial: isPartial) }
-}
-
 /// All changes since the last checkpoint, in memory. It keeps every version, so a snapshot can read it as of any
 /// transaction since then.
 ///
@@ -40,19 +9,17 @@ final class EntityVersion: Sendable {
 /// transaction. Applying costs only what the transaction changes: a new relationship is appended to the lists of its
 /// two nodes, however many relationships these have.
 ///
-/// Nothing is freed before the whole overlay is. That happens when a checkpoint has merged it and the last snapshot
-/// that reads it has ended.
+/// Entities and their values lie in one arena, without an object for any of them. Nothing is freed before the whole
+/// overlay is. That happens when a checkpoint has merged it and the last snapshot that reads it has ended.
 final class Overlay: @unchecked Sendable {
     // Safety: only the thread that holds `Store.applying` touches the variables. Everything that readers reach is
     // immutable or atomic, and published by a releasing store.
     private var arena = Arena()
-    private var versions: [EntityVersion] = []
-    private var valueByteCount = 0
+    private var labelSets = LabelSets()
     /// By how much its transactions have grown the layers of indexes.
     var indexByteCount = 0
     /// Whether it has a value that earlier releases cannot read.
     private(set) var hasVectors = false
-    private var shared = SharedChange()
     private let deletedNodes = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
     let relationships = IDTable(minimumCapacity: 64)
@@ -74,7 +41,7 @@ final class Overlay: @unchecked Sendable {
     /// Memory of the overlay in bytes, roughly.
     var byteCount: Int {
         arena.byteCount + nodes.byteCount + relationships.byteCount + nodeMarks.byteCount + relationshipMarks.byteCount
-            + versions.count * 96 + valueByteCount + indexByteCount
+            + labelSets.byteCount + indexByteCount
     }
     var isEmpty: Bool { nodes.count == 0 && relationships.count == 0 }
 
@@ -92,32 +59,16 @@ final class Overlay: @unchecked Sendable {
         relationships.find(id).flatMap { UnsafeMutablePointer(bitPattern: $0) }
     }
 
-    /// Reads a part of the newest version that a snapshot as of `transactionID` may see; nil when there is none. It counts
-    /// no references to versions.
+    /// The version of a node in a snapshot; nil when the overlay has none. The caller must keep the overlay.
     @inline(__always)
-    private static func read<Part>(_ newest: UInt, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
-        var address = newest
-        while let pointer = UnsafeRawPointer(bitPattern: address) {
-            // Safety: the overlay keeps every version until it goes, and the caller keeps the overlay.
-            let version = Unmanaged<EntityVersion>.fromOpaque(pointer)
-            if version._withUnsafeGuaranteedRef({ $0.transactionID }) <= transactionID {
-                return version._withUnsafeGuaranteedRef(part)
-            }
-            address = version._withUnsafeGuaranteedRef { $0.older }
-        }
-        return nil
-    }
-
-    /// The same for a node.
-    @inline(__always)
-    func read<Part>(node id: UInt64, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
-        Self.read(node(id)?.pointee.newestVersion.load(ordering: .acquiring) ?? 0, at: transactionID, part)
+    func version(ofNode id: UInt64, at transactionID: UInt64) -> EntityVersion? {
+        node(id)?.pointee.version(at: transactionID)
     }
 
     /// The same for a relationship.
     @inline(__always)
-    func read<Part>(relationship id: UInt64, at transactionID: UInt64, _ part: (EntityVersion) -> Part) -> Part? {
-        Self.read(relationship(id)?.pointee.newestVersion.load(ordering: .acquiring) ?? 0, at: transactionID, part)
+    func version(ofRelationship id: UInt64, at transactionID: UInt64) -> EntityVersion? {
+        relationship(id)?.pointee.version(at: transactionID)
     }
 
     /// Calls `body` with the position of each entity of which the overlay may have changed a label or a property.
@@ -144,7 +95,7 @@ final class Overlay: @unchecked Sendable {
     /// Whether a node exists; nil when this overlay does not know.
     func nodeExists(_ id: UInt64, at transactionID: UInt64) -> Bool? {
         guard nodeMarks.changed(.existence, around: id) &>> id & 1 != 0 else { return nil }
-        return read(node: id, at: transactionID) { $0.exists }
+        return version(ofNode: id, at: transactionID)?.exists
     }
 
     /// Starts loading the memory that a change of a node's relationships will read: the slot in the table in stage 0,
@@ -164,17 +115,16 @@ final class Overlay: @unchecked Sendable {
     func prefetchVersion(_ id: UInt64, stage: Int) {
         if stage < 2 { return prefetch(id, stage: stage) }
         let address = node(id)?.pointee.newestVersion.load(ordering: .relaxed) ?? 0
-        martlet_prefetch(UnsafeRawPointer(bitPattern: address))
+        guard let version = UnsafeRawPointer(bitPattern: address) else { return }
+        martlet_prefetch(version)
+        martlet_prefetch(version + 64)
     }
 
     /// Starts loading the newest versions of some nodes, stage by stage for all of them, so that they wait together.
     @inline(__always)
-    func prefetchVersions(_ ids: some Collection<UInt64>, at transactionID: UInt64) {
+    func prefetchVersions(_ ids: some Collection<UInt64>) {
         if nodes.count == 0 { return }
         for stage in 0..<3 { for id in ids { prefetchVersion(id, stage: stage) } }
-        for id in ids {
-            read(node: id, at: transactionID) { $0.properties.withUnsafeBytes { martlet_prefetch($0.baseAddress) } }
-        }
     }
 
     // MARK: Applying, one thread
@@ -186,18 +136,27 @@ final class Overlay: @unchecked Sendable {
         return entry
     }
 
-    private func keep(_ version: EntityVersion) -> UInt {
-        versions.append(version)
-        for property in version.properties { count(property.value) }
-        return UInt(bitPattern: Unmanaged.passUnretained(version).toOpaque())
+    /// Copies the bytes of a property out of its log entry.
+    @inline(__always)
+    private func set(_ property: PackedProperty, in version: inout EntityVersion) {
+        if property.isVector { hasVectors = true }
+        let copy = property.copied(to: &arena)
+        version.set(copy, in: &arena)
     }
 
-    func createNode(_ id: UInt64, transactionID: UInt64, labels: [TokenID], properties: [Property]) {
+    @discardableResult
+    func createNode(
+        _ id: UInt64, transactionID: UInt64, labels: EncodedTokens, properties: EncodedProperties
+    ) -> EntityVersion {
         let entry = nodeEntry(id)
-        let older = entry.pointee.newestVersion.load(ordering: .relaxed)
-        let version = EntityVersion(transactionID: transactionID, labels: labels, properties: properties, older: older)
-        entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
+        var version = EntityVersion(
+            transactionID, after: entry.pointee.newestVersion.load(ordering: .relaxed),
+            labels: labels.count > 1 ? labelSets.set(of: labels.sorted()) : labelSets.set(of: labels),
+            capacity: properties.count, in: &arena)
+        for property in properties { set(property, in: &version) }
+        entry.pointee.newestVersion.store(version.address, ordering: .releasing)
         markExistence(id, true, labels, transactionID)
+        return version
     }
 
     /// - Parameter labels: those that the node had.
@@ -205,80 +164,66 @@ final class Overlay: @unchecked Sendable {
         deletedNodes.store(true, ordering: .releasing)
         let entry = nodeEntry(id)
         let older = entry.pointee.newestVersion.load(ordering: .relaxed)
-        let version = EntityVersion(transactionID: transactionID, exists: false, properties: [], older: older)
-        entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
+        let version = EntityVersion(transactionID, after: older, exists: false, in: &arena)
+        entry.pointee.newestVersion.store(version.address, ordering: .releasing)
         markExistence(id, false, labels, transactionID)
     }
 
-    private func markExistence(_ id: UInt64, _ exists: Bool, _ labels: [TokenID], _ transactionID: UInt64) {
+    private func markExistence(_ id: UInt64, _ exists: Bool, _ labels: some Sequence<TokenID>, _ transactionID: UInt64)
+    {
         nodeMarks.record(.existence, id, isPresent: exists, transactionID, in: &arena)
         for label in labels { nodeMarks.record(.label(label), id, isPresent: exists, transactionID, in: &arena) }
     }
 
     /// - Parameter labels: all labels of the node after `label` was added or removed.
     func changeLabel(_ label: TokenID, ofNode id: UInt64, to labels: [TokenID], transactionID: UInt64) {
-        _ = addVersion(after: nodeEntry(id).pointee.newestVersion, labels: labels, transactionID)
+        let entry = nodeEntry(id)
+        let version = ownVersion(after: entry.pointee.newestVersion, transactionID, capacity: 0) { nil }
+        version.labelSet = labelSets.set(of: labels)
+        entry.pointee.newestVersion.store(version.address, ordering: .releasing)
         nodeMarks.record(.label(label), id, isPresent: labels.contains(label), transactionID, in: &arena)
     }
 
-    /// Sets a property of a node that exists, or removes it with nil. Only the first change within a transaction makes a
-    /// version. Later ones change that in place, so their cost does not depend on the number of properties.
+    /// Sets a property of a node that exists. Null removes it.
     ///
-    /// - Parameter labels: those of the node.
-    func setProperty(
-        _ key: TokenID, _ value: Value?, ofNode id: UInt64, transactionID: UInt64, labels: @autoclosure () -> [TokenID]
-    ) {
+    /// - Parameter view: has this overlay on top.
+    func set(_ property: PackedProperty, ofNode id: UInt64, transactionID: UInt64, in view: StoreView) {
         let entry = nodeEntry(id)
-        let version =
-            ownVersion(entry.pointee.newestVersion, transactionID)
-            ?? addVersion(after: entry.pointee.newestVersion, labels: labels(), transactionID)
-        set(key, value, in: version)
-        nodeMarks.record(.property(key), id, transactionID, in: &arena)
+        var version = ownVersion(after: entry.pointee.newestVersion, transactionID, capacity: 1) {
+            labelSets.set(ofNode: id, in: view, at: transactionID)
+        }
+        set(property, in: &version)
+        entry.pointee.newestVersion.store(version.address, ordering: .releasing)
+        nodeMarks.record(.property(property.key), id, transactionID, in: &arena)
     }
 
     /// The same for a relationship.
-    func setProperty(_ key: TokenID, _ value: Value?, of record: RelationshipRecord, transactionID: UInt64) {
+    func set(_ property: PackedProperty, of record: RelationshipRecord, transactionID: UInt64) {
         let entry = relationshipEntry(record)
-        let version =
-            ownVersion(entry.pointee.newestVersion, transactionID)
-            ?? addVersion(after: entry.pointee.newestVersion, labels: [], transactionID)
-        set(key, value, in: version)
-        relationshipMarks.record(.property(key), record.id.rawValue, transactionID, in: &arena)
+        var version = ownVersion(after: entry.pointee.newestVersion, transactionID, capacity: 1) { nil }
+        set(property, in: &version)
+        entry.pointee.newestVersion.store(version.address, ordering: .releasing)
+        relationshipMarks.record(.property(property.key), record.id.rawValue, transactionID, in: &arena)
     }
 
-    /// The newest version, if this transaction has made it.
-    private func ownVersion(_ newest: borrowing Atomic<UInt>, _ transactionID: UInt64) -> EntityVersion? {
-        Self.read(newest.load(ordering: .relaxed), at: .max) { $0.transactionID == transactionID ? $0 : nil } ?? nil
-    }
-
-    /// Adds a version with the same properties as before.
-    private func addVersion(
-        after newest: borrowing Atomic<UInt>, labels: [TokenID], _ transactionID: UInt64
+    /// The version that a transaction may change. Only its first change of an entity makes one, so the cost of later ones
+    /// does not depend on the number of properties.
+    ///
+    /// - Parameters:
+    ///   - capacity: room for properties, if the overlay has no version yet.
+    ///   - labels: likewise.
+    @inline(__always)
+    private func ownVersion(
+        after newest: borrowing Atomic<UInt>, _ transactionID: UInt64, capacity: Int, labels: () -> Unmanaged<LabelSet>?
     ) -> EntityVersion {
-        let older = newest.load(ordering: .relaxed)
-        let before = Self.read(older, at: .max) { (properties: $0.properties, isPartial: $0.isPartial) }
-        let version = EntityVersion(
-            transactionID: transactionID, labels: labels, properties: before?.properties ?? [],
-            isPartial: before?.isPartial ?? true, older: older)
-        newest.store(keep(version), ordering: .releasing)
-        return version
-    }
-
-    private func set(_ key: TokenID, _ value: Value?, in version: EntityVersion) {
-        if version.isPartial {
-            shared.set(key, value ?? .null, in: &version.properties)
-        } else {
-            version.properties.set(key, value)
+        if let version = EntityVersion(address: newest.load(ordering: .relaxed)) {
+            return version.transactionID == transactionID ? version : version.successor(transactionID, in: &arena)
         }
-        count(value ?? .null)
+        let labelSet = labels()
+        return EntityVersion(transactionID, isPartial: true, labels: labelSet, capacity: capacity, in: &arena)
     }
 
-    private func count(_ value: Value) {
-        valueByteCount += 16 + value.heapByteCount
-        if value.coordinateType != nil { hasVectors = true }
-    }
-
-    func addRelationship(_ record: RelationshipRecord, transactionID: UInt64, properties: [Property]) {
+    func addRelationship(_ record: RelationshipRecord, transactionID: UInt64, properties: EncodedProperties) {
         func edge(_ neighbour: NodeID) -> AddedEdge {
             AddedEdge(
                 neighbour: neighbour.rawValue, relationship: record.id.rawValue, createdBy: transactionID,
@@ -290,9 +235,10 @@ final class Overlay: @unchecked Sendable {
             RelationshipEntry(
                 id: record.id.rawValue, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
                 createdBy: transactionID, outgoingIndex: outgoingIndex, incomingIndex: incomingIndex))
-        if !properties.isEmpty {
-            let version = EntityVersion(transactionID: transactionID, properties: properties, older: 0)
-            entry.pointee.newestVersion.store(keep(version), ordering: .releasing)
+        if properties.count > 0 {
+            var version = EntityVersion(transactionID, capacity: properties.count, in: &arena)
+            for property in properties { set(property, in: &version) }
+            entry.pointee.newestVersion.store(version.address, ordering: .releasing)
         }
         relationships.insert(record.id.rawValue, UInt(bitPattern: entry))
         markExistence(record, true, transactionID)
@@ -343,7 +289,7 @@ extension Value {
     /// Memory that the value takes outside of its own 16 bytes, roughly.
     var heapByteCount: Int {
         switch self {
-        case .string(let string): 32 + string.text.utf8.count
+        case .string(let string): CountedSize.text(byteCount: string.text.utf8.count)
         case .bytes(let bytes): 48 + bytes.bytes.count
         case .temporal, .point: 64
         case .list(let list): list.elements.reduce(48) { $0 + 16 + $1.heapByteCount }

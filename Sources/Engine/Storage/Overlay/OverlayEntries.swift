@@ -9,6 +9,11 @@ struct NodeEntry: ~Copyable {
     let incoming = NodeDelta()
 
     @inline(__always)
+    func version(at transactionID: UInt64) -> EntityVersion? {
+        EntityVersion(address: newestVersion.load(ordering: .acquiring))?.visible(at: transactionID)
+    }
+
+    @inline(__always)
     func withDelta<R>(isIncoming: Bool, _ body: (borrowing NodeDelta) -> R) -> R {
         isIncoming ? body(incoming) : body(outgoing)
     }
@@ -45,6 +50,11 @@ struct RelationshipEntry: ~Copyable {
     /// The transaction that deleted the relationship; `UInt64.max` while it exists.
     let deletedBy = Atomic<UInt64>(.max)
     let newestVersion = Atomic<UInt>(0)
+
+    @inline(__always)
+    func version(at transactionID: UInt64) -> EntityVersion? {
+        EntityVersion(address: newestVersion.load(ordering: .acquiring))?.visible(at: transactionID)
+    }
 }
 
 /// A new relationship, in the list of one of its two nodes.

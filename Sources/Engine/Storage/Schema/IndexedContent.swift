@@ -27,22 +27,18 @@ struct IndexedChange {
     var isCreation: Bool { if case .creation = part { true } else { false } }
     var isDeletion: Bool { if case .deletion = part { true } else { false } }
 
-    /// nil for a command that changes no entity.
     @inline(__always)
-    init?(_ command: borrowing Command) {
+    init(_ command: EntityCommand) {
         switch command {
         case .createNode(let node, _, _): (entity, id, part) = (.node, node, .creation)
         case .deleteNode(let node): (entity, id, part) = (.node, node, .deletion)
-        case .setNodeProperty(let node, let key, _): (entity, id, part) = (.node, node, .property(key))
+        case .setNodeProperty(let node, let property): (entity, id, part) = (.node, node, .property(property.key))
         case .addLabel(let node, let label): (entity, id, part) = (.node, node, .label(label))
         case .removeLabel(let node, let label): (entity, id, part) = (.node, node, .label(label))
         case .createRelationship(let link, _, _, _, _): (entity, id, part) = (.relationship, link, .creation)
         case .deleteRelationship(let link): (entity, id, part) = (.relationship, link, .deletion)
-        case .setRelationshipProperty(let link, let key, _): (entity, id, part) = (.relationship, link, .property(key))
-        case .createToken, .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
-            .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
-            .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
-            return nil
+        case .setRelationshipProperty(let link, let property):
+            (entity, id, part) = (.relationship, link, .property(property.key))
         }
     }
 
@@ -71,9 +67,11 @@ struct IndexedChange {
 extension StoreView {
     /// Calls `body` with each label or type whose indexes a command may change. It must not be applied yet.
     @inline(__always)
-    func forEachToken(of command: Command, _ change: IndexedChange, at transaction: UInt64, _ body: (TokenID) -> Void) {
+    func forEachToken(
+        of command: EntityCommand, _ change: IndexedChange, at transaction: UInt64, _ body: (TokenID) -> Void
+    ) {
         switch command {
-        case .createNode(_, let labels, _): labels.forEach(body)
+        case .createNode(_, let labels, _): for label in labels { body(label) }
         case .addLabel(_, let token), .removeLabel(_, let token), .createRelationship(_, let token, _, _, _):
             body(token)
         case _ where change.entity == .node: labels(ofNode: change.id, at: transaction).forEach(body)

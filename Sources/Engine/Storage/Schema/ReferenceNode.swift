@@ -23,6 +23,6 @@ extension Transaction {
     package func createReferenceNode() throws(GraphError) {
         guard currentSchema.reservesReferenceNode else { return }
         try dropManualIndex(.node, named: currentSchema.manualIndexes[0].name)
-        try insertNode(0, [], [])
+        try recordCreation(.createNode(0, labels: [], properties: []))
     }
 }

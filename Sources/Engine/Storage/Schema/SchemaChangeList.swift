@@ -9,7 +9,7 @@ package struct SchemaChangeList {
     package init(of transaction: Transaction, since firstChange: Int = 0) {
         guard !transaction.isReadOnly, let writes = transaction.writes, writes.schema != nil else { return }
         let before = transaction.view.schema.schema
-        for command in writes.commands.dropFirst(firstChange) {
+        for command in writes.commands.decoded(firstChange..<writes.commands.count) {
             switch command {
             case .createSchemaRule(let rule):
                 let token = transaction.name(rule.tokenKind, rule.token)

@@ -9,6 +9,7 @@ final class IndexView: Sendable {
     let token: TokenID
     let keys: [TokenID]
     let keyCount: Int
+    let enforcesUniqueness: Bool
     /// nil while the index is being populated; the layers then have all changes since it was created. Also nil for a
     /// named index before its first checkpoint.
     let run: IndexRun?
@@ -21,14 +22,13 @@ final class IndexView: Sendable {
         token = rule.token
         keys = rule.keys
         keyCount = rule.keys.count
+        enforcesUniqueness = rule.kind == .uniqueness && rule.isEnforced
         self.run = run
         self.layers = layers
     }
 
     /// Whether the index is populated and can be read.
     var isComplete: Bool { run != nil }
-
-    var enforcesUniqueness: Bool { rule.kind == .uniqueness && rule.isEnforced }
 
     /// The number of entries, roughly.
     var entryCount: Int { max(0, layers.reduce(run?.entryCount ?? 0) { $0 + $1.netCount }) }
@@ -46,6 +46,22 @@ final class IndexView: Sendable {
         let start = bytes.count
         for key in keys {
             guard let value = property(key), IndexKey.append(value, to: &bytes) else {
+                return bytes.removeLast(bytes.count - start)
+            }
+        }
+    }
+
+    /// The same from a version that has all properties of its entity.
+    @inline(__always)
+    func appendKey(of version: EntityVersion, to bytes: inout [UInt8]) {
+        appendKey(to: &bytes, packed: { version.cells.property($0) })
+    }
+
+    @inline(__always)
+    func appendKey(to bytes: inout [UInt8], packed: (TokenID) -> PackedProperty?) {
+        let start = bytes.count
+        for key in keys {
+            guard let property = packed(key), IndexKey.append(property, to: &bytes) else {
                 return bytes.removeLast(bytes.count - start)
             }
         }
@@ -88,6 +104,8 @@ final class SchemaView: Sendable {
     /// Whether an index waits to be populated, or a constraint for its next state.
     let hasPendingRules: Bool
     let hasUniqueness: Bool
+    private let hasNodeIndexes: Bool
+    private let hasRelationshipIndexes: Bool
     /// By label or type, so that an operation pays only for the rules of its entities.
     private let indexesByToken: IDMap<[IndexView]>
     let existenceRules: [SchemaToken: [SchemaRule]]
@@ -104,6 +122,8 @@ final class SchemaView: Sendable {
         existenceRules = Dictionary(grouping: schema.rules.filter { $0.kind == .existence && $0.isEnforced }) {
             SchemaToken($0.entity, $0.token)
         }
+        hasNodeIndexes = indexes.contains { $0.entity == .node }
+        hasRelationshipIndexes = indexes.contains { $0.entity == .relationship }
         hasUniqueness = indexes.contains(where: \.enforcesUniqueness)
         hasPendingRules =
             indexes.contains { !$0.isComplete } || search.all.contains { $0.run == nil }
@@ -138,6 +158,12 @@ final class SchemaView: Sendable {
         indexesByToken[SchemaToken(entity, token).rawValue] ?? []
     }
 
+    /// False only if a change concerns none of the ``indexes``.
+    @inline(__always)
+    func mayIndex(_ change: IndexedChange) -> Bool {
+        (change.entity == .node ? hasNodeIndexes : hasRelationshipIndexes) && change.concerns(indexedKeys: indexedKeys)
+    }
+
     /// Memory of the changes to named indexes, in bytes. Overlays count those to other indexes.
     var manualOverlayByteCount: Int {
         manualIndexes.reduce(0) { sum, index in
@@ -170,14 +196,31 @@ final class SchemaView: Sendable {
             }, manual: manualIndexes.map { $0.withFreshLayer() }, search: search)
     }
 
+    /// A view whose changes of indexes reach no other one. Named indexes must not change in it.
+    func withPrivateLayers() -> SchemaView {
+        SchemaView(
+            schema, indexes.map { $0.withFreshLayer() }, manual: [],
+            search: SearchIndexes(schema) { SearchIndexView($0, run: nil) })
+    }
+
+    /// The view with more layers on top, by the ids of their rules.
+    func adding(_ layers: IDMap<IndexLayer>) -> SchemaView {
+        if layers.isEmpty { return self }
+        let stacked = indexes.map { index in
+            guard let layer = layers[UInt64(index.id.rawValue)] else { return index }
+            return IndexView(rule: index.rule, run: index.run, layers: [layer] + index.layers)
+        }
+        return SchemaView(schema, stacked, manual: manualIndexes, search: search)
+    }
+
     /// The view after a checkpoint: the new base's runs replace the layers that were merged. An index that is still
     /// being populated keeps all its layers.
-    func merged(_ frozen: SchemaView, into base: Base) -> SchemaView {
+    ///
+    /// - Parameter fresh: what ``withFreshLayers(installing:)`` has made of `frozen`.
+    func merged(_ frozen: SchemaView, continuedAs fresh: SchemaView, into base: Base) -> SchemaView {
         func merged(_ index: IndexView, _ below: IndexView?) -> IndexView {
-            // An unchanged index has kept its layer.
-            guard let run = base.indexRuns[index.id], let below, index.layers[0] !== below.layers[0] else {
-                return index
-            }
+            // An unchanged index was not frozen, so its layer may have later changes.
+            guard let run = base.indexRuns[index.id], let below, fresh.index(index.id) !== below else { return index }
             let merged = below.layers.map(ObjectIdentifier.init)
             return IndexView(
                 rule: index.rule, run: run, layers: index.layers.filter { !merged.contains(ObjectIdentifier($0)) })

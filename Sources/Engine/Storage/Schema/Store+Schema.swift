@@ -63,10 +63,9 @@ extension Store {
             }
             // Damaged files read as empty. If the check came upon one, its result means nothing.
             if damage.error != nil { return nil }
-            return WriteSet(
-                base: read.state.position, idEpoch: .zero, newNames: [],
-                commands: [.setSchemaRuleState(rule.id, next, failure)]
-            ).encode()
+            var commands = CommandBuffer()
+            commands.append(.setSchemaRuleState(rule.id, next, failure))
+            return WriteSet(base: read.state.position, idEpoch: .zero, newNames: []).encode(commands)
         }
         return nil
     }

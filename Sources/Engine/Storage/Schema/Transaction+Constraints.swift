@@ -77,25 +77,11 @@ extension Transaction {
     func uniquenessClaims() throws(GraphError) -> [WriteSet.Claim] {
         if let checkedClaims, checkedClaims.changeCount == changeCount { return checkedClaims.claims }
         var claims: [WriteSet.Claim] = []
-        var holders: ContiguousArray<UInt64> = []
         for index in uniqueIndexes(changedSince: 0) {
-            guard mayAddEntries(to: index), let layer = ownLayer(of: index) else { continue }
+            let keys = NewUniqueKeys(of: self, in: index)
+            if keys.mayHaveDuplicate, let violation = firstDuplicate(in: index) { throw violation }
             let before = claims.count
-            var violation: GraphError?
-            layer.forEach { node in
-                guard violation == nil, node.isPresent(at: .max) == true else { return }
-                claims.append(.init(rule: index.rule.id, keyHash: IndexKey.hash(node.key)))
-                holders.removeAll(keepingCapacity: true)
-                // Nearly always the key is new: neither the snapshot has it, nor the next entry.
-                seek(index, node.key, seesOwnChanges: false, into: &holders)
-                if holders.isEmpty, node.next.map({ !IndexKey.areEqual($0.key, node.key) }) ?? true { return }
-                holders.removeAll(keepingCapacity: true)
-                seek(index, node.key, into: &holders)
-                if let other = holders.first(where: { $0 != node.id }) {
-                    violation = self.violation(index.rule, node.id, other)
-                }
-            }
-            if let violation { throw violation }
+            claims += keys.claims
             if claims.count > before && !index.isComplete {
                 throw GraphError(
                     .unavailable,
@@ -108,36 +94,54 @@ extension Transaction {
         return claims
     }
 
+    /// The error for the lowest key that this transaction has given to an entity while another one has it.
+    private func firstDuplicate(in index: IndexView) -> GraphError? {
+        var holders: ContiguousArray<UInt64> = []
+        var violation: GraphError?
+        ownLayer(of: index)?.forEach { node in
+            guard violation == nil, node.isPresent(at: .max) == true else { return }
+            holders.removeAll(keepingCapacity: true)
+            seek(index, node.key, into: &holders)
+            if let other = holders.first(where: { $0 != node.id }) {
+                violation = self.violation(index.rule, node.id, other)
+            }
+        }
+        return violation
+    }
+
     /// The indexes of uniqueness constraints that may have got an entry since ``changeCount`` was `first`, sorted by id.
     private func uniqueIndexes(changedSince first: Int) -> [IndexView] {
         guard view.schema.hasUniqueness else { return [] }
-        return changedTokens(since: first).flatMap { view.schema.indexes($0.entity, $0.token) }.filter(
-            \.enforcesUniqueness
-        ).sorted { $0.id < $1.id }
-    }
-
-    /// The present labels and types of the entities that have changed since then.
-    private func changedTokens(since first: Int) -> Set<SchemaToken> {
-        var (tokens, lastLabels, lastType) = (Set<SchemaToken>(), [TokenID](), TokenID?.none)
-        for command in writes?.commands.dropFirst(first) ?? [] {
-            guard let change = IndexedChange(command), !change.isDeletion else { continue }
-            if change.entity == .node {
-                guard let labels = writes?.nodes.read(change.id, { $0.labels }), labels != lastLabels else { continue }
-                for label in labels { tokens.insert(SchemaToken(.node, label)) }
-                lastLabels = labels
-            } else if let type = writes?.relationships.read(change.id, { $0.record.type }), type != lastType {
-                tokens.insert(SchemaToken(.relationship, type))
-                lastType = type
+        var indexes: [IndexView] = []
+        for token in changedTokens(since: first) {
+            for index in view.schema.indexes(token.entity, token.token) where index.enforcesUniqueness {
+                if writes?.mayChange(index) == true { indexes.append(index) }
             }
         }
-        return tokens
+        if indexes.count > 1 { indexes.sort { $0.id < $1.id } }
+        return indexes
     }
 
-    /// Deletions add none, so a transaction that only deletes need not read the keys of its entities.
-    private func mayAddEntries(to index: IndexView) -> Bool {
-        (writes?.commands ?? []).contains { command in
-            IndexedChange(command).map { !$0.isDeletion && $0.concerns(index.entity, index.token, index.keys) } ?? false
+    /// The present labels and types of the entities that have changed since then, each once. From the start there may be more.
+    private func changedTokens(since first: Int) -> [SchemaToken] {
+        var tokens = IDMap<SchemaToken>()
+        func add(_ token: SchemaToken) { tokens.set(token.rawValue, token) }
+        if first == 0 {
+            writes?.forEachToken(add)
+            return tokens.entries.map(\.element)
         }
+        var lastLabels: UnsafeMutableRawPointer?
+        writes?.forEachEntityCommand(since: first) { command in
+            let change = IndexedChange(command)
+            if change.isDeletion { return }
+            if change.entity == .relationship {
+                if let type = writes?.relationships[change.id]?.record.type { add(SchemaToken(.relationship, type)) }
+            } else if let version = writes?.nodes[change.id]?.version, version.labelSet?.toOpaque() != lastLabels {
+                for label in version.labels { add(SchemaToken(.node, label)) }
+                lastLabels = version.labelSet?.toOpaque()
+            }
+        }
+        return tokens.entries.map(\.element)
     }
 
     /// Programs look for the words `already exists with label`, which Neo4j has in this message.
@@ -165,12 +169,12 @@ extension Transaction {
         case .node:
             if let draft = writes?.nodes[id] {
                 return draft.exists
-                    ? IndexedContent(tokens: draft.labels, properties: whole(draft, id).properties) : nil
+                    ? IndexedContent(tokens: draft.version.labels, properties: properties(of: draft, id)) : nil
             }
         case .relationship:
             if let draft = writes?.relationships[id] {
                 return draft.exists
-                    ? IndexedContent(tokens: [draft.record.type], properties: whole(draft).properties) : nil
+                    ? IndexedContent(tokens: [draft.record.type], properties: properties(of: draft)) : nil
             }
         }
         return view.indexedContent(entity, id, at: at)

@@ -10,6 +10,9 @@ final class OwnIndex {
     /// For each entity that has moved in the index, where its present key is in `keyBytes`.
     fileprivate var keys = IDMap<Range<Int>>()
     fileprivate var keyBytes: [UInt8] = []
+
+    /// A transaction that has written so much before it reads the index works in batches.
+    fileprivate static var largeChangeCountMinimum: Int { 64 }
 }
 
 extension Transaction {
@@ -22,13 +25,9 @@ extension Transaction {
         since first: Int, _ entity: SchemaRule.EntityKind, _ token: TokenID?, _ keys: [TokenID],
         _ body: (UInt64) -> Void
     ) {
-        let commands = writes?.commands ?? []
-        commands.withUnsafeBufferPointer { commands in
-            for number in first..<commands.count {
-                if let change = IndexedChange(commands[number]), change.concerns(entity, token, keys) {
-                    body(change.id)
-                }
-            }
+        writes?.forEachEntityCommand(since: first) { command in
+            let change = IndexedChange(command)
+            if change.concerns(entity, token, keys) { body(change.id) }
         }
     }
 
@@ -57,14 +56,16 @@ extension Transaction {
         let (start, known) = (own.keyBytes.count, own.keys[id])
         appendKey(of: id, in: index, to: &own.keyBytes)
         let new = start..<own.keyBytes.count
-        if known == nil { view.appendKey(of: id, in: index, at: at, to: &own.keyBytes) }
+        if known == nil, isBelowSnapshotEnd(id, index.entity) {
+            view.appendKey(of: id, in: index, at: at, to: &own.keyBytes)
+        }
         let hasMoved = own.keyBytes.withUnsafeBytes { bytes in
             let old = known ?? new.upperBound..<bytes.count
             let keys = (
                 old: UnsafeRawBufferPointer(rebasing: bytes[old]), new: UnsafeRawBufferPointer(rebasing: bytes[new])
             )
             if IndexKey.areEqual(keys.old, keys.new) { return false }
-            if own.layer == nil { own.layer = IndexLayer(isShared: false) }
+            if own.layer == nil { own.layer = IndexLayer(isLarge: changeCount >= OwnIndex.largeChangeCountMinimum) }
             own.layer?.move(id, from: keys.old, to: keys.new, transaction: 1)
             return true
         }
@@ -72,10 +73,20 @@ extension Transaction {
         if hasMoved { own.keys.set(id, new) }
     }
 
+    /// False for most entities that this transaction has created.
+    func isBelowSnapshotEnd(_ id: UInt64, _ entity: SchemaRule.EntityKind) -> Bool {
+        id < (entity == .node ? state.nextNodeID : state.nextRelationshipID)
+    }
+
     /// Appends the key that an entity has in an index now; nothing when the index does not have the entity.
     func appendKey(of id: UInt64, in index: IndexView, to bytes: inout [UInt8]) {
         switch index.entity {
         case .node:
+            if let version = writes?.nodes[id]?.version, !version.isPartial {
+                // No snapshot has a say in such a draft, so there is no read to record.
+                if version.hasLabel(index.token) { index.appendKey(of: version, to: &bytes) }
+                return
+            }
             guard hasLabel(index.token, NodeID(id)) else { return }
             index.appendKey(to: &bytes) { property($0, ofNode: NodeID(id)) }
         case .relationship:

@@ -34,6 +34,13 @@ final class SearchIndexView: Sendable {
         self.storedByteCount.add(storedByteCount, ordering: .relaxed)
     }
 
+    /// Records all changes of another view as those of one transaction.
+    func record(_ other: SearchIndexView, _ transaction: UInt64) {
+        let added: [Change] = other.changes.withLock { $0.map { ($0.id, transaction, $0.storedByteCount) } }
+        changes.withLock { $0 += added }
+        storedByteCount.add(other.storedByteCount.load(ordering: .relaxed), ordering: .relaxed)
+    }
+
     func changeCount(through transaction: UInt64) -> Int {
         changes.withLock { changes in changes.indices.lowerBound { changes[$0].transaction <= transaction } }
     }
@@ -96,8 +103,9 @@ struct SearchIndexes: Sendable {
     subscript(id: SchemaRuleID) -> SearchIndexView? { all.place(of: id, by: \.rule.id).map { all[$0] } }
 
     /// Call it before the command is applied.
-    func record(_ command: Command, in view: StoreView, _ transaction: UInt64) {
-        guard let change = IndexedChange(command), change.concerns(indexedKeys: keys) else { return }
+    func record(_ command: EntityCommand, in view: StoreView, _ transaction: UInt64) {
+        let change = IndexedChange(command)
+        guard change.concerns(indexedKeys: keys) else { return }
         view.forEachToken(of: command, change, at: transaction) { token in
             for index in byToken[SchemaToken(change.entity, token).rawValue] ?? []
             where change.concerns(change.entity, token, index.rule.keys) {
@@ -110,7 +118,7 @@ struct SearchIndexes: Sendable {
     }
 
     /// Whether an index must read values for a command that does not carry them.
-    private static func bringsStoredValues(_ command: Command, into rule: SchemaRule) -> Bool {
+    private static func bringsStoredValues(_ command: EntityCommand, into rule: SchemaRule) -> Bool {
         switch command {
         case .addLabel: true
         case .setNodeProperty, .setRelationshipProperty: rule.keys.count > 1

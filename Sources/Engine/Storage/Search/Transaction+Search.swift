@@ -170,6 +170,7 @@ extension Transaction {
             }
             if !(belongs && builder.add(id, values)), below.contains(id) { builder.addTombstone(id) }
         }
+        if builder.byteCount - reportedByteCount >= MemoryReservation.granule { try progress(rest.startIndex) }
         try requireIntact()
         return rest
     }

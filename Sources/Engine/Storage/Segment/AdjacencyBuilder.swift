@@ -55,8 +55,17 @@ struct AdjacencyBuilder {
     }
 
     /// Adds a part of an older segment's run. All of its relationships must have this type.
-    mutating func add(type: TokenID, _ entries: Range<Int>, of adjacency: Adjacency) {
-        if entries.isEmpty { return }
+    @inline(__always)
+    mutating func add(type: TokenID, _ entries: Range<Int>, of adjacency: borrowing Adjacency) {
+        guard entries.count <= Self.singlyCopiedCountMaximum else { return addMany(type: type, entries, of: adjacency) }
+        for entry in entries {
+            add(type: type, neighbour: adjacency.neighbour(entry), relationship: adjacency.relationshipIDs[entry])
+        }
+    }
+
+    private static var singlyCopiedCountMaximum: Int { 4 }
+
+    private mutating func addMany(type: TokenID, _ entries: Range<Int>, of adjacency: Adjacency) {
         open(type)
         var rest = entries
         while !rest.isEmpty {

@@ -154,6 +154,13 @@ struct ColumnSetBuilder {
         change(index(key, ColumnKind(value, allowsFormat3: allowsFormat3))) { $0.add(slot: slot, value) }
     }
 
+    /// Copies a value of an overlay, a string without decoding it.
+    @inline(__always)
+    mutating func add(slot: Int, _ property: PackedProperty) {
+        guard case .text(let text) = property.content else { return add(slot: slot, property.key, property.value) }
+        change(index(property.key, .string)) { $0.add(slot: slot, bytes: text) }
+    }
+
     /// Copies a value of an older file, mostly without decoding it.
     mutating func add(slot: Int, from column: borrowing ColumnSet.Column, at place: Int) {
         switch column.kind {

@@ -74,6 +74,9 @@ struct LabelSetBuilder {
         numberOfSlot.append(UInt16(sets.count))
     }
 
+    /// Gives the next slot the labels of the one before.
+    mutating func repeatLast() { numberOfSlot.append(numberOfSlot.last ?? 0) }
+
     func addSets(to assembler: inout SegmentAssembler) {
         var writer = ByteWriter()
         writer.write(UInt32(sets.count))

@@ -1,11 +1,23 @@
 internal import GraphModel
 internal import Security
 
+/// The parts of ``Command/approximateByteCount`` for commands on entities, without the ``Value/heapByteCount`` of values.
+enum CountedSize {
+    static var property: Int { 16 }
+    static var relationship: Int { 33 }
+    static var assignment: Int { 24 }
+
+    static func node(labelCount: Int) -> Int { 17 + 4 * labelCount }
+
+    /// The heap bytes of a string.
+    static func text(byteCount: Int) -> Int { 32 + byteCount }
+}
+
 extension Command {
     /// Roughly how many bytes the command takes in a write set. For checking limits without encoding it.
     var approximateByteCount: Int {
         func size(_ properties: [Property]) -> Int {
-            properties.reduce(0) { $0 + 16 + $1.value.heapByteCount }
+            properties.reduce(0) { $0 + CountedSize.property + $1.value.heapByteCount }
         }
         return switch self {
         case .createToken(_, _, let name), .setSchemaRuleState(_, _, let name): 16 + name.utf8.count
@@ -21,11 +33,11 @@ extension Command {
         case .setAccount(let account): 192 + account.name.utf8.count + 40 * account.tokens.count
         case .dropAccount(let name): 16 + name.utf8.count
         case .setAutoIndexing(_, let settings): settings.keys.reduce(16) { $0 + 4 + $1.utf8.count }
-        case .createNode(_, let labels, let properties): 17 + 4 * labels.count + size(properties)
-        case .createRelationship(_, _, _, _, let properties): 33 + size(properties)
+        case .createNode(_, let labels, let properties): CountedSize.node(labelCount: labels.count) + size(properties)
+        case .createRelationship(_, _, _, _, let properties): CountedSize.relationship + size(properties)
         case .deleteNode, .deleteRelationship, .addLabel, .removeLabel: 16
         case .setNodeProperty(_, _, let value), .setRelationshipProperty(_, _, let value):
-            24 + (value?.heapByteCount ?? 0)
+            CountedSize.assignment + (value?.heapByteCount ?? 0)
         }
     }
 }

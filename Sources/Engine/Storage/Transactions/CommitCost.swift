@@ -5,12 +5,13 @@ internal import GraphModel
 /// Once it is in the log, no member can refuse it, neither now nor in a recovery. So the member that has run the
 /// transaction reserves all of it first. Members with the same budget then have room for the part that applying takes.
 struct CommitCost {
-    /// How often the values exist at once: in the write set, decoded, in the log entry, and in the log's or a link's buffer.
+    /// How often the commands exist at once: in the write set, in the log entry, in the log's or a link's buffer, and as
+    /// values in the overlay.
     private static let copyCount = 4
-    /// A decoded command, and its place in a version.
-    private static let commandByteCount = 96
     /// An entity's version and entry in the overlay, and what the sequencer remembers of it.
     private static let entityByteCount = 160
+    /// A command that changes no entity is decoded.
+    private static let decodedCommandByteCount = 256
     /// An entry in the layer of an index, without its key.
     private static let indexEntryByteCount = 96
 
@@ -18,18 +19,29 @@ struct CommitCost {
     private(set) var meter: MemoryMeter
 
     /// Throws `.memoryBudget` when there is no room.
-    init(of commands: [Command], over state: AppliedState) throws(GraphError) {
+    init(of writes: Writes, over state: AppliedState) throws(GraphError) {
         meter = MemoryMeter(.transactions, in: state.view.base.memory)
+        byteCount = Self.copyCount * writes.commands.byteCount
+        let schema = state.view.schema
+        var lastLabel: (token: TokenID, indexCount: Int)?
         var previous: IndexedChange?
-        for command in commands {
-            byteCount += Self.commandByteCount + Self.copyCount * command.approximateByteCount
+        var otherCount = writes.commands.count
+        writes.forEachEntityCommand { command in
             let change = IndexedChange(command)
-            if change == nil || change?.id != previous?.id || change?.entity != previous?.entity {
-                byteCount += Self.entityByteCount
+            byteCount += command.propertySize.count * MemoryLayout<PackedProperty>.stride
+            if change.id != previous?.id || change.entity != previous?.entity { byteCount += Self.entityByteCount }
+            if case .createNode(_, let labels, let properties) = command {
+                for label in labels {
+                    if label != lastLabel?.token { lastLabel = (label, schema.indexes(.node, label).count) }
+                    byteCount += (lastLabel?.indexCount ?? 0) * (Self.indexEntryByteCount + properties.byteCount)
+                }
+            } else if schema.mayIndex(change) {
+                addIndexEntries(of: command, change, state)
             }
-            if let change, !state.view.schema.indexes.isEmpty { addIndexEntries(of: command, change, state) }
             previous = change
+            otherCount -= 1
         }
+        byteCount += otherCount * Self.decodedCommandByteCount
         try meter.resize(to: byteCount)
     }
 
@@ -40,14 +52,13 @@ struct CommitCost {
     }
 
     /// A key has whole values. So a small command, such as a new label, can copy large stored ones into an index.
-    private mutating func addIndexEntries(of command: Command, _ change: IndexedChange, _ state: AppliedState) {
+    private mutating func addIndexEntries(of command: EntityCommand, _ change: IndexedChange, _ state: AppliedState) {
         let view = state.view
-        guard change.concerns(indexedKeys: view.schema.indexedKeys) else { return }
         let snapshot = state.position.transactionID.rawValue
         view.forEachToken(of: command, change, at: snapshot) { token in
             for index in view.schema.indexes(change.entity, token)
             where change.concerns(index.entity, index.token, index.keys) {
-                byteCount += Self.indexEntryByteCount + command.approximateByteCount
+                byteCount += Self.indexEntryByteCount + command.propertySize.byteCount
                 if change.isCreation { continue }
                 for key in index.keys {
                     let stored =
@@ -65,12 +76,13 @@ struct CommitCost {
 extension Writes {
     /// Roughly the memory that they take while their transaction runs.
     var heldByteCount: Int {
-        // Arrays and tables are between half full and full. A draft also has a lock.
-        let commandByteCount = 2 * MemoryLayout<Command>.stride
-        let draftByteCount = 180
+        // Arrays and tables are between half full and full. A draft also has a lock, or that of a relationship two edges.
+        let nodeByteCount = 120
+        let relationshipByteCount = 280
         // An entry in an index that the transaction has read, and a claim of its key.
         let ownEntryByteCount = ownIndexes.count > 0 ? 200 : 0
-        return byteCount + commands.count * commandByteCount
-            + (nodes.count + relationships.count) * (draftByteCount + ownEntryByteCount)
+        return commands.byteCount + draftByteCount + changedNodeCount * (nodeByteCount + ownEntryByteCount)
+            + changedRelationshipCount * (relationshipByteCount + ownEntryByteCount)
+            + (indexLayers.isEmpty && fillings.isEmpty ? 0 : byteCount)
     }
 }

@@ -2,15 +2,15 @@ internal import GraphModel
 
 /// A node or a relationship as a transaction has changed it.
 protocol EntityDraft {
-    var properties: [Property] { get set }
-    /// Whether ``properties`` are only the changes to those of the snapshot, with null for a removed one.
-    var isPartial: Bool { get }
+    var version: EntityVersion { get set }
 }
 
 extension EntityDraft {
+    var exists: Bool { version.exists }
+
     /// The value of a property, null if it is not set; nil when the snapshot has to be asked.
     @inline(__always)
-    func value(_ key: TokenID) -> Value? { properties.value(key, isPartial: isPartial) }
+    func value(_ key: TokenID) -> Value? { version.value(key) }
 }
 
 /// The changes that a transaction has made to entities, by their ids.
@@ -19,54 +19,52 @@ struct DraftTable<Draft: EntityDraft> {
     private(set) var groups = IDGroups()
     /// A bit for each property that a draft may have changed. Keys that are 64 apart share theirs.
     private var changedKeys: UInt64 = 0
-    private var shared = SharedChange()
 
     /// The entities in which a property may differ from the snapshot; nil when there are none.
-    func groups(changing key: TokenID) -> IDGroups? { changedKeys &>> key & 1 != 0 ? groups : nil }
+    func groups(changing key: TokenID) -> IDGroups? { mayHaveChanged(key) ? groups : nil }
+
+    func mayHaveChanged(_ key: TokenID) -> Bool { changedKeys &>> key & 1 != 0 }
 
     var count: Int { drafts.count }
 
     /// In ascending order.
-    var ids: [UInt64] { drafts.entries.map(\.id).sorted() }
+    var ids: [UInt64] {
+        var ids = drafts.entries.map(\.id)
+        ids.sortByRank()
+        return ids
+    }
 
     /// The place of a draft never changes.
     @inline(__always)
     func place(of id: UInt64) -> Int? { groups.mayHave(id) ? drafts.index(of: id) : nil }
 
+    @inline(__always)
     subscript(_ id: UInt64) -> Draft? { place(of: id).map { drafts[at: $0] } }
 
-    subscript(at place: Int) -> Draft {
-        get { drafts[at: place] }
-        _modify { yield &drafts[at: place] }
-    }
-
-    /// Reads a part of a draft without copying the rest; nil when the entity has no draft.
-    @inline(__always)
-    func read<Part>(_ id: UInt64, _ part: (borrowing Draft) -> Part?) -> Part? {
-        guard let place = place(of: id) else { return nil }
-        return drafts.entries.withUnsafeBufferPointer { part($0[place].element) }
-    }
+    subscript(at place: Int) -> Draft { drafts[at: place] }
 
     /// Adds the draft of an entity that has none, and returns its place.
     @discardableResult
-    mutating func add(_ id: UInt64, _ draft: consuming Draft) -> Int {
+    mutating func add(_ id: UInt64, _ draft: Draft) -> Int {
         groups.insert(id)
-        if !draft.isPartial { changedKeys = .max }
+        if !draft.version.isPartial { changedKeys = .max }
         return drafts.add(id, draft)
     }
 
-    mutating func replace(at place: Int, by draft: Draft) { (drafts[at: place], changedKeys) = (draft, .max) }
+    mutating func delete(at place: Int, in arena: inout Arena) {
+        drafts[at: place].version = EntityVersion(exists: false, in: &arena)
+        changedKeys = .max
+    }
 
     /// Sets a property. Null removes it.
-    mutating func set(_ key: TokenID, _ value: Value, at place: Int) {
-        changedKeys |= 1 &<< UInt64(key)
-        if drafts[at: place].isPartial { return shared.set(key, value, in: &drafts[at: place].properties) }
-        drafts[at: place].properties.set(key, value.stored)
+    mutating func set(_ property: PackedProperty, at place: Int, in arena: inout Arena) {
+        changedKeys |= 1 &<< UInt64(property.key)
+        drafts[at: place].version.set(property, in: &arena)
     }
 
     /// Whether the transaction has given a property this very value already. Many rows may set the same mark, and the log
     /// needs it only once. Tells that only of null, booleans, integers and strings.
     func has(_ value: Value, _ key: TokenID, at place: Int) -> Bool {
-        drafts[at: place].properties.value(key)?.isSurelySame(as: value) ?? false
+        drafts[at: place].version.cells.property(key)?.isSurelySame(as: value) ?? false
     }
 }

@@ -67,9 +67,12 @@ struct IDMap<Element> {
 
     /// Adds an id that the map does not have, and returns its index.
     mutating func add(_ id: UInt64, _ element: consuming Element) -> Int {
+        entries.makeRoom(for: 1)
         entries.append((id, element))
         if places.isEmpty ? count > Self.searchedCountMaximum : count * 2 > places.count {
-            places = ContiguousArray(repeating: -1, count: max(64, places.count * 4))
+            let placeCount = max(64, places.count * 4)
+            places = []
+            places.extend(with: -1, count: placeCount)
             for index in entries.indices { places[place(of: entries[index].id)] = Int32(index) }
         } else if !places.isEmpty {
             places[place(of: id)] = Int32(count - 1)

@@ -7,28 +7,28 @@ internal import GraphModel
 /// snapshot. The pattern need not be sent, because the commands that create it have exactly its type, labels and
 /// properties. Whatever the commands do not tell counts as a match, which costs a retry.
 struct RecentRelationships {
-    private var transactions = ReleasingQueue<(id: TransactionID, commands: [Command], byteCount: Int)>()
+    private var entries = ReleasingQueue<LogRecord>()
     private var byteCount = 0
     /// The last transaction that is forgotten.
     private var floor = TransactionID.zero
-    /// The bound for the write sets that are remembered. The oldest go first.
+    /// The bound for the log entries that are remembered. The oldest go first.
     private static let byteCountMaximum = 8 << 20
 
-    /// - Parameter commands: with final tokens.
-    mutating func record(_ id: TransactionID, _ commands: [Command], byteCount: Int) {
-        transactions.append((id, commands, byteCount))
-        self.byteCount += byteCount
-        while self.byteCount > Self.byteCountMaximum, let oldest = transactions.first {
-            transactions.removeFirst()
-            (floor, self.byteCount) = (oldest.id, self.byteCount - oldest.byteCount)
+    mutating func record(_ entry: LogRecord) {
+        entries.append(entry)
+        byteCount += entry.bytes.count
+        while byteCount > Self.byteCountMaximum, let oldest = entries.removeFirst() {
+            floor = oldest.position.transactionID
+            byteCount -= oldest.bytes.count
         }
     }
 
     /// The last transaction after a snapshot that may have created one of the patterns.
     func lastCreator(of patterns: MergedPatterns, after snapshot: TransactionID) -> TransactionID? {
-        for index in (0..<transactions.count).reversed() {
-            guard let (id, commands, _) = transactions[index], id > snapshot else { break }
-            if patterns.mayBeCreated(by: commands) { return id }
+        for index in (0..<entries.count).reversed() {
+            guard let entry = entries[index], entry.position.transactionID > snapshot else { break }
+            let commands = Array(DecodedCommands(entry.bytes[LogEntryHeader.byteCount...]))
+            if patterns.mayBeCreated(by: commands) { return entry.position.transactionID }
         }
         return snapshot < floor ? floor : nil
     }

@@ -10,20 +10,25 @@ extension Sequencer {
         var last: (id: SchemaRuleID, isOfNodes: Bool)?
     }
 
-    func check(_ writeSet: WriteSet, _ epoch: Epoch) throws(GraphError) {
+    /// - Parameter areNamesKnown: whether the caller has made sure of that.
+    func check(_ writeSet: WriteSet, _ epoch: Epoch, areNamesKnown: Bool) throws(GraphError) {
         if let tag = writeSet.requestID.flatMap(CommitTag.init), tag.epoch != epoch {
             throw GraphError(.masterChanged, "the commit was meant for the master of \(tag.epoch): nothing was applied")
         }
         try checkSnapshot(of: writeSet, epoch)
         try checkSchema(writeSet)
+        if !areNamesKnown { try writeSet.requireKnownNames(in: tokens) }
+        try requireReservedIDs(writeSet, epoch)
         var indexes = IndexCheck()
-        for (number, command) in writeSet.commands.enumerated() {
-            if writeSet.base < position.transactionID, number + 8 < writeSet.commands.count {
-                prefetch(writeSet.commands[number + 8], indexIsOfNodes: indexes.last?.isOfNodes ?? true)
-            }
-            try check(command, writeSet, epoch, &indexes)
-        }
+        for command in writeSet.commands.otherCommands { try check(command, writeSet, &indexes) }
         guard writeSet.base < position.transactionID else { return }
+        if writeSet.commands.count > writeSet.commands.createdNodes.count {
+            try writeSet.commands.forEachBlock { block throws(GraphError) in
+                window.prefetch(block)
+                for command in block { try check(command, writeSet) }
+            } other: { _ throws(GraphError) in
+            }
+        }
         var merged: [UInt64: MergeBinding] = [:]
         for claim in writeSet.claims {
             if let entity = claim.touchedEntity { try requireUnchanged(entity, writeSet) }
@@ -34,13 +39,15 @@ extension Sequencer {
 
     /// Throws when another transaction may have created the pattern of a merged relationship.
     private func requireStillMissing(_ merged: [UInt64: MergeBinding], _ writeSet: WriteSet) throws(GraphError) {
-        func isAttached(_ node: UInt64) -> Bool { recent.find(node, isNode: true)?.attached ?? .zero > writeSet.base }
+        func isAttached(_ node: UInt64) -> Bool {
+            changes(of: EntityKey(id: node, isNode: true), writeSet)?.attached ?? .zero > writeSet.base
+        }
         // The other transaction may have introduced the same names.
         let known = writeSet.newNames.map { tokens.token($0.kind, $0.name) }
         func final(_: TokenKind, _ token: TokenID) -> TokenID {
             token & Command.provisionalBit == 0 ? token : known[Int(token & ~Command.provisionalBit)] ?? token
         }
-        let commands = known.isEmpty ? writeSet.commands : writeSet.commands.map { $0.mapTokens(final) }
+        let commands = writeSet.commands.decoded.map { known.isEmpty ? $0 : $0.mapTokens(final) }
         var patterns = MergedPatterns()
         for new in CreatedRelationship.all(in: commands, withAddedLabels: false) {
             guard let binding = merged[new.id], !binding.contains(.start) || isAttached(new.start),
@@ -59,6 +66,7 @@ extension Sequencer {
 
     /// Throws when the changes since the snapshot are not remembered, or the snapshot is of another log.
     private func checkSnapshot(of writeSet: WriteSet, _ epoch: Epoch) throws(GraphError) {
+        let floor = window.floor
         guard writeSet.base >= floor else {
             throw GraphError(
                 .conflict,
@@ -76,57 +84,31 @@ extension Sequencer {
         }
     }
 
-    /// Fetches into the processor's cache what is looked up or remembered for a later command.
-    func prefetch(_ command: Command, indexIsOfNodes: Bool) {
+    private func check(_ command: EntityCommand, _ writeSet: WriteSet) throws(GraphError) {
         switch command {
+        case .createNode: break
         case .createRelationship(_, _, let start, let end, _):
-            recent.prefetch(start, isNode: true)
-            recent.prefetch(end, isNode: true)
-        case .setNodeProperty(let id, _, _), .addLabel(let id, _), .removeLabel(let id, _), .deleteNode(let id):
-            recent.prefetch(id, isNode: true)
-        case .setRelationshipProperty(let id, _, _), .deleteRelationship(let id): recent.prefetch(id, isNode: false)
-        case .addToManualIndex(_, let entity, _, _): recent.prefetch(entity, isNode: indexIsOfNodes)
-        default: break
-        }
-    }
-
-    private func check(
-        _ command: Command, _ writeSet: WriteSet, _ epoch: Epoch, _ indexes: inout IndexCheck
-    ) throws(GraphError) {
-        switch command {
-        case .createToken:
-            throw GraphError(.invalidRequest, "a write set may not number tokens")
-        case .noteRequest, .compareGraphs:
-            throw GraphError(.invalidRequest, "a write set has a command that only the master may give")
-        case .createNode(let id, let labels, let properties):
-            if id > 0 || !schema.reservesReferenceNode { try requireReserved(id, below: nextNodeID, writeSet, epoch) }
-            for label in labels { try requireToken(.label, label, writeSet) }
-            for property in properties { try requireToken(.propertyKey, property.key, writeSet) }
-        case .createRelationship(let id, let type, let start, let end, let properties):
-            try requireReserved(id, below: nextRelationshipID, writeSet, epoch)
-            try requireToken(.relationshipType, type, writeSet)
-            for property in properties { try requireToken(.propertyKey, property.key, writeSet) }
             try requireUndeleted(EntityKey(id: start, isNode: true), writeSet)
             try requireUndeleted(EntityKey(id: end, isNode: true), writeSet)
-        case .setNodeProperty(let id, let key, _):
-            try requireToken(.propertyKey, key, writeSet)
+        case .setNodeProperty(let id, _), .addLabel(let id, _), .removeLabel(let id, _):
             try requireUnchanged(EntityKey(id: id, isNode: true), writeSet)
-        case .addLabel(let id, let label), .removeLabel(let id, let label):
-            try requireToken(.label, label, writeSet)
-            try requireUnchanged(EntityKey(id: id, isNode: true), writeSet)
-        case .setRelationshipProperty(let id, let key, _):
-            try requireToken(.propertyKey, key, writeSet)
-            try requireUnchanged(EntityKey(id: id, isNode: false), writeSet)
-        case .deleteRelationship(let id):
+        case .setRelationshipProperty(let id, _), .deleteRelationship(let id):
             try requireUnchanged(EntityKey(id: id, isNode: false), writeSet)
         case .deleteNode(let id):
             let key = EntityKey(id: id, isNode: true)
             if let newest = changes(of: key, writeSet)?.newest, newest > writeSet.base {
                 throw conflict(key, newest, writeSet)
             }
-        case .createSchemaRule(let rule):
-            for token in rule.tokens { try requireToken(rule.tokenKind, token, writeSet) }
-            for key in rule.keys { try requireToken(.propertyKey, key, writeSet) }
+        }
+    }
+
+    /// The same for a command that changes no entity.
+    private func check(_ command: Command, _ writeSet: WriteSet, _ indexes: inout IndexCheck) throws(GraphError) {
+        switch command {
+        case .createToken:
+            throw GraphError(.invalidRequest, "a write set may not number tokens")
+        case .noteRequest, .compareGraphs:
+            throw GraphError(.invalidRequest, "a write set has a command that only the master may give")
         case .addToManualIndex(let id, let entity, _, _):
             if indexes.last?.id != id {
                 try requireManualIndex(id, writeSet, &indexes.created)
@@ -136,9 +118,13 @@ extension Sequencer {
             // Deleting an entity also removes it from every index. So an addition conflicts with the deletion.
             try requireUndeleted(EntityKey(id: entity, isNode: indexes.last?.isOfNodes ?? true), writeSet)
         case .removeFromManualIndex(let id, _, _, _): try requireManualIndex(id, writeSet, &indexes.created)
-        case .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex, .setAutoIndexing, .setAccount,
+        case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
+            .setAutoIndexing, .setAccount,
             .dropAccount, .setCaptureMode, .noteChanges:
             break
+        case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
+            .setRelationshipProperty, .addLabel, .removeLabel:
+            invariant(false, "a command on an entity was decoded")
         }
     }
 
@@ -151,7 +137,7 @@ extension Sequencer {
 
     /// The last changes of an entity; nil when none can be later than the snapshot.
     private func changes(of key: EntityKey, _ writeSet: WriteSet) -> RecentChanges.Changes? {
-        writeSet.base < position.transactionID ? recent.find(key.id, isNode: key.isNode) : nil
+        writeSet.base < position.transactionID ? window.changes(of: key, after: writeSet.base) : nil
     }
 
     private func requireUnchanged(_ key: EntityKey, _ writeSet: WriteSet) throws(GraphError) {
@@ -166,21 +152,14 @@ extension Sequencer {
         }
     }
 
-    private func requireToken(_ kind: TokenKind, _ token: TokenID, _ writeSet: WriteSet) throws(GraphError) {
-        let isKnown =
-            token & Command.provisionalBit != 0
-            ? token & ~Command.provisionalBit < TokenID(writeSet.newNames.count) : Int(token) < tokens.count(kind)
-        if !isKnown {
-            throw GraphError(.invalidRequest, "a write set uses token \(token), which nobody introduced")
-        }
-    }
-
     /// Throws when the index does not exist. It may have been dropped since the snapshot.
     private func requireManualIndex(
         _ id: SchemaRuleID, _ writeSet: WriteSet, _ created: inout [ManualIndex]
     ) throws(GraphError) {
         if schema.manualIndex(id) != nil || created.contains(where: { $0.id == id }) { return }
-        created = writeSet.commands.compactMap { if case .createManualIndex(let index) = $0 { index } else { nil } }
+        created = writeSet.commands.otherCommands.compactMap {
+            if case .createManualIndex(let index) = $0 { index } else { nil }
+        }
         if created.contains(where: { $0.id == id }) { return }
         guard writeSet.base < schemaChange else {
             throw GraphError(.invalidRequest, "a write set changes index \(id.rawValue), which does not exist")
@@ -200,13 +179,15 @@ extension Sequencer {
         if writeSet.base < constraintChange { throw conflict("a constraint came into force", constraintChange) }
         if writeSet.base < captureChange { throw conflict("txLogEnrichment was set", captureChange) }
         for node in writeSet.namedNodes {
-            if let since = claims[WriteSet.Claim(renaming: node).lockKey], since > writeSet.base {
+            if let since = window.lastClaim(of: WriteSet.Claim(renaming: node).lockKey, after: writeSet.base) {
                 throw conflict("a label or a key of node \(node) was changed", since)
             }
         }
-        for claim in writeSet.claims {
-            if let since = claims[claim.lockKey], since > writeSet.base {
-                if claim == .serializable { throw conflict("the serializable commit order was extended", since) }
+        for bits in writeSet.base < position.transactionID ? writeSet.claimedKeys : [] {
+            if let since = window.lastClaim(of: LockTable.Key(bits: bits), after: writeSet.base) {
+                if bits == WriteSet.Claim.serializable.lockKey.bits {
+                    throw conflict("the serializable commit order was extended", since)
+                }
                 throw conflict("a value that a constraint keeps unique was taken", since)
             }
         }
@@ -216,7 +197,7 @@ extension Sequencer {
                 "a write set of format 1 was not checked against the constraints of this database: upgrade the member that sent it"
             )
         }
-        guard writeSet.commands.contains(where: { $0.changesSchema }) else { return }
+        guard writeSet.commands.otherCommands.contains(where: { $0.changesSchema }) else { return }
         if writeSet.base < schemaChange { throw conflict("the schema was changed", schemaChange) }
         let names = Set(writeSet.newNames.map { [$0.kind.rawValue] + Array($0.name.utf8) })
         guard names.count == writeSet.newNames.count else {
@@ -224,7 +205,18 @@ extension Sequencer {
         }
         // The schema has not changed since the snapshot. So changes that were possible there must be possible here.
         var copy = schema
-        for command in writeSet.commands where command.changesSchema { try copy.apply(command) }
+        for command in writeSet.commands.otherCommands where command.changesSchema { try copy.apply(command) }
+    }
+
+    private func requireReservedIDs(_ writeSet: WriteSet, _ epoch: Epoch) throws(GraphError) {
+        let nodes = writeSet.commands.createdNodes
+        if nodes.count > 0, nodes.highest > 0 || !schema.reservesReferenceNode {
+            try requireReserved(nodes.highest, below: nextNodeID, writeSet, epoch)
+        }
+        let relationships = writeSet.commands.createdRelationships
+        if relationships.count > 0 {
+            try requireReserved(relationships.highest, below: nextRelationshipID, writeSet, epoch)
+        }
     }
 
     private func requireReserved(

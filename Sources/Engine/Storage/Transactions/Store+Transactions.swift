@@ -19,7 +19,7 @@ extension Store {
 /// Limits and settings of a write transaction.
 public struct WriteOptions {
     /// The longest write set, in bytes, measured roughly. A longer one ends the transaction with
-    /// `.transactionTooLarge`. A transaction takes a small multiple of this in memory.
+    /// `.transactionTooLarge`. A transaction takes up to four times this in memory.
     public var writeSetByteCountMaximum = 512 << 20
     /// The request that the transaction carries out. The log keeps it.
     public var requestID: RequestID?
@@ -83,11 +83,19 @@ public final class LocalCommitter: Sendable {
     public func commit(
         _ writeSet: [UInt8], done: @escaping @Sendable (TransactionID, GraphError?) -> Void
     ) throws(GraphError) {
-        _ = try commit(writeSet, wakesLog: true, done: done)
+        _ = try commit(prepare(writeSet), wakesLog: true, done: done)
     }
 
-    private func commit(
-        _ writeSet: [UInt8], wakesLog: Bool, done: @escaping @Sendable (TransactionID, GraphError?) -> Void
+    /// Does what can be done for a large write set without the sequencer.
+    package func prepare(_ writeSet: [UInt8]) -> Submission {
+        let submission = Submission(preparing: writeSet, for: store)
+        submission.draft?.buildLayers()
+        return submission
+    }
+
+    /// - Parameter wakesLog: if false, the caller must have the log written, as by ``Store/wakeLog()``.
+    package func commit(
+        _ writeSet: Submission, wakesLog: Bool, done: @escaping @Sendable (TransactionID, GraphError?) -> Void
     ) throws(GraphError) -> TransactionID {
         if let failure = failure.withLock({ $0 }) { throw failure }
         try store.requireAppendable()
@@ -106,16 +114,12 @@ public final class LocalCommitter: Sendable {
     }
 
     private func order(
-        _ writeSet: [UInt8], wakesLog: Bool, done: @escaping @Sendable (TransactionID, GraphError?) -> Void
+        _ writeSet: Submission, wakesLog: Bool, done: @escaping @Sendable (TransactionID, GraphError?) -> Void
     ) throws(GraphError) -> TransactionID {
         try sequencer.withLock { sequencer throws(GraphError) in
-            let now = wallClockMilliseconds()
-            let (record, commands) = try sequencer.order(
-                writeSet, epoch: epoch, commitPoint: store.durable.transactionID, wallClockMilliseconds: now)
-            if let commands {
-                let entry = DecodedEntry(position: record.position, wallClockMilliseconds: now, commands: commands)
-                store.lastDecoded.withLock { $0 = entry }
-            }
+            let record = try sequencer.order(
+                writeSet, epoch: epoch, commitPoint: store.durable.transactionID,
+                wallClockMilliseconds: wallClockMilliseconds())
             let transactionID = record.position.transactionID
             waiters.withLock { $0.append(Waiter(transactionID: transactionID, resume: done)) }
             do throws(GraphError) { try store.append([record], wakesLog: wakesLog) } catch {
@@ -157,7 +161,7 @@ public final class LocalCommitter: Sendable {
             // A copy, because a slice would share the array's memory, and the next append would have to copy all of it.
             return waiters[..<count].map { $0 }
         }
-        for waiter in ready { waiter.resume(waiter.transactionID, nil) }
+        Wakeups.gathering { for waiter in ready { waiter.resume(waiter.transactionID, nil) } }
     }
 
     private func failed(_ error: GraphError) {
@@ -189,6 +193,11 @@ public final class LocalCommitter: Sendable {
     /// The same for an encoded write set.
     @discardableResult
     public func commitAndWait(writeSet: [UInt8]) throws(GraphError) -> TransactionID {
+        try commitAndWait(prepare(writeSet))
+    }
+
+    @discardableResult
+    package func commitAndWait(_ writeSet: Submission) throws(GraphError) -> TransactionID {
         let delay = store.commitDelayNanoseconds
         if delay > 0 { pauseThread(nanoseconds: delay) }
         let outcome = OneResult()

@@ -88,7 +88,7 @@ extension Transaction {
     /// Starts loading what is needed to read or change some nodes one by one. A few dozen are a good number.
     package func prefetch(nodes ids: ArraySlice<UInt64>) {
         for id in ids { base.prefetchNode(id) }
-        for layer in view.layers { layer.prefetchVersions(ids, at: at) }
+        for layer in view.layers { layer.prefetchVersions(ids) }
     }
 
     /// Starts loading a property of a few nodes from their segments.

@@ -4,7 +4,7 @@ extension Transaction {
     /// About how many relationships an expansion of a node goes through. Unlike ``degree(_:_:types:)`` it takes the same
     /// time however many of them are new.
     package func expansionCost(_ node: UInt64, _ direction: Direction, types: [TokenID]) -> Int {
-        var cost = hasOwnAdjacency ? writes?.edges[node]?.count ?? 0 : 0
+        var cost = hasOwnAdjacency ? writes?.edges.count(at: node) ?? 0 : 0
         if direction != .incoming { cost += storedCost(node, isIncoming: false, types) }
         if direction != .outgoing { cost += storedCost(node, isIncoming: true, types) }
         return cost

@@ -2,11 +2,11 @@ public import GraphModel
 
 extension Transaction {
     /// Whether this transaction has deleted a node. Other transactions still see it until the commit.
-    public func hasDeleted(_ node: NodeID) -> Bool { writes?.nodes.read(node.rawValue, { $0.exists }) == false }
+    public func hasDeleted(_ node: NodeID) -> Bool { writes?.nodes[node.rawValue]?.exists == false }
 
     /// Whether this transaction has deleted a relationship.
     public func hasDeleted(_ relationship: RelationshipID) -> Bool {
-        writes?.relationships.read(relationship.rawValue, { $0.exists }) == false
+        writes?.relationships[relationship.rawValue]?.exists == false
     }
 
     /// Throws `.transactionClosed` when the transaction has ended.

@@ -91,10 +91,10 @@ extension Transaction {
     }
 
     /// Locks the unique values and merged patterns of a write set, so that it does not overtake an open transaction.
-    func lockPredicates(of writeSet: WriteSet) throws(GraphError) {
-        guard !defersLocks, !writeSet.claims.isEmpty, locks?.manager.usesPredicateLocks == true else { return }
+    func lockPredicates(of claims: [WriteSet.Claim], _ writes: Writes) throws(GraphError) {
+        guard !defersLocks, !claims.isEmpty, locks?.manager.usesPredicateLocks == true else { return }
         var derivation = LockDerivation(over: state)
-        derivation.addClaims(writeSet.claims[...], writeSet.commands[...])
+        derivation.addClaims(claims[...]) { writes.commands.decoded(0..<writes.commands.count) }
         for request in derivation.requests where request.key.isPredicate { try acquire(request.key, request.mode) }
     }
 
@@ -102,7 +102,11 @@ extension Transaction {
     @discardableResult
     private func acquire(_ key: LockTable.Key, _ mode: LockMode) throws(GraphError) -> Bool {
         guard let locks, !defersLocks else { return false }
-        do throws(GraphError) { return try locks.acquire(key, mode) } catch {
+        do throws(GraphError) {
+            guard briefByteCountMaximum != nil else { return try locks.acquire(key, mode) }
+            if locks.acquireAtOnce(key, mode) { return false }
+            throw GraphError(.lockTimeout, "another transaction holds the lock of \(key)")
+        } catch {
             markForRollback(error)
             throw error
         }

@@ -41,7 +41,7 @@ extension Transaction {
     public func nodeExists(_ id: NodeID) -> Bool {
         reads?.record(.node, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id) != nil }
-        if !isReadOnly, let exists = writes?.nodes.read(id.rawValue, { $0.exists }) { return exists }
+        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.exists }
         return view.nodeExists(id.rawValue, at: at)
     }
 
@@ -49,14 +49,14 @@ extension Transaction {
     public func labels(of id: NodeID) -> [TokenID] {
         reads?.record(.labels, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.labels ?? [] }
-        if !isReadOnly, let labels = writes?.nodes.read(id.rawValue, { $0.labels }) { return labels }
+        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.version.labels }
         return view.labels(ofNode: id.rawValue, at: at)
     }
 
     public func hasLabel(_ label: TokenID, _ id: NodeID) -> Bool {
         reads?.record(.labels, label, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return labels(of: id).contains(label) }
-        if !isReadOnly, let has = writes?.nodes.read(id.rawValue, { $0.labels.contains(label) }) { return has }
+        if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.version.hasLabel(label) }
         return view.hasLabel(label, id.rawValue, at: at)
     }
 
@@ -67,7 +67,7 @@ extension Transaction {
             return virtualNode(id)?.properties.first { $0.key == key }?.value
         }
         if isReadOnly && !hasChangedNodes { return base.property(key, ofNode: id.rawValue) }
-        if !isReadOnly, let value = writes?.nodes.read(id.rawValue, { $0.value(key) }) { return value.stored }
+        if !isReadOnly, let value = writes?.nodes[id.rawValue]?.value(key) { return value.stored }
         return view.property(key, ofNode: id.rawValue, at: at)
     }
 
@@ -75,7 +75,7 @@ extension Transaction {
     public func properties(ofNode id: NodeID) -> [(key: TokenID, value: Value)] {
         reads?.record(.nodeProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.properties ?? [] }
-        let draft = isReadOnly ? nil : writes?.nodes[id.rawValue].map { whole($0, id.rawValue).properties }
+        let draft = isReadOnly ? nil : writes?.nodes[id.rawValue].map { self.properties(of: $0, id.rawValue) }
         let properties = draft ?? view.properties(ofNode: id.rawValue, at: at)
         return properties.map { ($0.key, $0.value) }
     }
@@ -96,7 +96,7 @@ extension Transaction {
             return virtualRelationship(id)?.properties.first { $0.key == key }?.value
         }
         if isReadOnly && !hasChangedAdjacency { return base.property(key, ofRelationship: id.rawValue) }
-        if !isReadOnly, let value = writes?.relationships.read(id.rawValue, { $0.value(key) }) { return value.stored }
+        if !isReadOnly, let value = writes?.relationships[id.rawValue]?.value(key) { return value.stored }
         return view.property(key, ofRelationship: id.rawValue, at: at)
     }
 
@@ -104,7 +104,7 @@ extension Transaction {
     public func properties(ofRelationship id: RelationshipID) -> [(key: TokenID, value: Value)] {
         reads?.record(.relationshipProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.properties ?? [] }
-        let draft = isReadOnly ? nil : writes?.relationships[id.rawValue].map { whole($0).properties }
+        let draft = isReadOnly ? nil : writes?.relationships[id.rawValue].map { self.properties(of: $0) }
         let properties = draft ?? view.properties(ofRelationship: id.rawValue, at: at)
         return properties.map { ($0.key, $0.value) }
     }
@@ -184,14 +184,14 @@ extension Transaction {
             relationships.removeLast(relationships.count - start - kept)
             neighbours.removeLast(neighbours.count - neighbourStart - kept)
         }
-        for edge in writes?.edges[node.rawValue] ?? [] {
+        writes?.edges.forEach(at: node.rawValue) { edge in
             switch direction {
-            case .outgoing: if !edge.isOutgoing { continue }
-            case .incoming: if edge.isOutgoing { continue }
-            case .both: if !edge.isOutgoing && edge.neighbour == node.rawValue { continue }
+            case .outgoing: if !edge.isOutgoing { return }
+            case .incoming: if edge.isOutgoing { return }
+            case .both: if !edge.isOutgoing && edge.neighbour == node.rawValue { return }
             }
-            if !types.isEmpty && !types.contains(edge.type) { continue }
-            if hasRemovals, hasDeleted(RelationshipID(edge.relationship)) { continue }
+            if !types.isEmpty && !types.contains(edge.type) { return }
+            if hasRemovals, hasDeleted(RelationshipID(edge.relationship)) { return }
             neighbours.append(edge.neighbour)
             relationships.append(edge.relationship)
         }
@@ -205,7 +205,8 @@ extension Transaction {
         if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
         let isChanged =
             hasOwnAdjacency
-            && (writes?.nodesWithRemovals.contains(node.rawValue) ?? false || writes?.edges[node.rawValue] != nil)
+            && (writes?.nodesWithRemovals.contains(node.rawValue) ?? false
+                || writes?.edges.contains(node.rawValue) == true)
         guard isChanged else { return view.degree(node.rawValue, direction, types: types, at: at) }
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []

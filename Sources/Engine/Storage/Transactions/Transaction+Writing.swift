@@ -37,6 +37,15 @@ extension Transaction {
         return token
     }
 
+    func distinctNumbers(_ kind: TokenKind, _ names: [String]) throws(GraphError) -> [TokenID] {
+        var tokens: [TokenID] = []
+        for name in names {
+            let token = try number(kind, name)
+            if !tokens.contains(token) { tokens.append(token) }
+        }
+        return tokens
+    }
+
     private func numbered(_ properties: [(key: String, value: Value)]) throws(GraphError) -> [Property] {
         var result: [Property] = []
         result.reserveCapacity(properties.count)
@@ -49,17 +58,22 @@ extension Transaction {
 
     // MARK: Drafts
 
-    /// The same draft with all properties of its node.
-    func whole(_ draft: Writes.NodeDraft, _ id: UInt64) -> Writes.NodeDraft {
-        guard draft.isPartial else { return draft }
-        let properties = view.properties(ofNode: id, at: at).changed(by: draft.properties)
-        return Writes.NodeDraft(exists: draft.exists, labels: draft.labels, properties: properties)
+    /// All properties of a node that has a draft.
+    func properties(of draft: Writes.NodeDraft, _ id: UInt64) -> [Property] {
+        let own = draft.version.properties
+        return draft.version.isPartial ? view.properties(ofNode: id, at: at).changed(by: own) : own
     }
 
-    func whole(_ draft: Writes.RelationshipDraft) -> Writes.RelationshipDraft {
-        guard draft.isPartial else { return draft }
-        let properties = view.properties(ofRelationship: draft.record.id.rawValue, at: at).changed(by: draft.properties)
-        return Writes.RelationshipDraft(record: draft.record, exists: draft.exists, properties: properties)
+    func properties(of draft: Writes.RelationshipDraft) -> [Property] {
+        let own = draft.version.properties
+        guard draft.version.isPartial else { return own }
+        return view.properties(ofRelationship: draft.record.id.rawValue, at: at).changed(by: own)
+    }
+
+    /// Records a command that changes or deletes the entity of a draft.
+    func record(_ command: Command, at place: Int) throws(GraphError) {
+        try count(command)
+        writes?.change(command, at: place)
     }
 
     /// The place of a node's draft. The first call for a node locks it. Throws when the node does not exist.
@@ -73,8 +87,7 @@ extension Transaction {
             throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
         }
         try lock(id, .exclusive)
-        let labels = view.labels(ofNode: id.rawValue, at: at)
-        return writes?.nodes.add(id.rawValue, .init(exists: true, labels: labels, properties: [], isPartial: true)) ?? 0
+        return writes?.addDraft(ofNode: id.rawValue, in: view, at: at) ?? 0
     }
 
     func relationshipDraft(_ id: RelationshipID) throws(GraphError) -> Int {
@@ -87,8 +100,7 @@ extension Transaction {
             throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
         }
         try lock(id, .exclusive)
-        let draft = Writes.RelationshipDraft(record: record, exists: true, properties: [], isPartial: true)
-        return writes?.relationships.add(id.rawValue, draft) ?? 0
+        return writes?.addDraft(of: record) ?? 0
     }
 
     // MARK: Nodes
@@ -98,35 +110,29 @@ extension Transaction {
         labels: [String] = [], properties: [(key: String, value: Value)] = []
     ) throws(GraphError) -> NodeID {
         try requireWritable()
-        var labelNumbers: [TokenID] = []
-        for label in labels {
-            let token = try number(.label, label)
-            if !labelNumbers.contains(token) { labelNumbers.append(token) }
-        }
-        let stored = try numbered(properties)
+        return try createNode(try distinctNumbers(.label, labels), try numbered(properties))
+    }
+
+    /// - Parameter stored: sorted by key.
+    func createNode(_ labels: [TokenID], _ stored: [Property]) throws(GraphError) -> NodeID {
         let id = try takeNodeID()
-        try insertNode(id, labelNumbers, stored)
+        try recordCreation(.createNode(id, labels: labels, properties: stored))
         if followsProperties { try follow(.node, id, stored) }
         return NodeID(id)
     }
 
-    func insertNode(_ id: UInt64, _ labels: [TokenID], _ properties: [Property]) throws(GraphError) {
-        try record(.createNode(id, labels: labels, properties: properties))
-        writes?.nodes.add(id, .init(exists: true, labels: labels, properties: properties))
-        writes?.recordCreation(ofNode: id)
-        writes?.nodeCountChange += 1
-        for label in labels { writes?.recordChange(of: label, id, by: 1) }
+    /// Records a command that creates an entity.
+    func recordCreation(_ command: Command) throws(GraphError) {
+        try count(command)
+        writes?.create(command)
+        if case .createRelationship = command { hasOwnAdjacency = true }
     }
 
     /// Deletes a node. At the commit it must not have any relationships left.
     public func deleteNode(_ id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
         recordDeletion(.node, id.rawValue)
-        try record(.deleteNode(id.rawValue))
-        for label in writes?.nodes[at: place].labels ?? [] { writes?.recordChange(of: label, id.rawValue, by: -1) }
-        writes?.nodes.replace(at: place, by: .init(exists: false, labels: [], properties: []))
-        writes?.deletedNodes.append(id.rawValue)
-        writes?.nodeCountChange -= 1
+        try record(.deleteNode(id.rawValue), at: place)
     }
 
     /// Sets a property. Null removes it.
@@ -157,8 +163,7 @@ extension Transaction {
     private func change(
         _ key: TokenID, from old: Value?, to value: Value, ofNode id: NodeID, at place: Int
     ) throws(GraphError) {
-        try record(.setNodeProperty(id.rawValue, key: key, value: value.stored))
-        writes?.nodes.set(key, value, at: place)
+        try record(.setNodeProperty(id.rawValue, key: key, value: value.stored), at: place)
         if followsProperties { try follow(.node, id.rawValue, key, from: old, to: value.stored) }
     }
 
@@ -177,17 +182,13 @@ extension Transaction {
         let place = try nodeDraft(id)
         let token = try number(.label, label)
         guard !hasLabel(token, id) else { return try touch(.node(id)) }
-        try record(.addLabel(id.rawValue, token))
-        writes?.nodes[at: place].labels.append(token)
-        writes?.recordChange(of: token, id.rawValue, by: 1)
+        try record(.addLabel(id.rawValue, token), at: place)
     }
 
     public func removeLabel(_ label: String, from id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
         guard let token = token(.label, label), hasLabel(token, id) else { return try touch(.node(id)) }
-        try record(.removeLabel(id.rawValue, token))
-        writes?.nodes[at: place].labels.removeAll { $0 == token }
-        writes?.recordChange(of: token, id.rawValue, by: -1)
+        try record(.removeLabel(id.rawValue, token), at: place)
     }
 
     // MARK: Relationships
@@ -211,32 +212,19 @@ extension Transaction {
         try requireWritable()
         try requireAttachable(start)
         try requireAttachable(end)
-        let typeNumber = try number(.relationshipType, type)
-        let stored = try numbered(properties)
-        let id = try takeRelationshipID()
-        try insertRelationship(id, typeNumber, start, end, stored)
-        if followsProperties { try follow(.relationship, id, stored) }
-        return RelationshipID(id)
+        return try createRelationship(
+            try number(.relationshipType, type), from: start, to: end, try numbered(properties))
     }
 
-    func insertRelationship(
-        _ id: UInt64, _ typeNumber: TokenID, _ start: NodeID, _ end: NodeID, _ stored: [Property]
-    ) throws(GraphError) {
-        try record(
-            .createRelationship(
-                id, type: typeNumber, start: start.rawValue, end: end.rawValue, properties: stored))
-        let draft = Writes.RelationshipDraft(
-            record: RelationshipRecord(id: RelationshipID(id), type: typeNumber, start: start, end: end), exists: true,
-            properties: stored)
-        writes?.relationships.add(id, draft)
-        hasOwnAdjacency = true
-        writes?.edges[start.rawValue, default: []].append(
-            .init(relationship: id, neighbour: end.rawValue, type: typeNumber, isOutgoing: true))
-        writes?.edges[end.rawValue, default: []].append(
-            .init(relationship: id, neighbour: start.rawValue, type: typeNumber, isOutgoing: false))
-        writes?.recordCreation(ofRelationship: id)
-        writes?.relationshipCountChange += 1
-        writes?.typeCountChanges[UInt64(typeNumber), default: 0] += 1
+    /// - Parameter stored: sorted by key.
+    func createRelationship(
+        _ type: TokenID, from start: NodeID, to end: NodeID, _ stored: [Property]
+    ) throws(GraphError) -> RelationshipID {
+        let id = try takeRelationshipID()
+        try recordCreation(
+            .createRelationship(id, type: type, start: start.rawValue, end: end.rawValue, properties: stored))
+        if followsProperties { try follow(.relationship, id, stored) }
+        return RelationshipID(id)
     }
 
     public func deleteRelationship(_ id: RelationshipID) throws(GraphError) {
@@ -245,13 +233,8 @@ extension Transaction {
         try lockForAttaching(deleted.start)
         try lockForAttaching(deleted.end)
         recordDeletion(.relationship, id.rawValue)
-        try record(.deleteRelationship(id.rawValue))
-        writes?.relationships.replace(at: place, by: .init(record: deleted, exists: false, properties: []))
+        try record(.deleteRelationship(id.rawValue), at: place)
         hasOwnAdjacency = true
-        writes?.nodesWithRemovals.insert(deleted.start.rawValue)
-        writes?.nodesWithRemovals.insert(deleted.end.rawValue)
-        writes?.relationshipCountChange -= 1
-        writes?.typeCountChanges[UInt64(deleted.type), default: 0] -= 1
     }
 
     /// Sets a property. Null removes it.
@@ -264,8 +247,7 @@ extension Transaction {
         if stored == nil && old == nil { return try touch(.relationship(id)) }
         let token = try number(.propertyKey, key)
         if !follows, writes?.relationships.has(value, token, at: place) ?? false { return }
-        try record(.setRelationshipProperty(id.rawValue, key: token, value: stored))
-        writes?.relationships.set(token, value, at: place)
+        try record(.setRelationshipProperty(id.rawValue, key: token, value: stored), at: place)
         if follows { try follow(.relationship, id.rawValue, token, from: old, to: stored) }
     }
 

@@ -36,6 +36,9 @@ public final class Transaction {
     package let defersLocks: Bool
     /// nil unless the snapshot may advance and earlier reads must still hold then.
     let reads: ReadTracker?
+    /// Set while a statement runs on a thread that must not be held up. The write set may grow to this size, and where ids
+    /// or locks are not to be had at once, the statement throws.
+    package var briefByteCountMaximum: Int?
     /// Ends the planning of the running statement.
     package var cancellation: (any CancellationToken)?
     /// The store. After waiting for a lock, the transaction looks there for changes of others.
@@ -134,9 +137,8 @@ public final class Transaction {
     /// The number of its changes so far. While that stays the same, every read gives the same answer.
     package var changeCount: Int { isReadOnly ? 0 : writes?.commands.count ?? 0 }
 
-    private var nodeRefillCount = 256
-    private var relationshipRefillCount = 256
-    private static let refillCountMaximum = 1 << 20
+    /// The size of its changes so far, as its limit counts them.
+    package var changeByteCount: Int { writes?.byteCount ?? 0 }
 
     /// How many ids this transaction needed beyond what the reserve had. The next try needs so many more.
     public internal(set) var missingIDs = (nodes: 0, relationships: 0)
@@ -151,7 +153,7 @@ public final class Transaction {
         if let failure { throw failure }
         try requireWritable()
         try requireIntact()
-        for id in writes.deletedNodes {
+        for id in writes.deletedNodes where writes.hasRelationships(at: id, over: view, at: at) {
             let count = degree(NodeID(id), .both, types: [])
             if count > 0 {
                 throw GraphError(
@@ -160,20 +162,20 @@ public final class Transaction {
                 )
             }
         }
-        var cost = try CommitCost(of: writes.commands, over: state)
+        var cost = try CommitCost(of: writes, over: state)
         try checkExistence()
         var claims = try untracked(uniquenessClaims)
         if options.isSerializable { claims.append(.serializable) }
+        claims += writes.claims
         var writeSet = WriteSet(
-            base: state.position, idEpoch: writes.idEpoch, newNames: writes.newNames, commands: writes.commands,
-            claims: claims + writes.claims, requestID: options.requestID
-        )
-        try lockPredicates(of: writeSet)
-        if captureMode != .off { try capture(&writeSet) }
+            base: state.position, idEpoch: writes.idEpoch, newNames: writes.newNames, claims: claims,
+            requestID: options.requestID)
+        try lockPredicates(of: claims, writes)
+        if captureMode != .off { try capture(writes, in: &writeSet) }
         if let note = writeSet.changeNote { try cost.add(note) }
         commitMemory = cost.meter.reservation
         isClosed = true
-        let bytes = writeSet.encode()
+        let bytes = writeSet.encode(writes.commands)
         // The entry also has a header and the new names.
         guard bytes.count <= LogEntryHeader.maximumByteCount - 1 << 24 else {
             throw GraphError(
@@ -185,15 +187,15 @@ public final class Transaction {
     }
 
     /// Adds what readers of changes need. It counts towards the limit of the write set.
-    private func capture(_ writeSet: inout WriteSet) throws(GraphError) {
-        let recorder = ChangeRecorder(writeSet.commands, over: state)
+    private func capture(_ writes: Writes, in writeSet: inout WriteSet) throws(GraphError) {
+        let recorder = ChangeRecorder(writes, over: state)
         guard recorder.changesEntities else { return }
         let note = recorder.command(
             ChangeOrigin(author, server: options.serverName, startMilliseconds: startMilliseconds))
         // The commit may be tried again.
-        let byteCount = writes?.byteCount ?? 0
+        let byteCount = writes.byteCount
         try count(note)
-        writes?.byteCount = byteCount
+        writes.byteCount = byteCount
         writeSet.changeNote = note
         writeSet.namedNodes = recorder.namedNodes
         writeSet.claims += recorder.renamedNodes.map(WriteSet.Claim.init(renaming:))
@@ -215,7 +217,7 @@ public final class Transaction {
     /// Throws when the caller may not write: `.readOnly`; `.transactionClosed`; `.transactionFailed` when the
     /// transaction is marked for rollback; `.transactionConfined` on a thread that the transaction does not belong to.
     func requireWritable() throws(GraphError) {
-        if failure == nil && !isClosed && ownerThread == currentThreadNumber() { return }
+        if case .none = failure, !isClosed, ownerThread == currentThreadNumber() { return }
         if isReadOnly { throw GraphError(.readOnly, "this transaction is read-only: nothing can be changed in it") }
         if isClosed { throw GraphError(.transactionClosed, "this transaction has ended: begin another one") }
         if let failure {
@@ -229,25 +231,31 @@ public final class Transaction {
             "this transaction belongs to the thread that began it and cannot be used by another: begin one there")
     }
 
-    /// Adds a command to the write set. When that becomes too long, the transaction is marked for rollback, and
-    /// `.transactionTooLarge` is thrown.
+    /// Adds a command that changes no entity to the write set. Throws as ``count(_:)`` does.
     func record(_ command: Command) throws(GraphError) {
         try count(command)
         writes?.commands.append(command)
     }
 
-    private func count(_ command: Command) throws(GraphError) {
-        let byteCount = (writes?.byteCount ?? 0) + command.approximateByteCount
-        guard byteCount <= options.writeSetByteCountMaximum else {
+    /// Counts a command before it is added. When the write set becomes too long, the transaction is marked for rollback, and
+    /// `.transactionTooLarge` is thrown.
+    func count(_ command: Command) throws(GraphError) { try count(byteCount: command.approximateByteCount) }
+
+    /// The same for commands of this ``Command/approximateByteCount``.
+    func count(byteCount commandByteCount: Int) throws(GraphError) {
+        guard let writes else { return }
+        let byteCount = writes.byteCount + commandByteCount
+        let limit = min(options.writeSetByteCountMaximum, briefByteCountMaximum ?? .max)
+        guard byteCount <= limit, commandByteCount < LogEntryHeader.maximumByteCount else {
             let error = GraphError(
                 .transactionTooLarge,
-                "the changes of this transaction take more than \(options.writeSetByteCountMaximum) bytes (martlet.transaction.limit): split the work into several transactions"
+                "the changes of this transaction take more than \(min(limit, LogEntryHeader.maximumByteCount)) bytes (martlet.transaction.limit): split the work into several transactions"
             )
             markForRollback(error)
             throw error
         }
-        writes?.byteCount = byteCount
-        let held = writes?.heldByteCount ?? 0
+        writes.byteCount = byteCount
+        let held = writes.heldByteCount + commandByteCount
         locks?.transactionByteCount.store(held, ordering: .relaxed)
         guard held >= reservedByteCount else { return }
         if reservation == nil { reservation = MemoryReservation(.transactions, in: memory) }
@@ -270,30 +278,20 @@ public final class Transaction {
 
     // MARK: Ids
 
-    func takeNodeID() throws(GraphError) -> UInt64 {
-        while true {
-            if let (id, epoch) = reserve?.takeNode() {
-                if bind(epoch) { return id }
-            } else if let refill = options.refill {
-                try refill(nodeRefillCount, 0)
-                nodeRefillCount = min(nodeRefillCount * 8, Self.refillCountMaximum)
-                continue
-            }
-            missingIDs.nodes += 1
-            throw Self.idsExhausted
-        }
-    }
+    func takeNodeID() throws(GraphError) -> UInt64 { try takeIDs(.node, atMost: 1).lowerBound }
 
-    func takeRelationshipID() throws(GraphError) -> UInt64 {
+    func takeRelationshipID() throws(GraphError) -> UInt64 { try takeIDs(.relationship, atMost: 1).lowerBound }
+
+    /// At least one.
+    func takeIDs(_ kind: SchemaRule.EntityKind, atMost count: Int) throws(GraphError) -> Range<UInt64> {
         while true {
-            if let (id, epoch) = reserve?.takeRelationship() {
-                if bind(epoch) { return id }
-            } else if let refill = options.refill {
-                try refill(0, relationshipRefillCount)
-                relationshipRefillCount = min(relationshipRefillCount * 8, Self.refillCountMaximum)
+            if let (ids, epoch) = reserve?.take(kind, atMost: count) {
+                if bind(epoch) { return ids }
+            } else if let refill = options.refill, let next = reserve?.nextBlockCounts, briefByteCountMaximum == nil {
+                if kind == .node { try refill(next.nodes, 0) } else { try refill(0, next.relationships) }
                 continue
             }
-            missingIDs.relationships += 1
+            if kind == .node { missingIDs.nodes += 1 } else { missingIDs.relationships += 1 }
             throw Self.idsExhausted
         }
     }

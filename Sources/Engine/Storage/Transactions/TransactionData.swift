@@ -78,12 +78,16 @@ extension Transaction {
     public func changes() -> TransactionData {
         var data = TransactionData()
         guard let writes else { return data }
-        data.createdNodes = writes.createdNodes.filter { writes.nodes[$0]?.exists ?? false }.map { NodeID($0) }
+        writes.forEachEntityCommand { command in
+            if case .createNode(let id, _, _) = command, writes.nodes[id]?.exists == true {
+                data.createdNodes.append(NodeID(id))
+            }
+        }
         for id in writes.nodes.ids {
-            if let draft = writes.nodes[id] { addChanges(ofNode: id, whole(draft, id), to: &data) }
+            if let draft = writes.nodes[id] { addChanges(ofNode: id, draft, to: &data) }
         }
         for id in writes.relationships.ids {
-            if let draft = writes.relationships[id] { addChanges(of: whole(draft), to: &data) }
+            if let draft = writes.relationships[id] { addChanges(of: draft, to: &data) }
         }
         return data
     }
@@ -94,13 +98,14 @@ extension Transaction {
         guard existed || draft.exists else { return }
         if existed && !draft.exists { data.deletedNodes.append(node) }
         let labels = existed ? view.labels(ofNode: id, at: at) : []
-        for label in draft.labels where !labels.contains(label) {
+        for label in draft.version.labels where !labels.contains(label) {
             data.assignedLabels.append(.init(node: node, label: name(.label, label)))
         }
-        for label in labels where !draft.labels.contains(label) {
+        for label in labels where !draft.version.labels.contains(label) {
             data.removedLabels.append(.init(node: node, label: name(.label, label)))
         }
-        forEachDifference(existed ? view.properties(ofNode: id, at: at) : [], draft.properties) { key, old, new in
+        let old = existed ? view.properties(ofNode: id, at: at) : []
+        forEachDifference(old, properties(of: draft, id)) { key, old, new in
             let change = TransactionData.NodeProperty(node: node, key: key, oldValue: old, newValue: new)
             if new == nil {
                 data.removedNodeProperties.append(change)
@@ -119,7 +124,7 @@ extension Transaction {
         if existed && !draft.exists { data.deletedRelationships.append(relationship) }
         if !existed && draft.exists { data.createdRelationships.append(relationship) }
         let old = existed ? view.properties(ofRelationship: id.rawValue, at: at) : []
-        forEachDifference(old, draft.properties) { key, old, new in
+        forEachDifference(old, properties(of: draft)) { key, old, new in
             let change = TransactionData.RelationshipProperty(
                 relationship: id, key: key, oldValue: old, newValue: new)
             if new == nil {

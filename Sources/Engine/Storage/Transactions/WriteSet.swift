@@ -34,17 +34,18 @@ package struct WriteSet: Sendable {
     /// The epoch in which the ids of new entities were reserved.
     var idEpoch: Epoch
     var newNames: [NewName]
-    var commands: [Command]
+    /// Those of a decoded write set. A transaction passes its own to ``encode(_:)``.
+    var commands = CommandList()
     /// Is encoded as one more command. It stands apart so that the others need not be copied for it.
     var changeNote: Command?
-    /// Keys that this transaction adds and that must be unique.
+    /// Keys that this transaction adds and that must be unique, and what else it depends on.
     var claims: [Claim]
+    /// A decoded write set has its keys here instead, as the bits of their locks. Many of them are sorted.
+    private(set) var claimedKeys: [UInt64] = []
     /// See ``ChangeRecorder/namedNodes``.
     var namedNodes: [UInt64] = []
     /// The request that this transaction carries out, if the client has given it an id.
     var requestID: RequestID?
-    /// The range of the commands in the bytes from which this was decoded.
-    private(set) var commandBytes = 0..<0
     /// Whether the sending member has checked the constraints. Members that write version 1 know none.
     private(set) var checksConstraints = true
 
@@ -53,6 +54,8 @@ package struct WriteSet: Sendable {
     struct Claim: Sendable, Hashable {
         let rule: SchemaRuleID
         let keyHash: UInt64
+
+        fileprivate static var byteCount: Int { 12 }
     }
 
     struct NewName: Sendable, Equatable {
@@ -60,22 +63,25 @@ package struct WriteSet: Sendable {
         let name: String
     }
 
-    init(
-        base: LogPosition, idEpoch: Epoch, newNames: [NewName], commands: [Command], claims: [Claim] = [],
-        requestID: RequestID? = nil
-    ) {
+    init(base: LogPosition, idEpoch: Epoch, newNames: [NewName], claims: [Claim] = [], requestID: RequestID? = nil) {
         self.base = base.transactionID
         baseEpoch = base.epoch
         self.idEpoch = idEpoch
         self.newNames = newNames
-        self.commands = commands
         self.claims = claims
         self.requestID = requestID
     }
 
-    func encode() -> [UInt8] {
-        var writer = ByteWriter(reservingByteCount: 64 + commands.count * 48 + (changeNote?.approximateByteCount ?? 0))
-        let content = commands.reduce(changeNote?.content ?? .graph) { max($0, $1.content) }
+    func encode(_ commands: borrowing CommandBuffer) -> [UInt8] {
+        // It must not grow: that would copy all of it.
+        let fixedByteCount = 64 + (requestID?.text.utf8.count ?? 0)
+        let listByteCount = newNames.reduce(Claim.byteCount * claims.count + 8 * namedNodes.count) {
+            $0 + 5 + $1.name.utf8.count
+        }
+        var writer = ByteWriter(
+            reservingByteCount: fixedByteCount + listByteCount + commands.byteCount
+                + (changeNote?.approximateByteCount ?? 0))
+        let content = max(commands.content, changeNote?.content ?? .graph)
         if content > .graph {
             writer.write(Self.formatVersion(for: content))
             writer.write(string: requestID?.text ?? "")
@@ -93,19 +99,30 @@ package struct WriteSet: Sendable {
             writer.write(string: name.name)
         }
         writer.write(UInt32(commands.count + (changeNote == nil ? 0 : 1)))
-        for command in commands { command.encode(into: &writer) }
+        commands.write(0..<commands.count, into: &writer)
         changeNote?.encode(into: &writer)
         writer.write(UInt32(claims.count))
-        for claim in claims {
-            writer.write(claim.rule.rawValue)
-            writer.write(claim.keyHash)
-        }
+        encodeClaims(into: &writer)
         writer.write(baseEpoch?.rawValue ?? 0)
         if content >= .capturedChanges {
             writer.write(UInt32(namedNodes.count))
             for node in namedNodes { writer.write(node) }
         }
         return writer.bytes
+    }
+
+    private func encodeClaims(into writer: inout ByteWriter) {
+        let blockCount = 64
+        withUnsafeTemporaryAllocation(byteCount: blockCount * Claim.byteCount, alignment: 1) { memory in
+            for start in stride(from: 0, to: claims.count, by: blockCount) {
+                var block = PlainWriter(rest: memory)
+                for claim in claims[start...].prefix(blockCount) {
+                    block.write(claim.rule.rawValue)
+                    block.write(claim.keyHash)
+                }
+                writer.write(raw: UnsafeRawBufferPointer(rebasing: memory[..<(memory.count - block.rest.count)]))
+            }
+        }
     }
 
     /// The request that a write set carries out; nil when it names none or cannot be read.
@@ -184,25 +201,27 @@ package struct WriteSet: Sendable {
             newNames.append(NewName(kind: kind, name: try reader.readString()))
         }
         let count = try reader.readCount(minimumByteCountOfElement: 5)
-        commands = []
-        commands.reserveCapacity(count)
-        let start = reader.offset
-        for _ in 0..<count { commands.append(try Command.decode(&reader)) }
-        commandBytes = start..<reader.offset
+        commands = try CommandList(in: bytes, from: reader.offset, count: count)
+        reader = ByteReader(bytes[commands.bytes.endIndex...])
         claims = []
         checksConstraints = version >= 2
-        if version >= 2 {
-            let count = try reader.readCount(minimumByteCountOfElement: 12)
-            claims.reserveCapacity(count)
-            for _ in 0..<count {
-                claims.append(Claim(rule: SchemaRuleID(try reader.read()), keyHash: try reader.read()))
-            }
-        }
+        if version >= 2 { try decodeClaims(&reader) }
         if version >= 3 { baseEpoch = Epoch(try reader.read()) }
         if version >= 6 {
             for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { namedNodes.append(try reader.read()) }
         }
         guard reader.isAtEnd else { throw MalformedBytes(offset: reader.offset, detail: "bytes after the last field") }
+    }
+
+    private mutating func decodeClaims(_ reader: inout ByteReader) throws(MalformedBytes) {
+        let count = try reader.readCount(minimumByteCountOfElement: Claim.byteCount)
+        claimedKeys.reserveCapacity(count)
+        for _ in 0..<count {
+            let claim = Claim(rule: SchemaRuleID(try reader.read()), keyHash: try reader.read())
+            let isKey = claim.mergeBinding == nil && claim.touchedEntity == nil
+            if isKey { claimedKeys.append(claim.lockKey.bits) } else { claims.append(claim) }
+        }
+        if claimedKeys.count >= RecentClaims.runCountMinimum { claimedKeys.sortByRank() }
     }
 
     private static func optionalRequestID(_ reader: inout ByteReader) throws(MalformedBytes) -> RequestID? {
