@@ -36,11 +36,24 @@ public final class MapValue: Sendable {
     }
 
     /// - Complexity: constant, amortized. A large map gets a hash table once it has been asked often.
-    public subscript(key: String) -> Value? {
+    public subscript(key: String) -> Value? { place(of: key).map { entries[$0].value } }
+
+    /// The same for maps that mostly have their keys in the same order.
+    ///
+    /// - Parameter place: where the last map had the key.
+    package func value(_ key: String, tryingFirst place: inout Int) -> Value? {
+        if place < entries.count, codeUnitsEqual(entries[place].key, key) { return entries[place].value }
+        guard let found = self.place(of: key) else { return nil }
+        place = found
+        return entries[found].value
+    }
+
+    @inline(__always)
+    private func place(of key: String) -> Int? {
         guard entries.count > Self.scannedCountMaximum, let places = placesIfWorthIt() else {
-            return entries.first { codeUnitsEqual($0.key, key) }?.value
+            return entries.indices.first { codeUnitsEqual(entries[$0].key, key) }
         }
-        return places.byKey[CodeUnitKey(key)].map { entries[$0].value }
+        return places.byKey[CodeUnitKey(key)]
     }
 
     private func placesIfWorthIt() -> Places? {

@@ -10,7 +10,10 @@ public final class ExecutionControl: Sendable, Interruptible {
     private let cancelled = Atomic<Bool>(false)
     private let deadline: UInt64
     /// The memory that the query may keep at a time, in bytes. It is estimated.
-    let byteCountMaximum: Int
+    var byteCountMaximum: Int { isBrief ? min(ownByteCountMaximum, Self.briefByteCountMaximum) : ownByteCountMaximum }
+    private let ownByteCountMaximum: Int
+    /// How many more entities a brief run may find; negative outside of one.
+    private let briefFoundLeft = Atomic(-1)
     let memory: QueryMemory
     package var budget: MemoryBudget { memory.budget }
     private let reserved = Atomic(0)
@@ -91,7 +94,7 @@ public final class ExecutionControl: Sendable, Interruptible {
         self.surroundings = surroundings
         self.foundCountMaximum = foundCountMaximum
         deadline = deadlineNanoseconds ?? .max
-        self.byteCountMaximum = min(byteCountMaximum > 0 ? byteCountMaximum : .max, memory.byteCountMaximum)
+        ownByteCountMaximum = min(byteCountMaximum > 0 ? byteCountMaximum : .max, memory.byteCountMaximum)
         self.statementInstant = statementInstant
     }
 
@@ -161,10 +164,38 @@ public final class ExecutionControl: Sendable, Interruptible {
     ///
     /// - Parameter count: nil when the index no longer exists.
     func checkFound(_ count: Int?) throws(GraphError) {
+        try spendBriefly(count ?? .max)
         guard count ?? .max > foundCountMaximum else { return }
         foundMore.store(true, ordering: .relaxed)
         throw GraphError(.executionLimit, "an index has found more than \(foundCountMaximum) entities")
     }
+
+    // MARK: Brief runs
+
+    /// The most memory for the values of a brief run, and for its changes.
+    package static let briefByteCountMaximum = 64 << 10
+    /// The most entities that all its look-ups together may find.
+    private static let briefFoundCountMaximum = 64
+
+    /// Runs a plan with ``Brevity`` under limits that keep it brief. When it throws, the statement may still succeed without
+    /// them.
+    package func briefly<R>(_ body: () throws(GraphError) -> R) throws(GraphError) -> R {
+        briefFoundLeft.store(Self.briefFoundCountMaximum, ordering: .relaxed)
+        defer { briefFoundLeft.store(-1, ordering: .relaxed) }
+        return try body()
+    }
+
+    package var isBrief: Bool { briefFoundLeft.load(ordering: .relaxed) >= 0 }
+
+    /// Counts entities that a brief run has found, or work that takes as long. Throws when they are too many.
+    func spendBriefly(_ count: Int) throws(GraphError) {
+        let left = briefFoundLeft.load(ordering: .relaxed)
+        if left < 0 { return }
+        guard count <= left else { throw GraphError(.executionLimit, "the statement finds too much to be brief") }
+        briefFoundLeft.store(left - count, ordering: .relaxed)
+    }
+
+    // MARK: Ending
 
     /// Whether the query must end.
     package var isOver: Bool { isCancelled || deadline != .max && monotonicNanoseconds() >= deadline }

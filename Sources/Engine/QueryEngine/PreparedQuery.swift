@@ -19,6 +19,7 @@ public final class PreparedQuery: Sendable {
     /// As clients are shown it: without passwords.
     package let text: String
     private let hasFoundMany = Atomic<Bool>(false)
+    private let briefTries = BriefTries()
     /// The number of nodes when the query was planned. When it has changed much, the engine plans the query again.
     let plannedNodeCount: Int
     /// The same for the labels and types that the planner has asked about.
@@ -83,6 +84,23 @@ public final class PreparedQuery: Sendable {
 
     /// Records that the query may find many entities.
     public func recordMany() { hasFoundMany.store(true, ordering: .relaxed) }
+
+    /// nil unless the plan is brief, and so is whatever may run in its place.
+    package var brevity: Brevity? {
+        variants == nil && (general?.brevity != nil || general == nil) ? plan.brevity : nil
+    }
+
+    /// Whether a run with these parameters is likely to be brief.
+    package func isBrief(_ parameters: [String: Value]) -> Bool {
+        guard brevity != nil, !hasFoundMany.load(ordering: .relaxed) else { return false }
+        let byteCount = parameters.values.reduce(0) { addSaturating($0, $1.byteCount) }
+        return byteCount <= ExecutionControl.briefByteCountMaximum / 2
+    }
+
+    /// Whether to try this run briefly. The caller tells by ``noteBriefTry(isMiss:)`` how that went.
+    package func takesBriefTurn(_ parameters: [String: Value]) -> Bool { isBrief(parameters) && briefTries.takeTurn() }
+
+    package func noteBriefTry(isMiss: Bool) { briefTries.note(isMiss: isMiss) }
 
     init(
         _ query: Query, over transaction: Transaction, _ options: QueryEngine.Options, _ running: RunningQueries,

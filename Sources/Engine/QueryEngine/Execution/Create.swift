@@ -4,12 +4,16 @@ internal import Storage
 /// CREATE: makes nodes and relationships for each row.
 struct CreatePlan: OperatorPlan {
     let creations: [Step.Creation]
+    let columns: ColumnCreation?
+    /// The SET after it, if this operator carries that out too.
+    var filling: MapFilling?
 
     func make(_ frame: Frame, next: Operator) -> Operator { CreateOperator(frame, next: next, self) }
 }
 
 private final class CreateOperator: Operator {
     private let plan: CreatePlan
+    private var vectors = VectorEvaluator(usesCodes: false)
 
     init(_ frame: Frame, next: Operator, _ plan: CreatePlan) {
         self.plan = plan
@@ -20,15 +24,52 @@ private final class CreateOperator: Operator {
         frame.batch = batch
         try frame.checkControl()
         for creation in plan.creations { batch.columns[creation.slot.index].ids.removeAll(keepingCapacity: true) }
+        if try !createInColumns(batch) {
+            try createRowByRow(batch)
+            if let filling = plan.filling {
+                for row in 0..<batch.rowCount { try filling.assignment.apply(frame, row) }
+            }
+        }
+        // Updates are carried out for all rows, even when no more rows are wanted.
+        _ = try pass(batch)
+        return true
+    }
+
+    override func reset() {
+        vectors.reset()
+        super.reset()
+    }
+
+    /// Returns false, and changes nothing, when the rows have to go one by one.
+    private func createInColumns(_ batch: Batch) throws(GraphError) -> Bool {
+        guard ColumnWriter.suits(frame), let creation = plan.columns,
+            let columns = creation.evaluate(filledBy: plan.filling, with: &vectors, frame),
+            let writer = ColumnWriter(frame.transaction, columns)
+        else { return false }
+        let ids = try creation.create(Array(0..<batch.rowCount), with: writer, frame)
+        batch.columns[creation.slot.index].ids = ids
+        return true
+    }
+
+    private func createRowByRow(_ batch: Batch) throws(GraphError) {
+        if batch.rowCount >= RepeatedCreation.rowCountMinimum, let repeated = repeatedCreations() {
+            for row in 0..<batch.rowCount {
+                for creation in repeated { try creation.create(row, of: batch) }
+            }
+            return
+        }
         for row in 0..<batch.rowCount {
             for creation in plan.creations {
                 let properties = try frame.properties(creation, row)
                 batch.columns[creation.slot.index].ids.append(try frame.create(creation, properties, batch, row))
             }
         }
-        // Updates are carried out for all rows, even when no more rows are wanted.
-        _ = try pass(batch)
-        return true
+    }
+
+    /// nil when a name may differ from row to row.
+    private func repeatedCreations() -> [RepeatedCreation]? {
+        let repeated = plan.creations.compactMap { RepeatedCreation($0, frame) }
+        return repeated.count == plan.creations.count ? repeated : nil
     }
 }
 
@@ -147,9 +188,7 @@ extension Frame {
         case .relationship(_, let source, let from, let to, _):
             let type = try self.type(source, typeRow ?? row)
             let (start, end) = (batch.columns[from.index].ids[row], batch.columns[to.index].ids[row])
-            guard start != noID, end != noID else {
-                throw GraphError(.entityNotFound, "a relationship :\(type) cannot be created at a node that is null")
-            }
+            guard start != noID, end != noID else { throw .nullEnd(ofType: type) }
             let id = try transaction.createRelationship(
                 type: type, from: NodeID(start), to: NodeID(end), properties: properties)
             statistics.relationshipsCreated += 1

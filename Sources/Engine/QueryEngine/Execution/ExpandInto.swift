@@ -43,10 +43,12 @@ private final class ExpandIntoOperator: BatchingOperator {
         guard let types = types.resolve(frame) else { return true }
         // A write since the last batch may have changed the node's relationships.
         if !frame.transaction.isReadOnly { tableNode = noID }
-        searchedEnd = 0
+        let isBrief = frame.control.isBrief
+        searchedEnd = isBrief ? batch.rowCount : 0
         let from = batch.columns[fromColumn].ids
         let to = batch.columns[toColumn].ids
         for row in 0..<batch.rowCount where from[row] != noID && to[row] != noID {
+            if isBrief { try spendBriefly(from[row], to[row], types) }
             let mustCompare = plan.expansion.mustCompare(batch, row, from: from[row], to: to[row])
             let needsRelationships = plan.isRelationshipNeeded || mustCompare
             chooseTable(from, to, row, batch.rowCount, types)
@@ -72,12 +74,21 @@ private final class ExpandIntoOperator: BatchingOperator {
             }
             if mustCompare { plan.expansion.dropUsed(&found, batch, row) }
             if found.isEmpty { continue }
+            if isBrief { try frame.control.spendBriefly(found.count) }
             if plan.isRelationshipNeeded { output.columns[relationshipColumn].ids.append(contentsOf: found) }
             output.append(row, of: batch, carried, count: found.count)
             output.rowCount += found.count
             if try !flushIfFull() { return false }
         }
         return true
+    }
+
+    /// Counts a search before it is made.
+    private func spendBriefly(_ from: UInt64, _ to: UInt64, _ types: [TokenID]) throws(GraphError) {
+        let (near, direction, _) = frame.transaction.search(from: from, to: to, plan.expansion.direction, types: types)
+        let searchedPerEntity = 64
+        let cost = frame.transaction.expansionCost(near.rawValue, direction, types: types)
+        try frame.control.spendBriefly(cost / searchedPerEntity)
     }
 
     /// Fills the table for one of the row's nodes, if enough of the following rows have the same node.

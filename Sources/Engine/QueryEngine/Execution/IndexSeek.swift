@@ -122,7 +122,7 @@ private final class IndexSeekOperator: BatchingOperator {
 
     /// The value that each row looks up, if these fit a vector and the index finds them exactly.
     private func exactValues(of batch: Batch) -> Vector? {
-        guard isEqual, plan.keys.count == 1, batch.rowCount > 1 else { return nil }
+        guard isEqual, plan.keys.count == 1, batch.rowCount > 1, !frame.control.isBrief else { return nil }
         frame.batch = batch
         vectors.begin()
         guard let values = vectors.evaluate(plan.seek.leading[0].vector, frame) else { return nil }

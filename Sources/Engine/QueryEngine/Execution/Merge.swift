@@ -5,6 +5,7 @@ internal import Storage
 /// rows have created.
 struct MergePlan: OperatorPlan {
     let match: Subplan
+    let batch: BatchMerge?
     let creations: [Step.Creation]
     /// One for each creation; nil for a node.
     let bindings: [MergeBinding?]
@@ -21,6 +22,7 @@ private final class MergeOperator: BatchingOperator {
     private let plan: MergePlan
     /// A single row for creating the pattern: the values that it reads, and the new entities.
     private let row: Batch
+    private var vectors = VectorEvaluator(usesCodes: false)
 
     init(_ frame: Frame, next: Operator, _ plan: MergePlan) {
         self.plan = plan
@@ -29,6 +31,29 @@ private final class MergeOperator: BatchingOperator {
     }
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
+        frame.batch = batch
+        if ColumnWriter.suits(frame), let outcomes = try plan.batch?.run(with: &vectors, frame) {
+            try emit(outcomes, of: batch)
+        } else {
+            try mergeRowByRow(batch)
+        }
+        return true
+    }
+
+    private func emit(_ outcomes: [BatchMerge.Outcome], of batch: Batch) throws(GraphError) {
+        let start = output.rowCount
+        output.append(outcomes.map(\.row)[...], of: batch, carried)
+        output.columns[produced[0].index].ids.append(contentsOf: outcomes.lazy.map { $0.id })
+        frame.batch = output
+        let onCreate = plan.onCreate
+        let onMatch = plan.onMatch
+        for (row, outcome) in zip(start..., outcomes) {
+            for assignment in outcome.isCreated ? onCreate : onMatch { try assignment.apply(frame, row) }
+        }
+        _ = try flushIfFull()
+    }
+
+    private func mergeRowByRow(_ batch: Batch) throws(GraphError) {
         for index in 0..<batch.rowCount {
             let start = output.rowCount
             try frame.run(plan.match, index, of: batch) { found throws(GraphError) in
@@ -48,11 +73,11 @@ private final class MergeOperator: BatchingOperator {
             // Writing goes on even when no more rows are wanted.
             _ = try flushIfFull()
         }
-        return true
     }
 
     override func reset() {
         row.trim()
+        vectors.reset()
         super.reset()
     }
 

@@ -6,8 +6,10 @@ struct UpdatePlan: OperatorPlan {
     let assignments: [Assignment]
     /// The slot of the nodes that the first assignment changes, if it has one.
     let nodes: Slot?
+    let columns: ColumnAssignment?
 
-    init(_ updates: [Step.Update]) {
+    init(_ updates: [Step.Update], columns: ColumnAssignment?) {
+        self.columns = columns
         assignments = updates.map(\.assignment)
         nodes = updates.first?.assignedNodes
     }
@@ -17,6 +19,7 @@ struct UpdatePlan: OperatorPlan {
 
 private final class UpdateOperator: Operator {
     private let plan: UpdatePlan
+    private var vectors = VectorEvaluator(usesCodes: false)
 
     init(_ frame: Frame, next: Operator, _ plan: UpdatePlan) {
         self.plan = plan
@@ -26,14 +29,23 @@ private final class UpdateOperator: Operator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         frame.batch = batch
         try frame.checkControl()
+        if try plan.columns?.apply(with: &vectors, frame) != true { try applyRowByRow(batch) }
+        _ = try pass(batch)
+        return true
+    }
+
+    override func reset() {
+        vectors.reset()
+        super.reset()
+    }
+
+    private func applyRowByRow(_ batch: Batch) throws(GraphError) {
         var nodes: ArraySlice<UInt64> = []
         if let slot = plan.nodes, batch.rowCount > 1 { nodes = batch.columns[slot.index].ids[...] }
         for row in 0..<batch.rowCount {
             if row % 32 == 0, !nodes.isEmpty { frame.transaction.prefetch(nodes: nodes.dropFirst(row).prefix(32)) }
             for assignment in plan.assignments { try assignment.apply(frame, row) }
         }
-        _ = try pass(batch)
-        return true
     }
 }
 
@@ -155,7 +167,7 @@ extension Frame {
                 try set(key, .null, of: entity)
             }
         }
-        for (key, value) in wanted { try set(key, value, of: entity) }
+        try MapAssignment.set(wanted, of: entity, self)
     }
 
     func change(_ labels: [String], _ isRemoval: Bool, of entity: Value) throws(GraphError) {
@@ -188,6 +200,8 @@ struct DeletePlan: OperatorPlan {
 
 private final class DeleteOperator: Operator {
     private let plan: DeletePlan
+    private var neighbours: ContiguousArray<UInt64> = []
+    private var relationships: ContiguousArray<UInt64> = []
 
     init(_ frame: Frame, next: Operator, _ plan: DeletePlan) {
         self.plan = plan
@@ -202,6 +216,12 @@ private final class DeleteOperator: Operator {
         }
         _ = try pass(batch)
         return true
+    }
+
+    override func reset() {
+        neighbours = []
+        relationships = []
+        super.reset()
     }
 
     private func delete(_ target: Value) throws(GraphError) {
@@ -224,8 +244,8 @@ private final class DeleteOperator: Operator {
     private func delete(_ id: NodeID) throws(GraphError) {
         guard frame.transaction.nodeExists(id) else { return }
         if plan.detaches {
-            var neighbours: ContiguousArray<UInt64> = []
-            var relationships: ContiguousArray<UInt64> = []
+            neighbours.removeAll(keepingCapacity: true)
+            relationships.removeAll(keepingCapacity: true)
             frame.transaction.expand(id, .both, types: [], neighbours: &neighbours, relationships: &relationships)
             for relationship in relationships { try delete(RelationshipID(relationship)) }
         }

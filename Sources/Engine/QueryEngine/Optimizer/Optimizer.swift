@@ -59,6 +59,7 @@ final class Optimizer {
         /// For every plan, just before its operators are chosen. Earlier rules do not know the forms of the last two.
         static let last = Stage(
             passes: simplification.passes + [
+                Pass(.columnWrites) { $0.fillCreationsAtOnce() },
                 Pass(.relationshipPruning) { $0.steps = $0.steps.withoutUnreadRelationships(needed: $0.needed) },
                 Pass(.latePathMaterialisation) { $0.steps = $0.steps.makingPathsLate(needed: $0.needed) },
             ])

@@ -88,6 +88,10 @@ package enum PlanRule: String, CaseIterable, Sendable {
     case censusScan
     /// A path search skips the nodes from which its end is too far.
     case distancePruning
+    /// CREATE and SET compute their values as vectors, and write a batch at a time.
+    case columnWrites
+    /// MERGE searches for all rows of a batch at once.
+    case batchMerge
 
     /// The statements for which a rule is correct.
     enum Domain {

@@ -24,7 +24,7 @@ struct PhysicalPlanner {
         }
         while index < steps.count {
             // EXPLAIN and PROFILE show each step on its own.
-            if recorder == nil, let fused = intersection(steps, live, index) {
+            if recorder == nil, let fused = intersection(steps, live, index) ?? filledCreation(steps, index) {
                 result.append(fused)
                 index += 2
                 continue
@@ -170,6 +170,15 @@ struct PhysicalPlanner {
             })
     }
 
+    /// Makes a single operator for `CREATE (n) SET n = row`.
+    private func filledCreation(_ steps: [Step], _ index: Int) -> (any OperatorPlan)? {
+        guard index + 1 < steps.count, case .create(let creations) = steps[index],
+            case .update(let updates) = steps[index + 1], let filling = MapFilling(of: creations, by: updates),
+            let columns = inColumns(ColumnCreation(creations, context))
+        else { return nil }
+        return CreatePlan(creations: creations, columns: columns, filling: filling)
+    }
+
     private static func sorted(_ slots: Set<Slot>) -> [Slot] { slots.sorted { $0.index < $1.index } }
 
     private func make(_ step: Step, _ after: Set<Slot>, carried: [Slot]) -> any OperatorPlan {
@@ -248,8 +257,8 @@ struct PhysicalPlanner {
         case .eager: return EagerPlan(slots: all)
         case .create(let creations):
             if creations.count == 1, let each = CreateEachPlan(creations[0], carried: carried) { return each }
-            return CreatePlan(creations: creations)
-        case .update(let updates): return UpdatePlan(updates)
+            return CreatePlan(creations: creations, columns: inColumns(ColumnCreation(creations, context)))
+        case .update(let updates): return UpdatePlan(updates, columns: inColumns(ColumnAssignment(updates, context)))
         case .delete(let targets, let detach): return DeletePlan(targets: targets.map(\.evaluate), detaches: detach)
         case .count(let count, let slots): return StoredCountPlan(count: count, slots: slots)
         case .apply(let inner, let outputs, let isUnit, let isSameForAllRows):
@@ -327,11 +336,16 @@ struct PhysicalPlanner {
             isEndNeeded: after.contains(walk.to), distance: walk.distance, carried: carried)
     }
 
+    private func inColumns<Write>(_ write: Write?) -> Write? {
+        write != nil && context.applies(.columnWrites) ? write : nil
+    }
+
     private func merge(_ merge: Step.Merge, _ after: Set<Slot>) -> MergePlan {
         let updates = (merge.onCreate + merge.onMatch).reduce(into: Set<Slot>()) { $0.formUnion($1.reads) }
         let wanted = merge.creations.reduce(into: updates) { $0.formUnion($1.reads) }
         return MergePlan(
-            match: subplan(merge.match, merge.produced), creations: merge.creations,
+            match: subplan(merge.match, merge.produced), batch: recorder == nil ? BatchMerge(merge, context) : nil,
+            creations: merge.creations,
             bindings: merge.creations.map { merge.bindings[$0.slot] }, path: merge.path,
             onCreate: merge.onCreate.map(\.assignment),
             onMatch: merge.onMatch.map(\.assignment), produced: merge.produced,

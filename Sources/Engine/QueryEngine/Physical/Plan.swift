@@ -61,6 +61,8 @@ struct Plan: Sendable {
     /// Whether the plan only looks up given values in an index and returns properties. Then its cost only depends on
     /// the number of entities with these values.
     let isPointRead: Bool
+    /// nil unless the plan is brief.
+    let brevity: Brevity?
     /// Whether the plan is in Cypher 1.8 and passes on rows as soon as they are found. It does not when it writes,
     /// sorts or groups.
     let isStreamed: Bool
@@ -108,6 +110,7 @@ struct Plan: Sendable {
         // Idle operators keep their buffers, which the plan cache does not count.
         isReusable = operators.count + subplanCount <= 128 && operators.allSatisfy(\.isReusable)
         isPointRead = recorder == nil && !isWrite && Self.isPointRead(logical.steps)
+        brevity = recorder == nil ? Brevity(logical.context.query, logical.steps) : nil
         isStreamed =
             logical.context.dialect == .cypher18 && !isWrite
             && logical.steps.allSatisfy { step in

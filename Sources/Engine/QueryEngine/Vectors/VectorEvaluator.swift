@@ -280,9 +280,12 @@ extension Vector {
         begin(.null, count: maps.count)
         // Rows that were made of one row share its map.
         var (last, entry) = (ObjectIdentifier?.none, Value.null)
+        var place = 0
         for row in maps.indices {
             guard case .map(let map) = maps[row] else { return false }
-            if ObjectIdentifier(map) != last { (last, entry) = (ObjectIdentifier(map), map[key] ?? .null) }
+            if ObjectIdentifier(map) != last {
+                (last, entry) = (ObjectIdentifier(map), map.value(key, tryingFirst: &place) ?? .null)
+            }
             guard set(row, entry) else { return false }
         }
         return true
