@@ -99,7 +99,13 @@ struct CommitWaiters {
             ordered.removeFirst()
             reply(first.owner, first.result)
         }
-        if ordered.startIndex > 4096 { ordered = ArraySlice(Array(ordered)) }
+        // A slice keeps what was taken from it, and with that the locks and the sessions of finished commits.
+        if ordered.startIndex >= max(1, ordered.count) {
+            var rest: ArraySlice<Ordered> = []
+            rest.reserveCapacity(min(ordered.endIndex, 64) + ordered.count)
+            rest += ordered
+            ordered = rest
+        }
     }
 
     mutating func takeOrdered(upTo transactionID: TransactionID) -> ArraySlice<Ordered> {

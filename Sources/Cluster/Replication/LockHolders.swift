@@ -29,7 +29,7 @@ struct LockHolders {
 
     /// A write set that is ordered once nobody else has an explicit lock on what it changes.
     struct Commit {
-        let writeSet: [UInt8]
+        let writeSet: Submission
         let session: LockSession
         /// Set when the session is that of a transaction with locks, which go with the transaction.
         let holder: Key?

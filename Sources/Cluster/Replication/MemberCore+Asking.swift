@@ -92,6 +92,16 @@ extension MemberCore {
         return master.holdsEntriesBack
     }
 
+    /// Whether the next sync of this member's log may let it go on. If not, it is a master that needs a slave's answer first,
+    /// and reads the position of its own disk then.
+    var awaitsOwnDisk: Bool {
+        guard case .master(let master) = role, master.commitMode != .optimistic, master.hasCommitted,
+            master.handover == nil, master.proposal == nil, Quorum.write(master.syncSet.count) > 1
+        else { return true }
+        return master.commitPoint > master.ownDurable
+            || master.peers.values.contains { $0.acknowledged > master.ownDurable }
+    }
+
     /// What this member knows to be committed.
     public var commitPoint: TransactionID {
         switch role {

@@ -3,8 +3,9 @@ internal import GraphModel
 
 // Being master: shipping, committing, keeping the lease.
 extension MemberCore {
-    /// So long a commit point waits for entries to travel with.
-    static let commitPointDelay: Milliseconds = 1
+    /// So long a commit point waits for entries to travel with, unless a slave's client waits for it. A lone writer's next
+    /// entry comes earlier, so no timer fires for it.
+    static let commitPointDelay: Milliseconds = 5
 
     /// So long a few entries wait for the answer to those that are under way.
     static let shipDelay: Milliseconds = 1
@@ -147,14 +148,22 @@ extension MemberCore {
     }
 
     /// Whether a few new entries wait for the answer to those under way, so that the slave's disk and every thread on the
-    /// way handle them together. A slave that is slower than that is sent them all the same.
+    /// way handle them together. A slave that is slower than that is sent them all the same. A spare slave's entries wait
+    /// for its next turn.
     private func holdsBack(
         _ count: UInt64, from peer: MemberID, _ stream: Peer.Stream, _ master: inout MasterReplication, _ now: Instant
     ) -> Bool {
         guard count < Self.shipAtOnceCount, let state = master.peers[peer] else { return false }
-        let isAwaited = !stream.inFlight.isEmpty
-        guard isAwaited || count < state.batchCount / 2 else { return false }
-        let limit = isAwaited ? now + Self.shipDelay : Instant(nanoseconds: now.nanoseconds + Self.gatheringNanoseconds)
+        let limit: Instant
+        if let turn = master.nextTurn(ofSpare: peer, now: now) {
+            limit = turn
+        } else if !stream.inFlight.isEmpty {
+            limit = now + Self.shipDelay
+        } else if count < state.batchCount / 2 {
+            limit = Instant(nanoseconds: now.nanoseconds + Self.gatheringNanoseconds)
+        } else {
+            return false
+        }
         let dueAt = min(state.entriesDueAt ?? limit, limit)
         if dueAt != state.entriesDueAt { master.peers[peer]?.entriesDueAt = dueAt }
         return now < dueAt
@@ -170,8 +179,8 @@ extension MemberCore {
         return stream
     }
 
-    mutating func shipped(_ member: MemberID, _ through: TransactionID, _ byteCount: Int) {
-        withMaster { _, master in master.peers[member]?.sent(through: through, byteCount: byteCount) }
+    mutating func shipped(_ member: MemberID, _ through: TransactionID, _ byteCount: Int, _ now: Instant) {
+        withMaster { _, master in master.peers[member]?.sent(through: through, byteCount: byteCount, at: now) }
     }
 
     mutating func shipImpossible(_ member: MemberID, _ actions: inout [Action]) {
@@ -232,7 +241,7 @@ extension MemberCore {
             if reply.acknowledged > peer.acknowledged || reply.acknowledged >= log.last.transactionID {
                 peer.movedAt = now
             }
-            peer.accepted(through: reply.acknowledged)
+            peer.accepted(through: reply.acknowledged, at: now)
         case .mismatch: rewind(&peer, sender, reply, log, now, epoch, &actions)
         case .copying: peer.beganStoreCopy()
         case .stale: break

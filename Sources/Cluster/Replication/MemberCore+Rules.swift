@@ -231,7 +231,7 @@ extension MasterReplication {
         return max(reached, (syncSet + slaveOnly).map(acknowledged).sorted(by: >)[Quorum.write(syncSet.count) - 1])
     }
 
-    private var needsTwoZones: Bool { placement.needsTwoZones && !brokenRules.contains(.ignoresZones) }
+    var needsTwoZones: Bool { placement.needsTwoZones && !brokenRules.contains(.ignoresZones) }
 
     /// On request a commit must be in two zones, at members that can be elected. They need not be in the sync set, since a
     /// take-over asks all of them.

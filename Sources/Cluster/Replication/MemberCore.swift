@@ -190,7 +190,7 @@ public struct MemberCore: Sendable {
                 master.ownDurable = log.durable.transactionID
             }
             if begun == nil { actions.append(.impossible("an epoch begins at \(transactionID) without a master")) }
-        case .shipped(let member, let through, let byteCount): shipped(member, through, byteCount)
+        case .shipped(let member, let through, let byteCount): shipped(member, through, byteCount, now)
         case .shipImpossible(let member): shipImpossible(member, &actions)
         case .storeCopyFinished:
             isBranched = false
@@ -262,7 +262,7 @@ public struct MemberCore: Sendable {
         case .commit, .commitAgain, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock,
             .lockCheck,
             .graphChecksum, .graphChecksumWanted, .graphChecksumFailed, .lockWaiting, .capabilities, .chunk,
-            .chunkReply:
+            .chunkReply, .stage, .appendStaged, .unstage:
             break
         }
     }

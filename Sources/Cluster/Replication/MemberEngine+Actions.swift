@@ -41,6 +41,7 @@ extension MemberEngine {
         case .steppedDown(let epoch, let handedOver):
             sequencer = nil
             background.endMastership()
+            staging.endMastership()
             bulk.cancelAll()
             reserve.removeAll()
             for ordered in waiters.takeOrdered(upTo: handedOver) { tellOfHandedOver(ordered, in: epoch) }
@@ -58,6 +59,7 @@ extension MemberEngine {
             bulk.cancelAll()
             reserve.removeAll()
             capabilities.masterChanged()
+            stagedDraft.drop()
             shortenForwarded(now)
             loseLocks("member \(master.rawValue) became master of \(epoch)")
         case .createStore(let id):
@@ -90,6 +92,7 @@ extension MemberEngine {
         guard let store = openStore("becomes master") else { return }
         reserve.removeAll()
         capabilities.masterChanged()
+        stagedDraft.drop()
         shortenForwarded(now)
         loseLocks("this member became master of \(epoch)")
         bulk.cancelAll()
@@ -138,7 +141,8 @@ extension MemberEngine {
         var append = envelope
         append.previous = previous
         let takesChunks = capabilities.includes(member)
-        if takesChunks, !store.hasRecordsInMemory(after: transactionID) {
+        let hasDraft = staging.entry(heldBy: member) == transactionID.next
+        if takesChunks, hasDraft || !store.hasRecordsInMemory(after: transactionID) {
             return bulk.ship(append, from: store, to: member)
         }
         guard let records = try? store.records(after: transactionID, maximumByteCount: maximum) else {

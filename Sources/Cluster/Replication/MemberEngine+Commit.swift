@@ -29,7 +29,9 @@ extension MemberEngine {
         }
         if let epoch = core.masterEpoch {
             let hasLocks = lockSession != 0 || hasLocksHere
-            return order(writeSet, for: .local(done, lockedIn: hasLocks ? epoch : nil), now)
+            let owner = CommitWaiters.Owner.local(done, lockedIn: hasLocks ? epoch : nil)
+            guard staging.isWorthPreparing(writeSet, now) else { return order(.encoded(writeSet), for: owner, now) }
+            return staging.prepare(writeSet, for: owner) { [unowned self] in orderOrForward($0, for: owner, $1) }
         }
         if core.expectsMaster(now: now) {
             return hold(
@@ -46,7 +48,7 @@ extension MemberEngine {
         forward(writeSet, lockSession: lockSession, to: master, now, done)
     }
 
-    func order(_ writeSet: [UInt8], for owner: CommitWaiters.Owner, _ now: Instant) {
+    func order(_ writeSet: Submission, for owner: CommitWaiters.Owner, _ now: Instant) {
         if background.isSequencing {
             return background.whenSequencerIsFree(now) { [unowned self] in orderOrForward(writeSet, for: owner, $0) }
         }
@@ -65,7 +67,7 @@ extension MemberEngine {
         }
         if let refusal = core.refusalOfOrders(now: now) { return reply(owner, .failure(refusal)) }
         if core.refusesWrites { return refuseAsReadOnly(owner) }
-        if core.refusal(of: WriteSet.content(of: writeSet)) != nil {
+        if core.refusal(of: writeSet.content) != nil {
             return orderOnceContentIsKnown(writeSet, for: owner, until: now + options.writeTimeout, now)
         }
         guard let store, let epoch = core.masterEpoch, sharedSequencer.value.withLock({ $0 != nil }) else {
@@ -77,17 +79,17 @@ extension MemberEngine {
         let lockHolder = mustRespectLocks(owner, holding: ownLocks) ? store : nil
         @Sendable func validate(_ sequencer: inout Sequencer?) -> Result<LogRecord?, GraphError> {
             Result { () throws(GraphError) in
-                if isOptimistic { try WriteSet.requireHistory(in: writeSet) }
+                if isOptimistic { try writeSet.requireHistory() }
                 return try sequencer?.order(
                     writeSet, epoch: epoch, commitPoint: commitPoint, wallClockMilliseconds: time,
-                    respecting: lockHolder, besides: ownLocks?.id
-                ).record
+                    respecting: lockHolder, besides: ownLocks?.id)
             }
         }
-        guard writeSet.count > options.bulkByteCount else {
+        guard writeSet.byteCount > options.bulkByteCount else {
             return append(sharedSequencer.value.withLock { validate(&$0) }, store, owner, now)
         }
-        background.sequence(in: epoch, validate) { engine, result, now in
+        background.sequence(in: epoch, validate) { [draft = writeSet.draft] engine, result, now in
+            if let draft, case .success(let record?) = result { engine.staging.noteOrdered(draft, as: record) }
             engine.append(result ?? .success(nil), store, owner, now)
         }
     }
@@ -112,10 +114,7 @@ extension MemberEngine {
         _ entry: Result<LogRecord?, GraphError>, _ store: Store, _ owner: CommitWaiters.Owner, _ now: Instant
     ) {
         do throws(GraphError) {
-            guard let record = try entry.get() else {
-                throw GraphError(
-                    .masterChanged, "the mastership ended before the commit: nothing was applied, try again")
-            }
+            guard let record = try entry.get() else { throw Self.mastershipEnded }
             try store.append([record], wakesLog: false)
             isLogToBeWoken = true
             waiters.ordered.append(
@@ -131,9 +130,9 @@ extension MemberEngine {
 
     /// Has the cluster speak the version that knows the content of a write set, and orders it after that.
     private func orderOnceContentIsKnown(
-        _ writeSet: [UInt8], for owner: CommitWaiters.Owner, until deadline: Instant, _ now: Instant
+        _ writeSet: Submission, for owner: CommitWaiters.Owner, until deadline: Instant, _ now: Instant
     ) {
-        let content = WriteSet.content(of: writeSet)
+        let content = writeSet.content
         guard let refusal = core.refusal(of: content) else { return orderOrForward(writeSet, for: owner, now) }
         guard refusal.isRetryable, now < deadline, core.isMaster else { return reply(owner, .failure(refusal)) }
         if core.wantedVersion < content.protocolVersion { step(.versionWanted(content.protocolVersion), now) }
@@ -149,18 +148,23 @@ extension MemberEngine {
             .unavailable, "the master cannot write its log: nothing was applied, try again (\(error.message))")
     }
 
+    static let mastershipEnded = GraphError(
+        .masterChanged, "the mastership ended before the commit: nothing was applied, try again")
+
     private static let requestIDUnsupported = GraphError(
         .requestIDUnsupported,
         "not all members speak version 2 of the protocol yet, so a request id cannot be kept: upgrade them, or send the request without X-Request-Id"
     )
 
     /// After a wait: this member may have become master, or ceased to be.
-    private func orderOrForward(_ writeSet: [UInt8], for owner: CommitWaiters.Owner, _ now: Instant) {
+    private func orderOrForward(_ writeSet: Submission, for owner: CommitWaiters.Owner, _ now: Instant) {
         guard case .local(let completion, let lockEpoch) = owner else { return order(writeSet, for: owner, now) }
         if let lockEpoch, !core.hasKeptLocks(of: lockEpoch) {
             return completion(.failure(Self.lostLocks("this member lost the mastership of \(lockEpoch)")))
         }
-        if core.isMaster { order(writeSet, for: owner, now) } else { commit(writeSet, now: now, done: completion) }
+        if core.isMaster { return order(writeSet, for: owner, now) }
+        guard case .encoded(let bytes) = writeSet else { return completion(.failure(Self.mastershipEnded)) }
+        commit(bytes, now: now, done: completion)
     }
 
     func hold(
@@ -212,7 +216,13 @@ extension MemberEngine {
     ) {
         guard recentRequests.begin(id, from: sender) || !core.ordersOnce else { return }
         if core.mayHaveOrdered(in: epoch, now: now) { maybeOrdered.insert(.init(member: sender, number: id)) }
-        orderForwarded(writeSet, lockSession: lockSession, from: sender, id: id, now)
+        guard staging.isWorthPreparing(writeSet, now) else {
+            return orderForwarded(.encoded(writeSet), lockSession: lockSession, from: sender, id: id, now)
+        }
+        // Before its locks are looked at: nobody may get one between that and the order.
+        staging.prepare(writeSet, for: .member(sender, id: id)) { [unowned self] in
+            orderForwarded($0, lockSession: lockSession, from: sender, id: id, $1)
+        }
     }
 
     /// A commit that is sent again is ordered only if it is certain that it has not come before.
@@ -234,7 +244,7 @@ extension MemberEngine {
     /// Orders a write set of another member's transaction once nobody else has an explicit lock on what it changes. What
     /// others have locked by writing is left to the check of the sequencer: to wait for it would be to lose for sure.
     private func orderForwarded(
-        _ writeSet: [UInt8], lockSession: UInt64, from sender: MemberID, id: UInt64, _ now: Instant
+        _ writeSet: Submission, lockSession: UInt64, from sender: MemberID, id: UInt64, _ now: Instant
     ) {
         let owner = CommitWaiters.Owner.member(sender, id: id)
         if core.isMaster && core.expectsMaster(now: now) {

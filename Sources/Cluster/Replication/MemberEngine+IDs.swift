@@ -12,8 +12,8 @@ extension MemberEngine {
                 reserveIDs(nodes: nodes, relationships: relationships, now: $0, done: done)
             }
         }
-        let nodes = max(nodes, Self.idBlockMinimum)
-        let relationships = max(relationships, Self.idBlockMinimum)
+        let nodes = nodes == 0 ? 0 : max(nodes, Self.idBlockMinimum)
+        let relationships = relationships == 0 ? 0 : max(relationships, Self.idBlockMinimum)
         if core.expectsMaster(now: now) && !(core.isMaster && sequencer != nil && !core.isHandingOver) {
             return hold(
                 now, { [unowned self] in reserveIDs(nodes: nodes, relationships: relationships, now: $0, done: done) },

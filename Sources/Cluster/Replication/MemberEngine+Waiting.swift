@@ -30,8 +30,11 @@ extension MemberEngine {
         done: @escaping @Sendable (Bool) -> Void
     ) {
         if let store, store.applied.transactionID >= transactionID { return done(true) }
-        // Who polls would wait for its next turn.
-        if core.pollsMaster, let master = core.followed { send(.pull(id: 0), to: master) }
+        // Who polls would wait for its next turn, and the others until the master sends its commit point by itself.
+        let isAskedFor = isOfCommit || waiters.applied.last.map { $0.transactionID >= transactionID } ?? false
+        if core.pollsMaster || core.clusterVersion >= 2 && !isAskedFor, let master = core.followed {
+            send(.pull(id: 0), to: master)
+        }
         waiters.applied.append(
             .init(transactionID: transactionID, deadline: deadline, isOfCommit: isOfCommit, completion: done))
     }

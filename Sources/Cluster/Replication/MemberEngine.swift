@@ -43,6 +43,8 @@ public final class MemberEngine {
     var addressFile = AddressFile()
     private(set) lazy var background = BackgroundWork(self)
     private(set) lazy var bulk = BulkTransport(self)
+    private(set) lazy var staging = CommitStaging(self)
+    private(set) lazy var stagedDraft = StagedDraft(self)
     private(set) lazy var capabilities = Capabilities(self)
     var acknowledged: AcknowledgedPosition
     var applied: AppliedPosition
@@ -106,6 +108,9 @@ public final class MemberEngine {
         }
     }
 
+    /// Whether it keeps the draft of an entry that its master has not shipped.
+    package var hasStagedDraft: Bool { !stagedDraft.isEmpty }
+
     public func nextTickAt(now: Instant) -> Instant { min(core.nextTickAt(now: now), client.nextTickAt) }
 
     // MARK: Events
@@ -121,6 +126,7 @@ public final class MemberEngine {
             if !hasFailed {
                 capabilities.tick(now)
                 bulk.tick(now)
+                stagedDraft.tick(now)
                 repeatForwarded(now)
                 negotiateSegmentFormat(now)
             }
@@ -145,6 +151,7 @@ public final class MemberEngine {
             case .capabilities(let isBusy): capabilities.accept(isBusy: isBusy, from: sender, now)
             case .chunk(let chunk): bulk.accept(chunk, from: sender, now)
             case .chunkReply(let reply): bulk.accept(reply, from: sender, now)
+            case .unstage(let id): stagedDraft.withdraw(.init(member: sender, transfer: id))
             case .unlock(let session): releaseLocks(ofTransaction: .init(member: sender, number: session))
             case .lockReply(let id, let session, let outcome): lockAnswered(id, session, outcome, from: sender, now)
             case .lockCheck(let sessions): answerLockCheck(sessions, from: sender)
@@ -176,12 +183,17 @@ public final class MemberEngine {
         step(.linkDown(member.id), now)
         capabilities.linkBroke(to: member.id)
         bulk.cancel(to: member.id)
+        staging.linkBroke(to: member.id)
         releaseLocks(of: member.id)
         if core.followed == member.id {
+            stagedDraft.drop()
             repeatForwardedAfterBreak(now)
             loseLocks("the connection to the master broke")
         }
     }
+
+    /// If false, ``durable(now:)`` may wait for the next other event.
+    package var awaitsOwnDisk: Bool { core.awaitsOwnDisk }
 
     /// The store's log is on disk further than before.
     public func durable(now: Instant) { step(.durable, now) }
@@ -239,6 +251,8 @@ public final class MemberEngine {
     }
 
     private func endWaits(_ reason: String) {
+        staging.endMastership()
+        stagedDraft.drop()
         background.endMastership()
         background.drain(expiredAt)
         waiters.failAll(GraphError(.outcomeUnknown, reason), reply)
@@ -270,6 +284,7 @@ public final class MemberEngine {
     public func flush(now: Instant) {
         noteAnalyzerVersions()
         background.drain(now)
+        staging.advance(now)
         step(.flush, now)
         // What waits to be sent is not committed before it was: this disk takes it at the same time as the others'.
         if isLogToBeWoken, !core.holdsEntriesBack {
@@ -335,6 +350,7 @@ public final class MemberEngine {
         appliedBeforeCopy = store?.applied.transactionID ?? .zero
         if let store { readFloor = setAside || store.storeID != register.storeID ? nil : store.applied }
         store = nil
+        stagedDraft.drop()
         host.note(.info, "copies the store of member \(id.rawValue)")
         // A majority may be wrong too, so the operator gets to see the other graph.
         let keepsDivergent = comparisons.divergence != nil && options.branchedDataPolicy != .keepNone

@@ -17,14 +17,14 @@ struct Peer: Sendable {
         /// Entries up to here were sent.
         var sentThrough: TransactionID
         /// Messages that the member has not acknowledged, oldest first.
-        private(set) var inFlight: [(through: TransactionID, byteCount: Int)] = []
+        private(set) var inFlight: [(through: TransactionID, byteCount: Int, sentAt: Instant)] = []
         private(set) var inFlightByteCount = 0
 
         init(sentThrough: TransactionID) { self.sentThrough = sentThrough }
 
-        mutating func sent(through transactionID: TransactionID, byteCount: Int) {
+        mutating func sent(through transactionID: TransactionID, byteCount: Int, at now: Instant) {
             sentThrough = transactionID
-            inFlight.append((transactionID, byteCount))
+            inFlight.append((transactionID, byteCount, now))
             inFlightByteCount += byteCount
         }
 
@@ -53,6 +53,10 @@ struct Peer: Sendable {
     private(set) var progress = Progress.unknown
     /// How many entries were sent together the last time.
     var batchCount: UInt64 = 0
+    /// When entries were last sent.
+    private(set) var shippedAt: Instant?
+    /// The smoothed time from sending entries to their acknowledgement.
+    private(set) var answerNanoseconds: UInt64?
     /// The latest heartbeat it acknowledged, by this master's clock.
     var leaseFrom: Instant?
     var contact = Contact.unbroken
@@ -76,12 +80,21 @@ struct Peer: Sendable {
     /// Echoes of a mismatch come within this time. A later one only makes entries go out twice.
     private static let echoTime: Milliseconds = 50
 
+    /// The share of a new sample in ``answerNanoseconds`` is one in so many, as in TCP (RFC 6298).
+    private static let smoothingDivisor: UInt64 = 8
+
     init(beganAt: Instant? = nil) { self.beganAt = beganAt }
 
     /// Entries up to here were sent; nil while none can be.
     var sentThrough: TransactionID? {
         if case .streaming(let stream) = progress { return stream.sentThrough }
         return nil
+    }
+
+    /// The oldest entries that it has not acknowledged.
+    var oldestInFlight: (through: TransactionID, sentAt: Instant)? {
+        guard case .streaming(let stream) = progress else { return nil }
+        return stream.inFlight.first.map { ($0.through, $0.sentAt) }
     }
 
     var isCopyingStore: Bool {
@@ -97,11 +110,12 @@ struct Peer: Sendable {
         progress = .streaming(stream)
     }
 
-    mutating func sent(through transactionID: TransactionID, byteCount: Int) {
+    mutating func sent(through transactionID: TransactionID, byteCount: Int, at now: Instant) {
+        shippedAt = now
         if let sentThrough, sentThrough < transactionID {
             batchCount = transactionID.rawValue - sentThrough.rawValue
         }
-        withStream { $0.sent(through: transactionID, byteCount: byteCount) }
+        withStream { $0.sent(through: transactionID, byteCount: byteCount, at: now) }
     }
 
     mutating func demand(_ transactionID: TransactionID) { demandedThrough = max(demandedThrough, transactionID) }
@@ -110,7 +124,12 @@ struct Peer: Sendable {
     mutating func lostTrack() { progress = .unknown }
 
     /// The member has these entries on its disk.
-    mutating func accepted(through transactionID: TransactionID) {
+    mutating func accepted(through transactionID: TransactionID, at now: Instant) {
+        if let oldest = oldestInFlight, oldest.through <= transactionID {
+            let sample = now.nanoseconds - min(now, oldest.sentAt).nanoseconds
+            let before = answerNanoseconds ?? sample
+            answerNanoseconds = before - before / Self.smoothingDivisor + sample / Self.smoothingDivisor
+        }
         acknowledged = max(acknowledged, transactionID)
         if sentThrough == nil { progress = .streaming(Stream(sentThrough: transactionID)) }
         let acknowledged = acknowledged

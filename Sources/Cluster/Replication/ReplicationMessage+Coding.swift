@@ -18,6 +18,7 @@ extension ReplicationMessage {
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
         case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain, ping, pong
+        case stage, appendStaged, unstage
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -28,10 +29,7 @@ extension ReplicationMessage {
         switch self {
         case .append(let append):
             tag(.append)
-            writer.write(append.epoch.rawValue)
-            append.previous.encode(into: &writer)
-            writer.write(append.commitPoint.rawValue)
-            writer.write(append.sentAt.nanoseconds)
+            append.encodeEnvelope(into: &writer)
             writer.write(UInt32(append.records.count))
             for record in append.records { writer.write(data: record.bytes) }
         case .appendReply(let reply):
@@ -198,6 +196,18 @@ extension ReplicationMessage {
             tag(.namesakeAnswer)
             writer.write(string: address)
         case .takeOver: tag(.takeOver)
+        case .stage(let id, let draft):
+            tag(.stage)
+            writer.write(id)
+            writer.write(data: draft.bytes)
+        case .appendStaged(let id, let header, let envelope):
+            tag(.appendStaged)
+            writer.write(id)
+            writer.write(data: header)
+            envelope.encodeEnvelope(into: &writer)
+        case .unstage(let id):
+            tag(.unstage)
+            writer.write(id)
         }
     }
 
@@ -225,9 +235,7 @@ extension ReplicationMessage {
         }
         switch tag {
         case .append:
-            var append = Append(
-                epoch: Epoch(try reader.read()), previous: try LogPosition(&reader), records: [],
-                commitPoint: TransactionID(try reader.read()), sentAt: Instant(nanoseconds: try reader.read()))
+            var append = try Append(envelope: &reader)
             let count = try reader.readCount(minimumByteCountOfElement: 4 + LogEntryHeader.byteCount)
             append.records.reserveCapacity(count)
             for _ in 0..<count { append.records.append(try LogRecord(verifying: try reader.readData())) }
@@ -311,6 +319,10 @@ extension ReplicationMessage {
         case .capabilities: return .capabilities(isBusy: try reader.readBool())
         case .chunk: return .chunk(try Chunk(&reader))
         case .chunkReply: return .chunkReply(try ChunkReply(&reader))
+        case .stage: return try .stage(id: reader.read(), draft: LogRecord(verifying: reader.readData()))
+        case .appendStaged:
+            return try .appendStaged(id: reader.read(), header: reader.readData(), envelope: Append(envelope: &reader))
+        case .unstage: return .unstage(id: try reader.read())
         case .lockBatch:
             let id: UInt64 = try reader.read()
             var request = try LockRequest(&reader)
@@ -343,6 +355,22 @@ extension ReplicationMessage {
             throw MalformedBytes(offset: reader.offset, detail: "a range of ids overflows")
         }
         return start..<start + count
+    }
+}
+
+extension ReplicationMessage.Append {
+    /// Writes all but the records.
+    fileprivate func encodeEnvelope(into writer: inout ByteWriter) {
+        writer.write(epoch.rawValue)
+        previous.encode(into: &writer)
+        writer.write(commitPoint.rawValue)
+        writer.write(sentAt.nanoseconds)
+    }
+
+    fileprivate init(envelope reader: inout ByteReader) throws(MalformedBytes) {
+        self.init(
+            epoch: Epoch(try reader.read()), previous: try LogPosition(&reader), records: [],
+            commitPoint: TransactionID(try reader.read()), sentAt: Instant(nanoseconds: try reader.read()))
     }
 }
 

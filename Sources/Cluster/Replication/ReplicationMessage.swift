@@ -68,6 +68,12 @@ public enum ReplicationMessage: Sendable, Equatable {
     /// Measures a link: the answer returns the sender's time. Programs that do not know it drop it.
     case ping(sentAt: Instant)
     case pong(sentAt: Instant)
+    /// Master to a slave that has sent ``vitals(_:)``, in chunks: the draft of a large entry that is not ordered yet.
+    case stage(id: UInt64, draft: LogRecord)
+    /// In chunks too: an ``append(_:)`` whose only entry is that draft with this header. The envelope has no records.
+    case appendStaged(id: UInt64, header: [UInt8], envelope: Append)
+    /// The draft will not be asked for.
+    case unstage(id: UInt64)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

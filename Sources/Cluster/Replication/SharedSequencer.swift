@@ -11,6 +11,11 @@ package final class SharedSequencer: Sendable {
 
     /// See ``Sequencer/lastChange(under:)``. nil when the engine has to be asked.
     package func lastChange(under batch: LockBatch) -> (transaction: TransactionID, epoch: Epoch)? {
-        value.withLock { $0.map { ($0.lastChange(under: batch), $0.position.epoch) } }
+        value.withLock { sequencer in
+            guard let epoch = sequencer?.position.epoch, let last = sequencer?.lastChange(under: batch) else {
+                return nil
+            }
+            return (last, epoch)
+        }
     }
 }

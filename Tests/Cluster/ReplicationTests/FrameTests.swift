@@ -72,6 +72,12 @@ import Testing
                 .chunk(Chunk(transfer: 7, index: 1, count: 2, sentAt: Instant(nanoseconds: 3), bytes: [4, 5])),
                 .chunkReply(
                     ChunkReply(transfer: 7, receivedCount: 2, isDelivered: true, sentAt: Instant(nanoseconds: 3))),
+                .stage(id: 7, draft: record), .unstage(id: 7),
+                .appendStaged(
+                    id: 7, header: Array(record.bytes.prefix(64)),
+                    envelope: .init(
+                        epoch: Epoch(3), previous: position, records: [], commitPoint: TransactionID(4),
+                        sentAt: Instant(nanoseconds: 8))),
                 .lockWaiting(id: 4, LockWait(resource: "node 3", holders: ["query-1"])),
                 .commitReply(id: 1, .failed(.requestCommitted, message: "before", winner: TransactionID(3))),
                 .commitReply(id: 1, .committed(TransactionID(5), Epoch(2))),

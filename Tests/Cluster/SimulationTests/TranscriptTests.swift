@@ -17,10 +17,12 @@ import Testing
     static let stories = [
         Story(file: "write-at-the-master", title: "A client writes at the master.") { cluster, master, _ in
             cluster.write(at: master)
+            cluster.advance(milliseconds: 5)
         },
         Story(file: "write-at-a-slave", title: "A client writes at a slave, which passes the write on.") {
             cluster, master, _ in
             cluster.write(at: master % 3 + 1)
+            cluster.advance(milliseconds: 5)
         },
         Story(file: "master-crashes", title: "The master's machine fails, and the others elect another master.") {
             cluster, master, transcript in

@@ -59,6 +59,8 @@ package struct Schedule: Sendable {
 
     /// Members treat anything larger as a large transaction. nil: they talk as the releases without capabilities.
     package var bulkByteCount: Int? = 128 << 10
+    /// From this size on, a large transaction is prepared and staged before it is ordered.
+    package var preparedByteCount = 4 << 20
     /// Longest time that work takes on another thread, such as applying a large transaction.
     package var offloadMilliseconds: UInt64 = 5
     /// What each machine can send in a second, in bytes; nil for no limit.
@@ -120,7 +122,10 @@ package struct Schedule: Sendable {
         switch generator.below(10) {
         case 0: schedule.bulkByteCount = nil
         // About half of all transactions are large then.
-        case 1, 2: schedule.bulkByteCount = 100
+        case 1: schedule.bulkByteCount = 100
+        case 2:
+            schedule.bulkByteCount = 100
+            schedule.preparedByteCount = 100
         default: break
         }
         if generator.below(5) == 0 { schedule.priorities = [1] }

@@ -21,6 +21,8 @@ extension SimulatedCluster {
 
     /// Runs until everything has been in order for a while, and clients have written in the meantime; at most until `end`.
     private func runUntilSettled(_ end: UInt64) {
+        // A rotten bit looks like order until the next comparison of graphs, and lost messages can put that off for seconds.
+        if bitRotCount > 0 { return runUntil(end) }
         var settled: (epoch: Epoch, since: UInt64, committedCount: Int)?
         while violation == nil, now < end {
             runUntil(min(end, now + Self.settledNanoseconds / 4))
@@ -100,6 +102,8 @@ extension SimulatedCluster {
 
     /// A store is about to be replaced: with optimistic commits it may hold what clients were told and nobody else has.
     func keepMarks(of node: SimulatedNode, setAside: Bool) {
+        // An operator reads a branch when the disk works again.
+        node.disk.makeDirectoriesReadable()
         guard let store = node.openSeparately() else { return }
         if setAside {
             branchCount += 1

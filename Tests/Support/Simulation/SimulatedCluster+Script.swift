@@ -77,29 +77,30 @@ extension SimulatedCluster {
         }
     }
 
+    /// One client writes without a pause. Returns the longest time that a commit took, in microseconds.
+    package func writeSteadily(at member: Int, count: Int) -> UInt64 {
+        var longest: UInt64 = 0
+        for _ in 0..<count {
+            let (before, start) = (committedCount, now)
+            for _ in 0..<10_000 where committedCount == before {
+                if clients[0].pendingNode == nil { ask(nodes[member - 1], for: clients[0]) }
+                runUntil(now + 50_000)
+            }
+            longest = max(longest, now - start)
+        }
+        return longest / 1000
+    }
+
+    package func logSyncCount(at member: Int) -> UInt64 { nodes[member - 1].engine?.store?.logSyncCount ?? 0 }
+
     /// A client writes at a member and does not wait.
     package func beginWrite(at member: Int) { ask(nodes[member - 1], for: clients[0]) }
 
     /// Creates a node with a long string, and waits up to two minutes. Returns whether the commit was acknowledged.
     package func writeLargeValue(at member: Int, byteCount: Int) -> Bool {
-        let node = nodes[member - 1]
-        guard let engine = node.engine, let transaction = engine.store?.beginWrite(engine.reserve),
-            (try? transaction.createNode(properties: [("text", .string(String(repeating: "x", count: byteCount)))]))
-                != nil,
-            let writeSet = try? transaction.finish()
-        else { return false }
-        let answers = Answers()
-        engine.commit(writeSet, now: node.now) { result in
-            answers.give(
-                .init(client: 0, operation: 0, outcome: (try? result.get()).map { .committed($0) } ?? .unknown))
-        }
-        settle(node)
-        for _ in 0..<120 {
-            advance(milliseconds: 1000)
-            guard let answer = answers.takeAll().first else { continue }
-            if case .committed = answer.outcome { return violation == nil } else { return false }
-        }
-        return false
+        guard let write = try? beginLargeWrite(at: member, byteCount: byteCount) else { return false }
+        awaitEnd(of: write)
+        return write.isCommitted && violation == nil
     }
 
     /// Requests ids and a lock from the master, without waiting. Calls `failed` for each refusal.

@@ -98,6 +98,7 @@ final class SimulatedNode: MemberHost {
         options.usesLogThread = false
         options.isClustered = true
         options.appliesWholeLog = false
+        options.preparedByteCountMinimum = cluster.schedule.preparedByteCount
         options.nodeRangeBits = 5
         options.relationshipRangeBits = 6
         options.logRotationByteCount = 8 << 10

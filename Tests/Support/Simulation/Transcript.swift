@@ -115,7 +115,7 @@ package final class Transcript {
         case .namesakeQuestion: return ("do you have my id?", false)
         case .namesakeAnswer: return ("yes, and I am at work", false)
         case .pull, .pullReply, .lock, .lockReply, .unlock, .lockCheck, .graphChecksum, .graphChecksumWanted,
-            .graphChecksumFailed, .lockWaiting, .capabilities, .chunk, .chunkReply:
+            .graphChecksumFailed, .lockWaiting, .capabilities, .chunk, .chunkReply, .stage, .appendStaged, .unstage:
             return nil
         }
     }

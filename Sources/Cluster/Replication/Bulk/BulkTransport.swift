@@ -31,13 +31,15 @@ final class BulkTransport {
     /// that overtake them still fit the slave's log.
     func ship(_ envelope: ReplicationMessage.Append, from store: Store, to member: MemberID) {
         shippingTargets.insert(member)
+        if let message = engine.staging.takeMessage(envelope, for: member) { return send(to: member) { message } }
+        let staged = engine.staging.entry(heldBy: member)
         send(to: member) {
             let after = envelope.previous.transactionID
             guard let records = try? store.records(after: after, maximumByteCount: Self.batchByteCount) else {
                 return nil
             }
             var append = envelope
-            append.records = records
+            append.records = Array(records.prefix { $0.position.transactionID != staged })
             return .append(append)
         }
     }
@@ -45,14 +47,17 @@ final class BulkTransport {
     /// - Parameter make: runs on another thread; nil when the log lacks the entries.
     func send(to member: MemberID, _ make: @escaping @Sendable () -> ReplicationMessage?) {
         let (id, sender, version) = (engine.waiters.makeID(), engine.options.member.id, engine.spokenVersion)
+        let bulkByteCount = engine.options.bulkByteCount
         encoding[id] = member
         engine.background.run {
             make().map { message in
-                var transfer = ChunkSender.Transfer(
-                    id: id, frame: ClusterFrame.member(message, from: sender, version: version).encode())
+                let frame = LargeFrame(message, from: sender, version: version, sharedByteCountMinimum: bulkByteCount)
+                var transfer = ChunkSender.Transfer(id: id, frame: frame)
                 if case .append(let append) = message {
                     let after = append.previous.transactionID
                     transfer.entries = (after, append.records.last?.position.transactionID ?? after)
+                } else if case .appendStaged(_, _, let envelope) = message {
+                    transfer.entries = (envelope.previous.transactionID, envelope.previous.transactionID.next)
                 }
                 return transfer
             }
@@ -76,13 +81,14 @@ final class BulkTransport {
     }
 
     func accept(_ reply: ChunkReply, from member: MemberID, _ now: Instant) {
+        if engine.staging.accept(reply, from: member, now) { return }
         let delivered = senders[member]?.accept(reply, now: now)
         if shippingTargets.contains(member) { engine.step(.transferAdvanced(to: member), now) }
         if let delivered, let (after, through) = delivered.entries {
             shippingTargets.remove(member)
             // The slave may have acknowledged or refused them already.
             if engine.core.sentThrough(to: member) == after {
-                engine.step(.shipped(to: member, through: through, byteCount: delivered.frame.count), now)
+                engine.step(.shipped(to: member, through: through, byteCount: delivered.frame.byteCount), now)
             }
         }
         pump(member, now)
@@ -115,16 +121,35 @@ final class BulkTransport {
 
     private func decodeFrames() {
         if engine.background.isApplying, engine.store?.unappliedByteCount ?? 0 > Self.backlogByteCountMaximum { return }
-        while let (key, parts) = receiver.takeFrame() {
+        while let (key, bytes) = receiver.takeFrame() {
             engine.background.run {
-                var bytes: [UInt8] = []
-                bytes.reserveCapacity(parts.reduce(0) { $0 + $1.count })
-                for part in parts { bytes += part }
-                return try? ClusterFrame(decoding: bytes)
+                try? ClusterFrame(decoding: bytes)
             } then: { engine, frame, now in
-                if let frame { engine.receive(frame, now: now) }
-                engine.send(.chunkReply(engine.bulk.receiver.markDelivered(key, now: now)), to: key.member)
+                engine.bulk.handle(frame, key, now)
             }
         }
     }
+
+    private func handle(_ frame: ClusterFrame?, _ key: ChunkReceiver.Key, _ now: Instant) {
+        switch frame {
+        case .member(.stage(_, let draft), _, _): engine.stagedDraft.accept(draft, in: key, now)
+        case .member(.appendStaged(let id, let header, let envelope), _, let version):
+            let draft = ChunkReceiver.Key(member: key.member, transfer: id)
+            engine.stagedDraft.accept(
+                .init(draft: draft, header: header, envelope: envelope, version: version, frame: key), now)
+        default:
+            if let frame { engine.receive(frame, now: now) }
+            noteDelivered(key, now)
+        }
+    }
+
+    func noteDelivered(_ key: ChunkReceiver.Key, _ now: Instant) {
+        engine.send(.chunkReply(receiver.markDelivered(key, now: now)), to: key.member)
+    }
+
+    /// See ``ChunkReceiver/isPending(_:)``.
+    func isPending(_ key: ChunkReceiver.Key) -> Bool { receiver.isPending(key) }
+
+    /// Drops what has come of a frame.
+    func forget(_ key: ChunkReceiver.Key) { receiver.forget(key) }
 }

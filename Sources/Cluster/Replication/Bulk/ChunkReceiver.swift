@@ -9,11 +9,28 @@ struct ChunkReceiver {
 
     private struct Assembly {
         let count: Int
-        var chunks: [Int: [UInt8]] = [:]
+        /// The first ``receivedCount`` chunks.
+        var frame: [UInt8] = []
+        /// Chunks that have overtaken another one.
+        var early: [Int: [UInt8]] = [:]
         var receivedCount = 0
         var isDelivered = false
         var heardAt: Instant
+
+        mutating func append(_ bytes: [UInt8]) {
+            // Growing further would copy much on the engine's thread. All chunks but the last have one size.
+            if frame.count >= trustedByteCount, frame.count + bytes.count > frame.capacity {
+                let expected = count * (frame.count / receivedCount)
+                frame.reserveCapacity(min(expected, frame.count * growthMaximum))
+            }
+            frame += bytes
+            receivedCount += 1
+        }
     }
+
+    /// Once so much of a frame has come, the sender's number of chunks is believed, up to ``growthMaximum`` times that.
+    private static let trustedByteCount = 4 << 20
+    private static let growthMaximum = 256
 
     /// Delivered ones stay for a while, because the reply may get lost.
     private var assemblies: [Key: Assembly] = [:]
@@ -25,8 +42,8 @@ struct ChunkReceiver {
         var assembly = assemblies.removeValue(forKey: key) ?? Assembly(count: chunk.count, heardAt: now)
         assembly.heardAt = now
         if assembly.receivedCount..<assembly.count ~= chunk.index {
-            assembly.chunks[chunk.index] = chunk.bytes
-            while assembly.chunks[assembly.receivedCount] != nil { assembly.receivedCount += 1 }
+            assembly.early[chunk.index] = chunk.bytes
+            while let bytes = assembly.early.removeValue(forKey: assembly.receivedCount) { assembly.append(bytes) }
             if assembly.receivedCount == assembly.count { complete.append(key) }
         }
         assemblies[key] = assembly
@@ -35,16 +52,23 @@ struct ChunkReceiver {
             sentAt: chunk.sentAt)
     }
 
-    /// The parts of the next frame that is complete.
-    mutating func takeFrame() -> (key: Key, parts: [[UInt8]])? {
+    /// The next frame that is complete.
+    mutating func takeFrame() -> (key: Key, bytes: [UInt8])? {
         while !complete.isEmpty {
             let key = complete.removeFirst()
             guard let assembly = assemblies[key], assembly.receivedCount == assembly.count else { continue }
-            assemblies[key]?.chunks = [:]
-            return (key, (0..<assembly.count).compactMap { assembly.chunks[$0] })
+            assemblies[key]?.frame = []
+            return (key, assembly.frame)
         }
         return nil
     }
+
+    /// Whether a frame has all its chunks, and has not been handled yet.
+    func isPending(_ key: Key) -> Bool {
+        assemblies[key].map { $0.receivedCount == $0.count && !$0.isDelivered } ?? false
+    }
+
+    mutating func forget(_ key: Key) { assemblies[key] = nil }
 
     mutating func markDelivered(_ key: Key, now: Instant) -> ChunkReply {
         assemblies[key]?.isDelivered = true

@@ -8,7 +8,7 @@ internal import GraphModel
 struct ChunkSender {
     struct Transfer {
         let id: UInt64
-        let frame: [UInt8]
+        let frame: LargeFrame
         /// The log entries in it, if it has some.
         var entries: (after: TransactionID, through: TransactionID)?
     }
@@ -32,7 +32,9 @@ struct ChunkSender {
     }
 
     var isIdle: Bool { queue.isEmpty }
-    private var chunkCount: Int { queue.first.map { ($0.frame.count - 1) / chunkByteCount + 1 } ?? 0 }
+    /// Whether the receiver has all of the first transfer, and only has to handle it.
+    var hasArrived: Bool { !isIdle && acknowledgedCount == chunkCount }
+    private var chunkCount: Int { queue.first.map { ($0.frame.byteCount - 1) / chunkByteCount + 1 } ?? 0 }
 
     mutating func add(_ transfer: Transfer, now: Instant) {
         if isIdle {
@@ -53,8 +55,8 @@ struct ChunkSender {
         }
         guard sentCount < min(chunkCount, acknowledgedCount + window) else { return nil }
         defer { (sentCount, sentAt) = (sentCount + 1, now) }
-        let bytes = transfer.frame[(sentCount * chunkByteCount)...].prefix(chunkByteCount)
-        return Chunk(transfer: transfer.id, index: sentCount, count: chunkCount, sentAt: now, bytes: Array(bytes))
+        let bytes = transfer.frame.bytes(sentCount * chunkByteCount..<(sentCount + 1) * chunkByteCount)
+        return Chunk(transfer: transfer.id, index: sentCount, count: chunkCount, sentAt: now, bytes: bytes)
     }
 
     /// Returns the transfer once it is delivered.

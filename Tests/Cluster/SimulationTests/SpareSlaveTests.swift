@@ -1,0 +1,38 @@
+import Simulation
+import Testing
+
+/// Slaves that a quorum does not need get entries in turns.
+@Suite struct SpareSlaveTests {
+    /// One client has written for a while. The slaves come with their syncs for its last 200 commits, the most first.
+    private func steady(_ seed: UInt64, memberCount: Int) throws -> (
+        SimulatedCluster, master: Int, slaves: [(member: Int, syncCount: UInt64)]
+    ) {
+        let (cluster, master) = try founded(seed, memberCount: memberCount, clientCount: 1)
+        cluster.stopClients()
+        cluster.useConstantDelays()
+        cluster.advance(milliseconds: 1000)
+        _ = cluster.writeSteadily(at: master, count: 400)
+        let slaves = (1...memberCount).filter { $0 != master }
+        let before = slaves.map(cluster.logSyncCount)
+        _ = cluster.writeSteadily(at: master, count: 200)
+        let counts = zip(slaves, before).map { (member: $0, syncCount: cluster.logSyncCount(at: $0) - $1) }
+        return (cluster, master, counts.sorted { $0.syncCount > $1.syncCount })
+    }
+
+    @Test(arguments: [3, 5]) func onlyAQuorumSyncsForEachCommit(memberCount: Int) throws {
+        let (cluster, master, slaves) = try steady(1, memberCount: memberCount)
+        let neededCount = memberCount / 2
+        #expect(slaves.reduce(0) { $0 + $1.syncCount } < neededCount * (200 + 60), "\(slaves)")
+        cluster.advance(milliseconds: 10)
+        for slave in slaves { #expect(cluster.applied(at: slave.member) == cluster.applied(at: master)) }
+        #expect(cluster.finish() == nil)
+    }
+
+    @Test(arguments: 1...3 as ClosedRange<UInt64>) func losingTheQuickSlaveCostsOneTurn(seed: UInt64) throws {
+        let (cluster, master, slaves) = try steady(seed, memberCount: 3)
+        cluster.cut([slaves[0].member], from: [master])
+        #expect(cluster.writeSteadily(at: master, count: 2) < 4000)
+        #expect(cluster.writeSteadily(at: master, count: 50) < 1000)
+        #expect(cluster.finish() == nil)
+    }
+}
