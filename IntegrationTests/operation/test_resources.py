@@ -31,9 +31,9 @@ def test_work_beyond_the_budget_spills_or_is_refused():
         assert client.rows(sort) == [["row 999999"]]
         assert metric(server, "martlet_spilled_bytes_total") > 0 == metric(server, "martlet_spill_bytes")
 
-        # Clients have 12 MiB. That is room for one commit with its copies, but not for four open transactions.
-        create = {"statements": [{"statement": "UNWIND range(1, 15000) AS i CREATE ({i: i})"}]}
-        answers = [json.loads(client.ask("/db/neo4j/tx", create)[1]) for _ in range(4)]
+        # Clients have 12 MiB. That is room for one commit with its copies, but not for five open transactions.
+        create = {"statements": [{"statement": "UNWIND range(1, 17000) AS i CREATE ({i: i})"}]}
+        answers = [json.loads(client.ask("/db/neo4j/tx", create)[1]) for _ in range(5)]
         assert answers[0]["errors"] == []
         assert max(client.rows("SHOW TRANSACTIONS YIELD estimatedUsedHeapMemory"))[0] > 3 << 20
         assert "TransientError.General.MemoryPoolOutOfMemoryError" in answers[-1]["errors"][0]["code"]

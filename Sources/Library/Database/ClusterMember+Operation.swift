@@ -50,7 +50,8 @@ extension ClusterMember {
     /// only they had is lost. Returns the master. Throws `.invalidRequest` while there is a master.
     public func takeOver() async throws(GraphError) -> MemberID {
         let before = snapshot.withLock { $0 }
-        if before.hasLostLease {
+        // The status names the obstacle at once, and the lease counts as lost only from the next heartbeat on.
+        if before.hasLostLease || before.isMaster && before.obstacle == .noQuorum {
             throw GraphError(
                 .invalidRequest,
                 "this member is master, and takes no writes while it hears too few others. It goes on without those that are gone once a majority of the coordinators responds"

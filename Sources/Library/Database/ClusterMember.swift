@@ -25,13 +25,7 @@ public final class ClusterMember: CommitPipeline {
         }
     }
 
-    typealias Job = @Sendable (MemberEngine, Instant) -> Void
-    struct Queue {
-        var jobs: [Job] = []
-        /// Bytes of frames among them.
-        var frameByteCount = 0
-        var isClosed = false
-    }
+    typealias Job = MemberRounds.Job
 
     /// Somebody who waits for the member's state to change.
     private struct Condition: Sendable {
@@ -43,12 +37,9 @@ public final class ClusterMember: CommitPipeline {
     /// Time between two snapshots of a member that goes on as before.
     static let publishInterval: Milliseconds = 3
 
-    /// Bytes of frames that may wait for the member's thread.
-    static let queuedFrameByteCountMaximum = 64 << 20
-
     let configuration: Configuration
     private let conditions = Mutex<[Condition]>([])
-    let queue = Monitor(Queue())
+    private let rounds: MemberRounds
     let snapshot = BriefMutex(MemberSnapshot())
     /// The mode of the snapshot, which every write looks at.
     let isReadOnly = Atomic(false)
@@ -67,32 +58,33 @@ public final class ClusterMember: CommitPipeline {
     private let directory: StoreDirectory
     private let network: any FrameNetwork
     private let copier: any StoreCopier
-    private let thread = Mutex<DedicatedThread?>(nil)
     let checkpointer = Checkpointer()
     private let stateSyncer = PeriodicThread(name: "martlet-state")
     private let remover = PeriodicThread(name: "martlet-remove")
     private let schemaKeeper = SchemaKeeper()
-
-    // Safety: made by `start`, then used only by the member's thread.
-    private final class Confined: @unchecked Sendable {
-        let engine: MemberEngine
-        let host: ClusterMemberHost
-        init(_ engine: MemberEngine, _ host: ClusterMemberHost) {
-            self.engine = engine
-            self.host = host
-        }
-    }
 
     /// Opens the member's store, if it has one. ``start(httpAddress:backupAddress:)`` lets it take part.
     ///
     /// - Parameters:
     ///   - note: gets one line per event that an operator should know.
     ///   - onFailure: called once when this process cannot go on: its disk failed or it is not of this cluster.
-    public init(
+    public convenience init(
         _ configuration: Configuration, fileSystem: any FileSystem = POSIXFileSystem(), network: any FrameNetwork,
         copier: any StoreCopier, note: @escaping @Sendable (NoteLevel, String) -> Void,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) throws(GraphError) {
+        try self.init(
+            configuration, fileSystem: fileSystem, network: network, thread: PlainMemberThread(), copier: copier,
+            note: note, onFailure: onFailure)
+    }
+
+    /// - Parameter thread: the one that has the sockets of the network.
+    package init(
+        _ configuration: Configuration, fileSystem: any FileSystem, network: any FrameNetwork, thread: any MemberThread,
+        copier: any StoreCopier, note: @escaping @Sendable (NoteLevel, String) -> Void,
+        onFailure: @escaping @Sendable (GraphError) -> Void
+    ) throws(GraphError) {
+        rounds = MemberRounds(on: thread)
         var configuration = configuration
         configuration.storeOptions.isClustered = true
         configuration.storeOptions.appliesWholeLog = false
@@ -155,21 +147,27 @@ public final class ClusterMember: CommitPipeline {
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
         engine.sharedSequencer = sequencer
         engine.readIndex = readIndex
-        let confined = Confined(engine, host)
         host.enqueue = { [weak self] job in self?.enqueue(job) }
+        host.noteSync = { [weak rounds] in rounds?.noteSync() }
         host.storeChanged = { [weak self] store in self?.openStore.withLock { $0 = store } }
         if let store { host.watch(store) }
-        let started = DedicatedThread(name: "martlet-member") { [self] in
-            run(confined.engine)
-            confined.host.bulkWorkers.close()
+        let syncAcknowledged = engine.syncAcknowledged
+        var published: (gist: MemberSnapshot.Gist, at: Instant)?
+        rounds.start(engine) { [self] engine, now, isLast in
+            // Under load rounds are short, and nobody needs every commit point.
+            let gist = MemberSnapshot.Gist(engine, now: now)
+            let isDue = published.map { $0.gist != gist || now.milliseconds(since: $0.at) >= Self.publishInterval }
+            if isDue ?? true || isLast || conditions.withLock({ !$0.isEmpty }) {
+                published = (gist, now)
+                publish(engine)
+            }
+            if isLast { end(engine, host) }
         }
-        thread.withLock { $0 = started }
         checkpointer.start(note: { [note] in note(.warning, $0) }) { [weak self] in self?.openStore.withLock { $0 } }
         remover.start { [directory] in
             // What cannot be removed now is tried again, and does no harm meanwhile.
             ((try? directory.removeSome()) ?? false) ? 50_000_000 : 1_000_000_000
         }
-        let syncAcknowledged = engine.syncAcknowledged
         stateSyncer.start { [onFailure] in
             do throws(GraphError) { try syncAcknowledged() } catch {
                 onFailure(error)
@@ -190,47 +188,16 @@ public final class ClusterMember: CommitPipeline {
 
     /// Gives a job to the member's thread; false when it has ended.
     @discardableResult
-    func enqueue(_ job: @escaping Job) -> Bool {
-        let accepted = queue.withLock { queue in
-            if !queue.isClosed { queue.jobs.append(job) }
-            return !queue.isClosed
-        }
-        if accepted { queue.signal() }
-        return accepted
-    }
+    func enqueue(_ job: @escaping Job) -> Bool { rounds.enqueue(job) }
 
-    private func run(_ engine: MemberEngine) {
-        var published: (gist: MemberSnapshot.Gist, at: Instant)?
-        while true {
-            let deadline = engine.nextTickAt(now: .now)
-            let work = queue.wait(untilNanoseconds: deadline.nanoseconds) { queue -> (jobs: [Job], isClosed: Bool)? in
-                guard !queue.jobs.isEmpty || queue.isClosed else { return nil }
-                defer {
-                    queue.jobs.removeAll()
-                    queue.frameByteCount = 0
-                }
-                return (queue.jobs, queue.isClosed)
-            }
-            let now = Instant.now
-            for job in work?.jobs ?? [] { job(engine, now) }
-            if Instant.now >= engine.nextTickAt(now: now) || work == nil { engine.tick(now: .now) }
-            engine.flush(now: .now)
-            // Under load rounds are short, and nobody needs every commit point.
-            let gist = MemberSnapshot.Gist(engine, now: now)
-            if published.map({ $0.gist != gist || now.milliseconds(since: $0.at) >= Self.publishInterval }) ?? true
-                || work?.isClosed ?? false || conditions.withLock({ !$0.isEmpty })
-            {
-                published = (gist, now)
-                publish(engine)
-            }
-            if work?.isClosed ?? false {
-                engine.close()
-                return conditions.withLock { conditions in
-                    for condition in conditions { condition.resume() }
-                    conditions = []
-                }
-            }
+    private func end(_ engine: MemberEngine, _ host: ClusterMemberHost) {
+        engine.close()
+        conditions.withLock { conditions in
+            for condition in conditions { condition.resume() }
+            conditions = []
         }
+        Wakeups.release()
+        host.bulkWorkers.close()
     }
 
     private func publish(_ engine: MemberEngine) {
@@ -278,14 +245,7 @@ public final class ClusterMember: CommitPipeline {
     public func receive(_ frame: [UInt8]) {
         // A frame that cannot be read comes from another version or from nowhere: it is dropped.
         guard let decoded = try? ClusterFrame(decoding: frame) else { return }
-        let accepted = queue.withLock { queue -> Bool in
-            // A member that is held up drops what it cannot get to; the protocols send again.
-            guard !queue.isClosed, queue.frameByteCount <= Self.queuedFrameByteCountMaximum else { return false }
-            queue.frameByteCount += frame.count + 256
-            queue.jobs.append { engine, now in engine.receive(decoded, now: now) }
-            return true
-        }
-        if accepted { queue.signal() }
+        rounds.receive(decoded, byteCount: frame.count)
     }
 
     /// A peer's machine refused a connection: no process listens there.
@@ -307,13 +267,20 @@ public final class ClusterMember: CommitPipeline {
         return store
     }
 
-    public func commit(_ request: CommitRequest) {
-        let locks = request.authority as? ClusterLocks
+    public func commit(_ request: CommitRequest) { commit([request]) }
+
+    /// Hands several commits to the member's thread as one job.
+    func commit(_ requests: [CommitRequest]) {
         let accepted = enqueue { engine, now in
-            if let locks { return locks.commit(request, engine, now) }
-            engine.commit(request.writeSet, now: now, done: request.done)
+            for request in requests {
+                if let locks = request.authority as? ClusterLocks {
+                    locks.commit(request, engine, now)
+                } else {
+                    engine.commit(request.writeSet, now: now, done: request.done)
+                }
+            }
         }
-        if !accepted { request.done(.failure(Self.closed)) }
+        if !accepted { for request in requests { request.done(.failure(Self.closed)) } }
     }
 
     public func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
@@ -364,12 +331,7 @@ public final class ClusterMember: CommitPipeline {
         stateSyncer.stop()
         remover.stop()
         summer.stop()
-        queue.withLock { $0.isClosed = true }
-        queue.signal()
-        thread.withLock { thread in
-            thread?.join()
-            thread = nil
-        }
+        rounds.close()
         openStore.withLock { $0.take() }?.close()
     }
 }

@@ -13,6 +13,7 @@ final class ClusterMemberHost: MemberHost {
     private let noteLine: @Sendable (NoteLevel, String) -> Void
     private let onFailure: @Sendable (GraphError) -> Void
     var enqueue: (@Sendable (@escaping ClusterMember.Job) -> Void)?
+    var noteSync: (@Sendable () -> Void)?
     var storeChanged: (@Sendable (Store?) -> Void)?
     let summer: GraphSummer
     let meter: FetchMeter
@@ -44,7 +45,7 @@ final class ClusterMemberHost: MemberHost {
     func watch(_ store: Store) {
         current = store
         let (enqueue, onFailure) = (enqueue, onFailure)
-        store.onDurable { _ in enqueue? { engine, now in engine.durable(now: now) } }
+        store.onDurable { [noteSync] _ in noteSync?() }
         store.onFailure { error in
             enqueue? { engine, _ in engine.fail(error) }
             onFailure(error)
@@ -69,6 +70,8 @@ final class ClusterMemberHost: MemberHost {
     func failed(_ error: GraphError) { onFailure(error) }
 
     func waitForDisk(_ work: () throws(FileError) -> Void) throws(FileError) -> Milliseconds {
+        // Frames and answers of this round need not wait for the disk.
+        Wakeups.release()
         let start = Instant.now
         try work()
         return Instant.now.milliseconds(since: start)

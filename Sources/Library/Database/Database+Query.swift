@@ -50,7 +50,7 @@ public struct Statement: Sendable {
 package struct ReadyStatement: Sendable {
     let statement: Statement
     package let control: ExecutionControl
-    let plan: PreparedQuery?
+    package let plan: PreparedQuery?
 }
 
 extension Database {
@@ -66,8 +66,11 @@ extension Database {
     }
 
     /// Runs a statement that ``begin(_:_:)`` has not answered, on one query thread, whether it reads or writes.
+    ///
+    /// - Parameter begun: a brief try at a write that has not ended it.
     package func query<Consumer: ResultConsumer & Sendable>(
-        _ ready: ReadyStatement, _ makeConsumer: @escaping @Sendable () -> Consumer
+        _ ready: ReadyStatement, after begun: BegunWrite<Consumer>? = nil,
+        _ makeConsumer: @escaping @Sendable () -> Consumer
     ) async throws(GraphError) -> (consumer: Consumer, transactionID: TransactionID?) {
         let (statement, control, engine, workers) = (ready.statement, ready.control, engine, workers)
         let number = engine.running.beginStatement(control)
@@ -84,7 +87,11 @@ extension Database {
         }
         if let plan = ready.plan, plan.isWrite {
             try statement.requireMayWrite()
-            let result = try await self.write(statement.request.requestID, statement.request.isolation) {
+            if begun == nil { await reserveIDs(for: plan) }
+            let result = try await self.write(
+                statement.request.requestID, statement.request.isolation, begun: begun,
+                isSmall: plan.isBrief(statement.parameters)
+            ) {
                 transaction throws(GraphError) in
                 try write(transaction, plan)
             }
@@ -95,7 +102,9 @@ extension Database {
         let result = try await readOrWrite(
             statement.request.requestID, statement.request.isolation, at: statement.request.snapshot,
             isUrgent: control.isUrgent
-        ) {
+        ) { (plan: PreparedQuery) in
+            plan.isBrief(statement.parameters)
+        } look: {
             [self] transaction throws(GraphError) -> FirstLook<Run, PreparedQuery> in
             try workers.attending(control) { () throws(GraphError) in
                 let query = try engine.prepare(
@@ -115,8 +124,8 @@ extension Database {
 
     /// Waits for the statement's bookmark and looks up its plan.
     ///
-    /// A statement with a known plan that finds a few entities by an index runs at once, on the caller's thread: two changes
-    /// of thread would take several times as long.
+    /// A read with a known plan that is brief, such as a look-up by an index, runs at once, on the caller's thread: two
+    /// changes of thread would take several times as long.
     ///
     /// - Returns: the result of such a statement; of any other the input of ``query(_:_:)``.
     package func begin<Consumer: ResultConsumer>(
@@ -138,7 +147,9 @@ extension Database {
             try pipeline.readableStore(), at: statement.request.snapshot
         ) { transaction throws(GraphError) in
             let plan = engine.prepared(statement.text, dialect: statement.dialect, over: transaction)
-            guard let plan, plan.isPointRead else { return .ready(ready(plan)) }
+            guard let plan, plan.isPointRead else {
+                return readBriefly(ready(plan), makeConsumer, in: transaction)
+            }
             let control = makeControl(statement.request, foundCountMaximum: Self.pointReadCountMaximum)
             do throws(GraphError) {
                 return .answered(try run(plan, statement, control, makeConsumer(), in: transaction))
@@ -150,6 +161,18 @@ extension Database {
                 return .ready(ready(plan))
             }
         }
+    }
+
+    private func readBriefly<Consumer: ResultConsumer>(
+        _ ready: ReadyStatement, _ makeConsumer: () -> Consumer, in transaction: Transaction
+    ) -> Beginning<Consumer> {
+        guard let plan = ready.plan, !plan.changesGraph, plan.takesBriefTurn(ready.statement.parameters)
+        else { return .ready(ready) }
+        let consumer = try? ready.control.briefly { () throws(GraphError) in
+            try run(plan, ready.statement, ready.control, makeConsumer(), in: transaction)
+        }
+        plan.noteBriefTry(isMiss: consumer == nil)
+        return consumer.map { .answered($0) } ?? .ready(ready)
     }
 
     package enum Beginning<Consumer> {
@@ -269,8 +292,9 @@ extension Database {
     }
 
     private func note(_ query: PreparedQuery, _ control: ExecutionControl, _ error: GraphError?) {
-        // What failed for a moment runs again.
-        guard query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false) else { return }
+        // What failed for a moment, or in a brief try, runs again.
+        guard !control.isBrief, query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false)
+        else { return }
         options.noteStatement?(query.changesAdministration ? query.text : "a statement", control.origin, error)
     }
 

@@ -13,22 +13,25 @@ extension Database {
     /// Runs work that may read or write; only a look at the graph tells. Takes one visit to a query thread for both.
     ///
     /// - Parameters:
+    ///   - isSmall: whether the write is known to change little.
     ///   - look: gets a snapshot. It does the work if that only reads.
     ///   - write: follows at once, on the same thread, if `look` says that the work writes. Its transaction is committed, and
     ///     may run several times, as in ``write(_:_:)``.
     package func readOrWrite<R: Sendable, Plan: Sendable>(
-        _ request: RequestOptions, isUrgent: Bool = false,
+        _ request: RequestOptions, isUrgent: Bool = false, isSmall: (Plan) -> Bool = { _ in false },
         look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try await waitUntilReady(for: request)
         return try await readOrWrite(
-            request.requestID, request.isolation, at: request.snapshot, isUrgent: isUrgent, look: look, write: write)
+            request.requestID, request.isolation, at: request.snapshot, isUrgent: isUrgent, isSmall: isSmall,
+            look: look, write: write)
     }
 
     /// The same for a request whose bookmark is applied here.
     func readOrWrite<R: Sendable, Plan: Sendable>(
         _ requestID: RequestID?, _ isolation: IsolationLevel?, at snapshot: Snapshot?, isUrgent: Bool,
+        isSmall: (Plan) -> Bool = { _ in false },
         look: @escaping @Sendable (Transaction) throws(GraphError) -> FirstLook<R, Plan>,
         write: @escaping @Sendable (Transaction, Plan) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
@@ -58,7 +61,8 @@ extension Database {
         switch start {
         case .hasRead(let value): return (value, nil)
         case .writes(let plan, let begun):
-            return try await self.write(requestID, isolation, begun: begun) { transaction throws(GraphError) in
+            return try await self.write(requestID, isolation, begun: begun, isSmall: isSmall(plan)) {
+                transaction throws(GraphError) in
                 try write(transaction, plan)
             }
         }

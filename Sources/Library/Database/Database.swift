@@ -91,6 +91,7 @@ public final class Database: Sendable {
     var workers: WorkerPool { context.workers }
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
+    let isPrefetchingIDs = Atomic(false)
     let events = TransactionEvents()
     package let writingTransactions = WritingTransactions()
     /// Steps of detached transactions that are under way.

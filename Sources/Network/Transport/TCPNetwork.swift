@@ -137,6 +137,8 @@ public final class TCPNetwork: Sendable {
         }
         switch step {
         case .none: break
+        case .flush(let channel) where channel.eventLoop.inEventLoop && Wakeups.areGathered:
+            Wakeups.post { self.flush(address, channel) }
         case .flush(let channel): channel.eventLoop.execute { self.flush(address, channel) }
         case .dial: dial(address)
         }

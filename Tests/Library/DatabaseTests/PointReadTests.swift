@@ -57,12 +57,32 @@ import Testing
     }
 
     @Test(arguments: [
-        "MATCH (n:Person) RETURN n.name", "MATCH (n:Person {id: 7}) RETURN range(1, 10)",
-        "MATCH (n:Person {id: 7})-->(m) RETURN m",
-        "MATCH (n:Person) WHERE n.id IN [1, 2] RETURN n.name", "MATCH (n:Person {id: size([1, 2])}) RETURN n.name",
-        "MATCH (n:Person {id: 7}) SET n.x = 1 RETURN n.name",
+        "RETURN 1", "MATCH (n:Person {id: size([1, 2])}) RETURN n.name",
         "MATCH (n:Person {id: 7}) WHERE n.name STARTS WITH 'p' RETURN n.name",
-        "MATCH (n:Person {id: 7}) RETURN count(n)", "PROFILE MATCH (n:Person {id: 7}) RETURN n.name", "RETURN 1",
+    ])
+    func soIsAnyBriefRead(_ text: String) async throws {
+        try await withPeople { test in
+            let expected = try await anywhere(test, text)
+            #expect(try await here(test, text) == expected)
+        }
+    }
+
+    @Test func aLargeParameterOrAFailureIsLeftToTheOtherThreads() async throws {
+        try await withPeople { test in
+            let text = "RETURN 1 / size($list)"
+            let sized = { (count: Int) in ["list": Value.list(Array(repeating: .integer(0), count: count))] }
+            _ = try await anywhere(test, text, sized(1))
+            #expect(try await here(test, text, sized(1)) == [[.integer(1)]])
+            #expect(try await here(test, text, sized(100_000)) == nil)
+            #expect(try await here(test, text, sized(0)) == nil)
+        }
+    }
+
+    @Test(arguments: [
+        "MATCH (n:Person) RETURN n.name", "MATCH (n:Person {id: 7}) RETURN range(1, 10)",
+        "MATCH (n:Person {id: 7})-->(m) RETURN m", "MATCH (n:Person) WHERE n.id IN [1, 2] RETURN n.name",
+        "MATCH (n:Person {id: 7}) SET n.x = 1 RETURN n.name", "RETURN 'a' =~ '(a*)*b'", "RETURN [x IN [1, 2] | x]",
+        "MATCH (n:Person {id: 7}) RETURN count(n)", "PROFILE MATCH (n:Person {id: 7}) RETURN n.name",
     ])
     func nothingElseIs(_ text: String) async throws {
         try await withPeople { test in

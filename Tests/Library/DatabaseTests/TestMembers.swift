@@ -28,8 +28,13 @@ final class TestMembers: Sendable {
             options.syncTimeout = 3000
             configure(&options)
             let (wanted, failures) = (address, exchange.failures)
+            var storeOptions = Store.Options()
+            // So a test with small bulks prepares them too.
+            storeOptions.preparedByteCountMinimum = options.bulkByteCount
             member = try ClusterMember(
-                .init(replication: options, coordinators: [Exchange.coordinator], directory: "\(directory)/\(number)"),
+                .init(
+                    replication: options, coordinators: [Exchange.coordinator], directory: "\(directory)/\(number)",
+                    storeOptions: storeOptions),
                 network: Endpoint(exchange: exchange, address: address), copier: Copier(exchange: exchange),
                 note: { _, _ in }, onFailure: { failures.note("\(wanted): \($0)") })
             var databaseOptions = Database.Options()

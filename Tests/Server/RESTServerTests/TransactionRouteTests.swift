@@ -39,6 +39,31 @@ import Testing
         return code.text
     }
 
+    @Test func aBriefStatementDoesNotWaitForTheCheckpointOfALargeOne() async throws {
+        let disk = CrashableFileSystem()
+        var options = Store.Options()
+        options.checkpointByteCount = 1 << 20
+        let store = try Store.open("/store", fileSystem: disk, options: options)
+        let committer = try LocalCommitter(store)
+        let large = committer.begin()
+        _ = try large.createNode(properties: [("text", .string(String(repeating: "x", count: 9 << 20)))])
+        try committer.commitAndWait(large)
+        // The checkpoint stands still at its first file.
+        let (begun, beginning) = AsyncStream<Void>.makeStream()
+        let mayGoOn = Monitor(false)
+        disk.beforeNextOperation {
+            beginning.finish()
+            _ = mayGoOn.wait { $0 ? true : nil }
+        }
+        try await withServer(try SingleDatabase(store)) { client in
+            defer { mayGoOn.change { $0 = true } }
+            for await _ in begun {}
+            let reply = try await post(client, "/db/data/transaction/commit", body("CREATE (:Small)"))
+            #expect(try errorCode(reply) == nil)
+            #expect(store.isSaturated && store.nodeCount == 3)
+        }
+    }
+
     /// A statement that commits in parts runs by itself, and in no transaction of the client's.
     @Test func partsAreCommittedOnlyOutsideOfOpenTransactions() async throws {
         try await withServer { client async throws in

@@ -84,15 +84,19 @@ final class ClusterLocks: LockAuthority {
     /// What the master has said of the present wait.
     var wait: LockWait? { state.withLock { $0.wait } }
 
+    /// For locks that are held in this member's table: the last transaction that may have changed what they protect. nil
+    /// when the member's thread has to be asked, or that transaction is not readable yet.
+    func confirmHere(_ batch: LockBatch) -> TransactionID? {
+        guard let (last, epoch) = member.sequencer.lastChange(under: batch),
+            let applied = try? member.readableStore().applied.transactionID, last <= applied
+        else { return nil }
+        state.withLock { $0.epoch = $0.epoch ?? epoch }
+        return last
+    }
+
     /// Returns the last transaction that may have changed what the locks protect, once it is readable here.
     func acquire(_ batch: LockBatch, for owner: LockSession, isHeldHere: Bool) throws(GraphError) -> TransactionID {
-        if isHeldHere, batch.requests.count <= Self.requestCountMaximum,
-            let (last, epoch) = member.sequencer.lastChange(under: batch),
-            last <= (try member.readableStore().applied.transactionID)
-        {
-            state.withLock { $0.epoch = $0.epoch ?? epoch }
-            return last
-        }
+        if isHeldHere, batch.requests.count <= Self.requestCountMaximum, let last = confirmHere(batch) { return last }
         var last = TransactionID.zero
         for start in stride(from: 0, to: batch.requests.count, by: Self.requestCountMaximum) {
             let (session, isFirst) = state.withLock { state in

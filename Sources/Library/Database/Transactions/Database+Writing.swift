@@ -32,18 +32,19 @@ extension Database {
 
     /// The same for a request whose bookmark is applied here.
     ///
-    /// - Parameter begun: the first try, if the caller has made it already.
+    /// - Parameters:
+    ///   - begun: the first try, if the caller has made it already.
+    ///   - isSmall: whether `body` is known to change little.
     func write<R: Sendable>(
-        _ requestID: RequestID?, _ isolation: IsolationLevel?, begun: BegunWrite<R>? = nil,
+        _ requestID: RequestID?, _ isolation: IsolationLevel?, begun: BegunWrite<R>? = nil, isSmall: Bool = false,
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         var first = begun?.attempt
         if first == nil {
             try requireNotReadOnly()
-            try await WritePacing.wait(pipeline)
+            try await WritePacing.wait(pipeline, isSmall: isSmall)
         }
         let deadline = begun?.deadline ?? retryDeadline()
-        var idBlock = 256
         var session = if let begun { begun.session } else { try makeSession(.suspending, isolation) }
         defer { session.release() }
         while true {
@@ -61,13 +62,7 @@ extension Database {
                 }
             }
             switch attempt {
-            case .needsIDs:
-                do throws(GraphError) {
-                    try await reserveIDs(idBlock)
-                    idBlock = min(idBlock * 8, 1 << 22)
-                } catch {
-                    guard isWorthAnotherTry(error, deadline, session) else { throw error }
-                }
+            case .runsAgain: continue
             case .waitsForLock:
                 let listed = listWaiting(session)
                 defer { listed?.close() }
@@ -98,7 +93,8 @@ extension Database {
 
     enum Attempt<R: Sendable>: Sendable {
         case done(R, TransactionID?, PendingEvents?)
-        case needsIDs
+        /// The try has left nothing behind, and the next one can follow at once.
+        case runsAgain
         case waitsForLock
         /// The body or the commit failed.
         case lost(GraphError, PendingEvents?)
@@ -120,8 +116,11 @@ extension Database {
 
     /// The same on the caller's thread, a query thread if `mayBlock`. This thread commits the write set itself: to return to
     /// the task first would take two more changes of thread.
+    ///
+    /// - Parameter batch: gets the commit instead.
     func attemptHere<R: Sendable>(
-        _ session: LockSession, mayBlock: Bool = true, _ work: () throws(TryFailure) -> (R, ReadyTransaction?),
+        _ session: LockSession, mayBlock: Bool = true, in batch: CommitBatch? = nil,
+        _ work: () throws(TryFailure) -> (R, ReadyTransaction?),
         done: @escaping @Sendable (Attempt<R>) -> Void
     ) {
         do throws(TryFailure) {
@@ -130,32 +129,42 @@ extension Database {
                 writingTransactions.commit(session)
                 return done(.done(value, nil, nil))
             }
+            // The transaction has ended. The thread that orders its commit cannot use the memory that this one has freed.
+            if mayBlock, ready.writeSet.count >= Store.greatEntryByteCount { returnFreeMemory() }
             // A commit that has no other to share a sync with need not wake the log's thread, while a core is free.
             let isAlone =
                 openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && mayBlock && workers.idleCoreCount > 0
-            pipeline.commit(
-                CommitRequest(ready.writeSet, under: session.authority, callerWaits: isAlone) { [self] outcome in
-                    openCommitCount.subtract(1, ordering: .relaxed)
-                    ready.releaseMemory()
-                    switch outcome {
-                    case .success(let transactionID):
-                        // Those who wait need not wait for the task to get its turn.
-                        session.release()
-                        writingTransactions.commit(session)
-                        ready.audit?(nil)
-                        done(.done(value, transactionID, ready.events))
-                    case .failure(let error):
-                        ready.audit?(error)
-                        done(.lost(error, ready.events))
-                    }
-                })
+            // But this thread would keep a large write set while it applies the entry.
+            let callerWaits = isAlone && ready.writeSet.count <= Self.awaitedByteCountMaximum
+            let request = CommitRequest(ready.writeSet, under: session.authority, callerWaits: callerWaits) {
+                [self, memory = ready.memory, audit = ready.audit, events = ready.events] outcome in
+                openCommitCount.subtract(1, ordering: .relaxed)
+                memory?.force(to: 0)
+                switch outcome {
+                case .success(let transactionID):
+                    // Those who wait need not wait for the task to get its turn.
+                    session.release()
+                    writingTransactions.commit(session)
+                    audit?(nil)
+                    done(.done(value, transactionID, events))
+                case .failure(let error):
+                    audit?(error)
+                    done(.lost(error, events))
+                }
+            }
+            if let batch { return batch.add(request) }
+            // A single database prepares a large commit on this thread.
+            let isLong = mayBlock && single != nil && ready.writeSet.count > Self.awaitedByteCountMaximum
+            if isLong { workers.whileBlocked { pipeline.commit(request) } } else { pipeline.commit(request) }
         } catch {
             switch error {
-            case .needsIDs: done(.needsIDs)
+            case .runsAgain: done(.runsAgain)
             case .failed(let error): done(session.isSuspended ? .waitsForLock : .lost(error, nil))
             }
         }
     }
+
+    private static let awaitedByteCountMaximum = 4 << 20
 
     /// Ends an attempt that is not to be followed by another one.
     func outcome<R: Sendable>(of attempt: Attempt<R>) async throws(GraphError) -> (
@@ -170,7 +179,7 @@ extension Database {
         case .lost(let error, let pending):
             await tell(pending) { $0.ended(error) }
             throw error
-        case .needsIDs, .waitsForLock:
+        case .runsAgain, .waitsForLock:
             throw GraphError(.conflict, "the transaction has to be run again")
         }
     }
@@ -183,21 +192,17 @@ extension Database {
             body(pending)
         }
     }
-
-    private func reserveIDs(_ count: Int) async throws(GraphError) {
-        let failure = await withCheckedContinuation { continuation in
-            pipeline.reserveIDs(nodes: count, relationships: count) { continuation.resume(returning: $0) }
-        }
-        if let failure { throw failure }
-    }
 }
 
-/// The first try of a write, made by the job that found out that the statement writes.
-struct BegunWrite<R: Sendable>: Sendable {
+/// The first try of a write, made on an event loop, or by the job that found out that the statement writes.
+package struct BegunWrite<R: Sendable>: Sendable {
     let session: LockSession
     /// No try begins after this time, in nanoseconds of the monotonic clock.
     let deadline: UInt64
     let attempt: Database.Attempt<R>
+
+    /// False when the try has left nothing behind.
+    package var hasRun: Bool { if case .runsAgain = attempt { false } else { true } }
 }
 
 /// What a transaction leaves behind that is ready to be committed.
@@ -215,8 +220,8 @@ struct ReadyTransaction {
 
 /// Why a try of a transaction came to nothing.
 enum TryFailure: Error {
-    /// More ids have to be reserved first.
-    case needsIDs
+    /// It was not brief, or the master changed between two of its ids.
+    case runsAgain
     case failed(GraphError)
 }
 
@@ -268,7 +273,13 @@ extension Database {
         return error.code == .deadlock || error.code == .conflict || error.code == .masterChanged
     }
 
-    /// A write transaction of the current snapshot. Where ids run out it waits for more as its session waits for locks.
+    /// How a session waits for what it cannot give its thread back for.
+    func onThread(_ waiting: LockSession.Waiting) -> LockSession.Waiting {
+        guard case .suspending = waiting else { return waiting }
+        return .standingIn { [workers] in workers.whileBlocked($0) }
+    }
+
+    /// A write transaction of the current snapshot. Where ids run out it waits for more, and goes on.
     func beginWrite(_ session: LockSession, _ requestID: RequestID?, isInteractive: Bool = false) throws(GraphError)
         -> Transaction
     {
@@ -280,18 +291,14 @@ extension Database {
         let options = sharedOptions
         writeOptions.serverName = options.all.serverName
         writeOptions.writeSetByteCountMaximum = options.all.transactionByteCountMaximum
-        let waiting = session.waiting
-        if case .suspending = waiting {
-        } else {
-            writeOptions.refill = { [pipeline] nodes, relationships throws(GraphError) in
-                var failure: GraphError?
-                waiting.around {
-                    failure = waitForOutcome { done in
-                        pipeline.reserveIDs(nodes: nodes, relationships: relationships, done: done)
-                    }
+        writeOptions.refill = { [self, waiting = session.waiting] nodes, relationships throws(GraphError) in
+            var failure: GraphError?
+            onThread(waiting).around {
+                failure = waitForOutcome { done in
+                    pipeline.reserveIDs(nodes: nodes, relationships: relationships, done: done)
                 }
-                if let failure { throw failure }
             }
+            if let failure { throw failure }
         }
         return try pipeline.readableStore().beginWrite(pipeline.reserve, locks: session, options: writeOptions)
     }
@@ -314,7 +321,7 @@ extension Database {
             return (value, try makeReady(transaction))
         } catch {
             let missing = transaction.missingIDs
-            if missing.nodes + missing.relationships > 0 { throw .needsIDs }
+            if missing.nodes + missing.relationships > 0 { throw .runsAgain }
             // What ended the transaction counts more than what the body made of it.
             if let failure = transaction.failure, failure.isRetryable || error.code == .transactionFailed {
                 throw .failed(failure)

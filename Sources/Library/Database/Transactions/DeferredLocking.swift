@@ -20,6 +20,26 @@ struct DeferredLocking {
         try acquire(transaction.locksNeeded(since: savepoint)) > transaction.snapshotTransactionID
     }
 
+    /// The same without a wait. Returns true when the transaction has the locks and its snapshot is new enough. Otherwise
+    /// ``lockWrites(of:since:)`` will ask for all of them again.
+    func lockWritesAtOnce(of transaction: Transaction, since savepoint: Savepoint) -> Bool {
+        let missing = session.register(transaction.locksNeeded(since: savepoint))
+        if missing.requests.isEmpty { return true }
+        if let last = acquireAtOnce(missing), last <= transaction.snapshotTransactionID { return true }
+        session.unregister(missing)
+        return false
+    }
+
+    private func acquireAtOnce(_ batch: LockBatch) -> TransactionID? {
+        let cluster = session.authority as? ClusterLocks
+        guard cluster == nil || cluster?.site == .here,
+            batch.requests.allSatisfy({ session.acquireAtOnce($0.key, $0.mode) })
+        else { return nil }
+        if let cluster { return cluster.confirmHere(batch) }
+        guard let single = database.single else { return nil }
+        return single.unlessBusy { single.lastChange(under: batch) }
+    }
+
     /// Backward validation (Kung and Robinson 1981): a transaction whose reads are still current at its place in the log
     /// could have run there. The lock keeps that place for it; the claim in its write set proves it to the sequencer.
     func validateSerializable(_ transaction: Transaction) throws(GraphError) -> Transaction {
@@ -38,10 +58,7 @@ struct DeferredLocking {
         if batch.requests.isEmpty { return .zero }
         let missing = session.register(batch)
         if missing.requests.isEmpty { return .zero }
-        var waiting = session.waiting
-        if case .suspending = waiting {
-            waiting = .standingIn { [workers = database.workers] in workers.whileBlocked($0) }
-        }
+        let waiting = database.onThread(session.waiting)
         let cluster = session.authority as? ClusterLocks
         let site = try cluster?.awaitSite(session.cancellation)
         if let cluster, site == .master { return try cluster.acquire(missing, for: session, isHeldHere: false) }
@@ -58,9 +75,8 @@ struct DeferredLocking {
 extension Database {
     /// Shows the transaction of a session in SHOW TRANSACTIONS.
     func list(_ session: LockSession, origin: QueryOrigin?) -> ListedTransaction {
-        ListedTransaction(in: engine.running, origin: origin) { [weak session, writingTransactions] in
+        ListedTransaction(in: engine.running, origin: origin) { [writingTransactions] in
             var activity = ListedTransaction.Activity()
-            guard let session else { return activity }
             activity.statement = writingTransactions.statement(of: session) ?? ""
             activity.byteCount = session.changesByteCount
             activity.wait = session.manager.wait(of: session.id) ?? (session.authority as? ClusterLocks)?.wait

@@ -91,19 +91,30 @@ public final class DetachedTransaction: Sendable {
         if state.withLock({ $0.runner?.transaction.hasWrites ?? false }),
             (try? database.pipeline.readableStore())?.isSaturated == true
         {
-            try await WritePacing.wait(database.pipeline)
+            try await WritePacing.wait(
+                database.pipeline, isSmall: control == nil && state.withLock { $0.runner?.isSmall ?? true })
         }
         let result = Monitor<R?>(nil)
-        var attempt = await attemptCommit(control, inline: control == nil && isQuickToCommit) {
+        let attempt = await attemptCommit(control, inline: control == nil && isQuickToCommit) {
             runner throws(GraphError) in
             let value = control == nil ? try runner.execute(body) : try runner.run(isRepeatable: { true }, body)
             result.withLock { $0 = value }
             return value
         }
+        return try await conclude(attempt, control, result.withLock { $0 })
+    }
+
+    /// Tries again where that helps, and tells the outcome.
+    ///
+    /// - Parameter result: of the last step; nil when that has failed.
+    private func conclude<R: Sendable>(
+        _ first: Database.Attempt<R>, _ control: ExecutionControl?, _ result: R?
+    ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
+        var attempt = first
         // Locks do not prevent every conflict: a new constraint is one. A newer snapshot resolves those that no read sees.
         let deadline = database.retryDeadline()
         while listed != nil, session.isolation != .serializable, case .lost(let error, nil) = attempt,
-            error.code == .conflict, let winner = error.conflictingTransaction, let value = result.withLock({ $0 }),
+            error.code == .conflict, let winner = error.conflictingTransaction, let value = result,
             monotonicNanoseconds() < deadline
         {
             try await database.waitUntilApplied(winner)
@@ -120,7 +131,7 @@ public final class DetachedTransaction: Sendable {
     private var isQuickToCommit: Bool {
         listed != nil && session.isolation != .serializable && database.events.isEmpty
             && database.single?.isBusy != true
-            && state.withLock { $0.runner?.transaction.changeCount ?? 0 } <= 16 && !confirmsLocks
+            && state.withLock { $0.runner?.isSmall ?? true } && !confirmsLocks
     }
 
     /// Whether the commit has to ask the master for the locks of a transaction that has written nothing.
@@ -135,24 +146,84 @@ public final class DetachedTransaction: Sendable {
         _ prepare: @escaping @Sendable (inout StatementRunner) throws(GraphError) -> R
     ) async -> Database.Attempt<R> {
         let work: @Sendable () throws(TryFailure) -> (R, ReadyTransaction?) = { [self] () throws(TryFailure) in
-            do throws(GraphError) {
-                return try step(control) { runner throws(GraphError) in
-                    let value = try prepare(&runner)
-                    let ready = try runner.execute { transaction throws(GraphError) in
-                        try database.makeReady(transaction, hasLocks: transaction.defersLocks)
-                    }
-                    try listed?.requireNotTerminated()
-                    return (value, ready)
-                }
-            } catch {
-                throw TryFailure.failed(error)
-            }
+            try makeReady(control, prepare)
         }
         guard inline else { return await database.attempt(session, isUrgent: control?.isUrgent ?? false, work) }
         return await withCheckedContinuation { continuation in
             database.attemptHere(session, mayBlock: false, work) { continuation.resume(returning: $0) }
         }
     }
+
+    private func makeReady<R>(
+        _ control: ExecutionControl?, _ prepare: (inout StatementRunner) throws(GraphError) -> R
+    ) throws(TryFailure) -> (R, ReadyTransaction?) {
+        do throws(GraphError) {
+            return try step(control) { runner throws(GraphError) in
+                let value = try prepare(&runner)
+                let ready = try runner.execute { transaction throws(GraphError) in
+                    try database.makeReady(transaction, hasLocks: transaction.defersLocks)
+                }
+                try listed?.requireNotTerminated()
+                return (value, ready)
+            }
+        } catch {
+            throw .failed(error)
+        }
+    }
+
+    // MARK: On an event loop
+
+    /// Runs a step of an interactive transaction on the caller's thread, if it may be brief. Throws as ``run(_:)`` does.
+    func runBriefly<R>(
+        _ control: ExecutionControl, _ body: (inout StatementRunner) throws(GraphError) -> R?
+    ) throws(GraphError) -> R? {
+        try claim()
+        defer { release() }
+        do throws(GraphError) {
+            return try step(control) { runner throws(GraphError) in runner.mayRunBriefly ? try body(&runner) : nil }
+        } catch {
+            end()
+            throw error
+        }
+    }
+
+    /// Checks an interactive transaction on the caller's thread, and adds its commit to a batch. Returns false, with nothing
+    /// done, where that could take a while.
+    ///
+    /// - Parameter done: is called once, on any thread. The caller must pass its argument to ``acknowledged(_:)``.
+    package func commitBriefly(
+        in batch: CommitBatch, _ check: (Transaction) throws(GraphError) -> Void,
+        done: @escaping @Sendable (BegunWrite<Void>) -> Void
+    ) -> Bool {
+        guard isQuickToCommit, database.commitsAtOnce, (try? claim()) != nil else { return false }
+        database.attemptHere(session, mayBlock: false, in: batch) { () throws(TryFailure) in
+            try makeReady(nil) { runner throws(GraphError) in try runner.execute(check) }
+        } done: { [session] attempt in
+            done(BegunWrite(session: session, deadline: .max, attempt: attempt))
+        }
+        return true
+    }
+
+    /// Ends the transaction if its commit may be acknowledged now, and returns the id of that. Otherwise
+    /// ``commit(after:)`` must follow.
+    package func acknowledged(_ begun: BegunWrite<Void>) -> TransactionID? {
+        guard case .done(_, .some, _) = begun.attempt, let transactionID = database.acknowledged(begun)?.transactionID
+        else { return nil }
+        end()
+        release()
+        return transactionID
+    }
+
+    /// Brings a commit to its end that ``commitBriefly(in:_:done:)`` has begun. Returns nil when nothing was written.
+    package func commit(after begun: BegunWrite<Void>) async throws(GraphError) -> TransactionID? {
+        defer {
+            end()
+            release()
+        }
+        return try await conclude(begun.attempt, nil, ()).transactionID
+    }
+
+    // MARK: Rolling back
 
     /// Rolls back and releases the locks. Does nothing when it has ended. Throws `.transactionConfined` while a step runs.
     public func rollBack() throws(GraphError) {

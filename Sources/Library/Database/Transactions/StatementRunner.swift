@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import QueryEngine
 internal import Storage
 
 /// Runs the statements of an explicit transaction: each with its locks, and on the snapshot that its level asks for.
@@ -9,6 +10,7 @@ struct StatementRunner {
 
     /// Each run holds more locks than the one before, so two are nearly always enough.
     private static let runCountMaximum = 1000
+    private static let smallChangeCountMaximum = 64
 
     init(_ database: Database, _ session: LockSession, _ transaction: Transaction) {
         (self.database, self.session, self.transaction) = (database, session, transaction)
@@ -35,6 +37,32 @@ struct StatementRunner {
             }
             transaction = refreshed
         }
+    }
+
+    /// Whether committing or replaying its changes takes about as long as a brief statement.
+    var isSmall: Bool {
+        transaction.changeCount <= Self.smallChangeCountMaximum
+            && transaction.changeByteCount <= ExecutionControl.briefByteCountMaximum
+    }
+
+    /// Whether a brief run could be taken back in little time, and needs no newer snapshot.
+    var mayRunBriefly: Bool {
+        transaction.defersLocks && transaction.failure == nil && isSmall
+            && !(session.isolation == .readCommitted && transaction.hasOldSnapshot)
+    }
+
+    /// Runs a statement that waits for nothing. Returns nil, and leaves nothing of it but some locks, when it fails, is
+    /// stale or would have to wait.
+    mutating func runBriefly<R>(_ body: (Transaction) throws(GraphError) -> R) throws(GraphError) -> R? {
+        let savepoint = transaction.savepoint
+        if let result = try? execute(body),
+            DeferredLocking(database, session).lockWritesAtOnce(of: transaction, since: savepoint)
+        {
+            transaction.finishStatement()
+            return result
+        }
+        transaction = try transaction.rolledBack(to: savepoint)
+        return nil
     }
 
     /// Moves to the newest snapshot with all writes. Returns false when that is impossible.

@@ -8,13 +8,19 @@ struct WritePacing {
     private static let waitNanosecondsMaximum: UInt64 = 60_000_000_000
 
     private let pipeline: any CommitPipeline
+    private let isSmall: Bool
     private var deadline: UInt64?
 
-    private init(_ pipeline: any CommitPipeline) { self.pipeline = pipeline }
+    private init(_ pipeline: any CommitPipeline, isSmall: Bool = false) {
+        self.pipeline = pipeline
+        self.isSmall = isSmall
+    }
 
     /// Throws `.overloaded` when no checkpoint makes room.
-    static func wait(_ pipeline: any CommitPipeline) async throws(GraphError) {
-        var pacing = Self(pipeline)
+    ///
+    /// - Parameter isSmall: whether the write is known to change little.
+    static func wait(_ pipeline: any CommitPipeline, isSmall: Bool) async throws(GraphError) {
+        var pacing = Self(pipeline, isSmall: isSmall)
         while let delay = try pacing.nextDelay(), !Task.isCancelled { try? await Task.sleep(nanoseconds: delay) }
     }
 
@@ -25,6 +31,7 @@ struct WritePacing {
 
     private mutating func nextDelay() throws(GraphError) -> UInt64? {
         let store = try pipeline.readableStore()
+        if isSmall, store.admitsSmallCommits { return nil }
         guard let deadline else {
             let delay = store.commitDelayNanoseconds
             guard delay > 0 || store.isSaturated else { return nil }

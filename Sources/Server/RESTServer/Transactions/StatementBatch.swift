@@ -45,7 +45,9 @@ final class StatementBatch: Sendable {
 
     /// Begins, runs and commits: such a transaction can run again where another one was faster. Returns the last commit.
     func autoCommit() async throws(GraphError) -> TransactionID? {
-        let result = try await database.readOrWrite(options, isUrgent: control.isUrgent) {
+        let result = try await database.readOrWrite(options, isUrgent: control.isUrgent) { (_: Void) in
+            isSmall
+        } look: {
             [self] transaction throws(GraphError) -> Database.FirstLook<TransactionID?, Void> in
             if !isReadOnly, writes(transaction) { return .writes(()) }
             return .read(try runAlone(in: transaction))
@@ -93,6 +95,13 @@ final class StatementBatch: Sendable {
         }
         plans.withLock { $0 = found }
         return found.contains { (found.count == 1 ? $0?.isWrite : $0?.changesGraph) ?? false }
+    }
+
+    /// Whether these are a few brief statements, which need not wait for the checkpoint of a large transaction.
+    private var isSmall: Bool {
+        let statementCountMaximum = 8
+        return statements.count <= statementCountMaximum
+            && zip(plans.withLock { $0 }, statements).allSatisfy { $0?.isBrief($1.parameters) == true }
     }
 
     /// Runs all statements over a snapshot. A single one may commit parts of its work: the last of these commits is

@@ -3,7 +3,6 @@ public import Database
 internal import FileSystem
 internal import GraphModel
 internal import NIOCore
-internal import NIOPosix
 public import RESTServer
 internal import Replication
 internal import Storage
@@ -67,6 +66,7 @@ extension ClusterMember: ClusterControl {}
 private struct ClusterParts: Sendable {
     let member: ClusterMember
     let tcp: TCPNetwork
+    let loop: MemberLoop
     let backup: BackupAssembly
     let etcd: EtcdCoordinator?
     let coordinators: CoordinatorWatch
@@ -99,15 +99,16 @@ private struct ClusterParts: Sendable {
             security = try PeerSecurity.configured(configuration, logger)
         }
         let fallback = try PeerFallback.configured(configuration, logger)
+        let loop = MemberLoop.take()
         let tcp = TCPNetwork(
             ownAddress: address, options: .init(identity: .exact(address), fallback: fallback), security: security,
-            group: MultiThreadedEventLoopGroup.singleton)
+            group: loop.loop)
         let network = ProcessNetwork(tcp)
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
         if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
         let member = try ClusterMember(
             memberConfiguration(configuration, address, coordinators, clusterName),
-            fileSystem: try configuration.storeFileSystem(), network: network,
+            fileSystem: try configuration.storeFileSystem(), network: network, thread: loop,
             copier: BackupStoreCopier(
                 clusterName: clusterName, security: security?.client, fallback: fallback, logger: logger),
             note: { logger.note($0, $1) }, onFailure: onFailure)
@@ -143,12 +144,14 @@ private struct ClusterParts: Sendable {
                 )
             }
             return ClusterParts(
-                member: member, tcp: tcp, backup: backup, etcd: etcd, coordinators: watch, announcements: announcements,
+                member: member, tcp: tcp, loop: loop, backup: backup, etcd: etcd, coordinators: watch,
+                announcements: announcements,
                 tasks: [watch.start(), announcements.start { member.status }])
         } catch {
             await etcd?.close()
             await tcp.close()
             await member.close()
+            loop.giveBack()
             throw error as? GraphError ?? GraphError(.configuration, "\(Settings.haServer.name)=\(address): \(error)")
         }
     }
@@ -167,5 +170,8 @@ private struct ClusterParts: Sendable {
         await backup.close()
         await etcd?.close()
         await tcp.close()
+        // Nothing happens if its database has closed it.
+        await member.close()
+        loop.giveBack()
     }
 }

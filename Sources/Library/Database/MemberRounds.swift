@@ -1,0 +1,143 @@
+internal import FileSystem
+internal import GraphModel
+internal import Replication
+
+/// Drives a member's engine on its thread, in rounds. A round takes all jobs that wait, ticks if that is due, and flushes.
+/// So the commits of a round share their frames and their sync, and whoever waits for them is woken once, at its end.
+final class MemberRounds: @unchecked Sendable {
+    // Safety: the variables are set by `start`, before the first round, and then used only by the member's thread.
+
+    typealias Job = @Sendable (MemberEngine, Instant) -> Void
+
+    private struct Queue {
+        var jobs: [Job] = []
+        /// Bytes of frames among them.
+        var frameByteCount = 0
+        /// Whether the log has been synced since the last round, and whether that is worth a round.
+        var isSynced = false
+        var awaitsSync = true
+        var hasStarted = false
+        /// Whether the thread has been asked for a round that has not taken the jobs yet.
+        var isRoundAsked = false
+        var isClosed = false
+        var hasEnded = false
+    }
+
+    /// Bytes of frames that may wait for the member's thread.
+    private static let frameByteCountMaximum = 64 << 20
+
+    private let queue = Monitor(Queue())
+    private let thread: any MemberThread
+    private var engine: MemberEngine?
+    private var afterRound: ((MemberEngine, Instant, _ isLast: Bool) -> Void)?
+    /// The memory of the last round's jobs, for the next but one.
+    private var spareJobs: [Job] = []
+    private var tickAt = Instant(nanoseconds: 0)
+    private var alarmAt: Instant?
+
+    init(on thread: any MemberThread) { self.thread = thread }
+
+    /// Jobs that came before wait for this.
+    ///
+    /// - Parameter afterRound: is called on the member's thread, and released after the last round.
+    func start(_ engine: MemberEngine, afterRound: @escaping (MemberEngine, Instant, _ isLast: Bool) -> Void) {
+        self.engine = engine
+        self.afterRound = afterRound
+        change { $0.hasStarted = true }
+    }
+
+    /// Gives a job to the member's thread; false when it has ended.
+    func enqueue(_ job: @escaping Job) -> Bool { change { $0.jobs.append(job) } }
+
+    /// The same for a frame. A member that is held up drops what it cannot get to; the protocols send again.
+    func receive(_ frame: ClusterFrame, byteCount: Int) {
+        change { queue in
+            guard queue.frameByteCount <= Self.frameByteCountMaximum else { return }
+            queue.frameByteCount += byteCount + 256
+            queue.jobs.append { engine, now in engine.receive(frame, now: now) }
+        }
+    }
+
+    /// The log has been synced. A master's sync mostly ends before a slave answers, and need not wake its thread then.
+    func noteSync() {
+        let isAwaited = queue.withLock { queue in
+            queue.isSynced = true
+            return queue.awaitsSync
+        }
+        if isAwaited { change { _ in } }
+    }
+
+    /// Returns after the last round.
+    func close() {
+        change { $0.isClosed = true }
+        _ = queue.wait { $0.hasEnded || !$0.hasStarted ? true : nil }
+    }
+
+    /// Changes the queue, unless it is closed, and sees to it that a round follows.
+    @discardableResult
+    private func change(_ body: (inout Queue) -> Void) -> Bool {
+        var asksForRound = false
+        let isOpen = queue.withLock { queue in
+            if queue.isClosed { return false }
+            body(&queue)
+            asksForRound = queue.hasStarted && !queue.isRoundAsked
+            if asksForRound { queue.isRoundAsked = true }
+            return true
+        }
+        if asksForRound { thread.execute { [self] in runRound(isAsked: true) } }
+        return isOpen
+    }
+
+    private func runRound(isAsked: Bool) {
+        guard let engine else { return }
+        var jobs = exchange(&spareJobs, with: [])
+        let (isSynced, isLast) = queue.withLock { queue in
+            swap(&jobs, &queue.jobs)
+            queue.frameByteCount = 0
+            if isAsked { queue.isRoundAsked = false }
+            return (exchange(&queue.isSynced, with: false), queue.isClosed)
+        }
+        let now = Instant.now
+        if isAsked || isSynced || !jobs.isEmpty || now >= tickAt || isLast {
+            Wakeups.gathering {
+                if isSynced { engine.durable(now: now) }
+                for job in jobs { job(engine, now) }
+                jobs.removeAll(keepingCapacity: true)
+                if Instant.now >= min(tickAt, engine.nextTickAt(now: now)) { engine.tick(now: .now) }
+                engine.flush(now: .now)
+                Wakeups.release()
+                afterRound?(engine, now, isLast)
+            }
+            tickAt = engine.nextTickAt(now: .now)
+            setAwaitsSync(engine.awaitsOwnDisk)
+        }
+        spareJobs = jobs
+        if isLast { end() } else { keepAlarm() }
+    }
+
+    /// A sync that has ended during the round went by the old value.
+    private func setAwaitsSync(_ awaitsSync: Bool) {
+        let isMissed = queue.withLock { queue in
+            queue.awaitsSync = awaitsSync
+            return awaitsSync && queue.isSynced
+        }
+        if isMissed { change { _ in } }
+    }
+
+    /// An alarm that is too early stays: most rounds move the next tick further away, and setting one takes a system call.
+    private func keepAlarm() {
+        if let alarmAt, alarmAt <= tickAt { return }
+        alarmAt = tickAt
+        thread.setAlarm(inNanoseconds: tickAt.nanoseconds - min(tickAt, .now).nanoseconds) { [self] in
+            alarmAt = nil
+            runRound(isAsked: false)
+        }
+    }
+
+    private func end() {
+        engine = nil
+        afterRound = nil
+        thread.end()
+        queue.change { $0.hasEnded = true }
+    }
+}
