@@ -50,6 +50,28 @@ import Testing
         #expect(try roundTrip(.integer(number)).isSame(as: .integer(number)))
     }
 
+    @Test func mapsOfAListHaveTheirOwnKeys() throws {
+        let (a, b): ([UInt8], [UInt8]) = ([0x81, 0x61], [0x81, 0x62])
+        let longA: [UInt8] = [0xD1, 0, 1, 0x61]
+        let rows = [[a, b], [longA, b], [b, a], [a, a], [a, b, a], [a], [[0x82, 0x61, 0x62]]]
+        var bytes = [0x90 + UInt8(rows.count)]
+        for keys in rows {
+            bytes.append(0xA0 + UInt8(keys.count))
+            for (index, key) in keys.enumerated() { bytes += key + [UInt8(index)] }
+        }
+        let wanted: [[(String, Int64)]] = [
+            [("a", 0), ("b", 1)], [("a", 0), ("b", 1)], [("b", 0), ("a", 1)], [("a", 1)], [("a", 2), ("b", 1)],
+            [("a", 0)], [("ab", 0)],
+        ]
+        var reader = PackStreamReader(ByteBuffer(bytes: bytes))
+        let maps = wanted.map { row in Value.map(MapValue(row.map { ($0.0, .integer($0.1)) })) }
+        #expect(try reader.value().isSame(as: .list(maps)))
+        for end in bytes.indices {
+            var cut = PackStreamReader(ByteBuffer(bytes: bytes[..<end]))
+            #expect(throws: GraphError.self) { try cut.value() }
+        }
+    }
+
     @Test func everyKindOfValueComesBackAsItWas() throws {
         var generator = SeededGenerator(seed: 20_260_101)
         for _ in 0..<3000 {

@@ -38,13 +38,16 @@ package struct PackStreamReader {
     }
 
     /// - Throws: `.invalidRequest` for what is no value, or none that a parameter can be.
-    package mutating func value() throws(GraphError) -> Value {
+    package mutating func value() throws(GraphError) -> Value { try value(like: []) }
+
+    /// - Parameter model: a map whose keys this one probably has, if it is a map: rows of a list mostly have the same.
+    private mutating func value(like model: [(key: String, value: Value)]) throws(GraphError) -> Value {
         let marker = try byte()
         switch marker {
         case 0x00...0x7F, 0xF0...0xFF: return .integer(Int64(Int8(bitPattern: marker)))
         case 0x80...0x8F: return .string(try string(byteCount: Int(marker & 0x0F)))
         case 0x90...0x9F: return try list(count: Int(marker & 0x0F))
-        case 0xA0...0xAF: return .map(try map(count: Int(marker & 0x0F)))
+        case 0xA0...0xAF: return .map(try map(count: Int(marker & 0x0F), like: model))
         case 0xB0...0xBF: return try structure(fieldCount: Int(marker & 0x0F))
         case 0xC0: return .null
         case 0xC1: return .float(Double(bitPattern: try integer()))
@@ -57,7 +60,7 @@ package struct PackStreamReader {
         case 0xCC...0xCE: return .bytes(BytesValue(try data(byteCount: try length(marker - 0xCC))))
         case 0xD0...0xD2: return .string(try string(byteCount: try length(marker - 0xD0)))
         case 0xD4...0xD6: return try list(count: try length(marker - 0xD4))
-        case 0xD8...0xDA: return .map(try map(count: try length(marker - 0xD8)))
+        case 0xD8...0xDA: return .map(try map(count: try length(marker - 0xD8), like: model))
         default: throw Self.error("no value begins with 0x\(String(marker, radix: 16))")
         }
     }
@@ -87,18 +90,23 @@ package struct PackStreamReader {
     }
 
     /// Refuses more than can follow: so nothing is reserved for a length that lies.
-    private func require(_ byteCount: Int, _ what: String) throws(GraphError) {
+    private func require(_ byteCount: Int, _ what: @autoclosure () -> String) throws(GraphError) {
         guard byteCount <= bytes.readableBytes else {
-            throw Self.error("\(what) is announced, and \(bytes.readableBytes) bytes follow")
+            throw Self.error("\(what()) is announced, and \(bytes.readableBytes) bytes follow")
         }
     }
 
     private mutating func text(byteCount: Int) throws(GraphError) -> String {
         try require(byteCount, "a string of \(byteCount) bytes")
         try meter.add(ValueFootprint.text(byteCount: byteCount))
-        do { return try bytes.readUTF8ValidatedString(length: byteCount) ?? "" } catch {
-            throw Self.error("a string is not valid UTF-8")
+        let text = bytes.withUnsafeReadableBytes { bytes in
+            let raw = UnsafeRawBufferPointer(rebasing: bytes[..<byteCount])
+            // Nearly all strings are ASCII, and finding that out is much faster than validating UTF-8.
+            return raw.isASCII ? String(decoding: raw, as: UTF8.self) : String(validating: raw, as: UTF8.self)
         }
+        guard let text else { throw Self.error("a string is not valid UTF-8") }
+        bytes.moveReaderIndex(forwardBy: byteCount)
+        return text
     }
 
     private mutating func string(byteCount: Int) throws(GraphError) -> StringValue {
@@ -126,20 +134,29 @@ package struct PackStreamReader {
         try meter.add(ValueFootprint.container + count * ValueFootprint.element)
         var elements: [Value] = []
         elements.reserveCapacity(count)
-        for _ in 0..<count { elements.append(try value()) }
+        var model: [(key: String, value: Value)] = []
+        for _ in 0..<count {
+            let element = try value(like: model)
+            if model.isEmpty, case .map(let map) = element { model = map.entries }
+            elements.append(element)
+        }
         depth -= 1
         return .list(elements)
     }
 
-    private mutating func map(count: Int) throws(GraphError) -> MapValue {
+    private mutating func map(count: Int, like model: [(key: String, value: Value)]) throws(GraphError) -> MapValue {
         try require(2 * count, "a map of \(count) entries")
         try enter()
         // A large map also has a table of its keys.
         try meter.add(ValueFootprint.container + count * ValueFootprint.entry * (count > 16 ? 3 : 1))
         var entries: [(key: String, value: Value)] = []
         entries.reserveCapacity(count)
+        // The keys of the model are distinct, valid and made already.
+        while entries.count < min(count, model.count), skip(key: model[entries.count].key) {
+            entries.append((model[entries.count].key, try value()))
+        }
         var keys = KnownKeys()
-        for _ in 0..<count {
+        for _ in entries.count..<count {
             let key = try self.key()
             // Of a repeated key the last value counts.
             if let index = keys.insert(key, among: entries) {
@@ -150,6 +167,35 @@ package struct PackStreamReader {
         }
         depth -= 1
         return MapValue(entries)
+    }
+
+    /// Reads a key only if it is this one.
+    private mutating func skip(key: String) -> Bool {
+        var key = key
+        let byteCount: Int? = key.withUTF8 { wanted in
+            bytes.withUnsafeReadableBytes { next in
+                guard let text = Self.placeOfText(in: next) else { return nil }
+                return bytesEqual(UnsafeRawBufferPointer(rebasing: next[text]), UnsafeRawBufferPointer(wanted))
+                    ? text.upperBound : nil
+            }
+        }
+        if let byteCount { bytes.moveReaderIndex(forwardBy: byteCount) }
+        return byteCount != nil
+    }
+
+    /// nil unless the bytes begin with a whole string.
+    private static func placeOfText(in bytes: UnsafeRawBufferPointer) -> Range<Int>? {
+        guard let marker = bytes.first else { return nil }
+        var start = 1
+        var length = 0
+        switch marker {
+        case 0x80...0x8F: length = Int(marker & 0x0F)
+        case 0xD0...0xD2:
+            start += 1 << Int(marker - 0xD0)
+            for index in 1..<min(start, bytes.count) { length = length << 8 | Int(bytes[index]) }
+        default: return nil
+        }
+        return start + length <= bytes.count ? start..<start + length : nil
     }
 
     private mutating func key() throws(GraphError) -> String {
