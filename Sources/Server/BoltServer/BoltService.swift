@@ -155,6 +155,7 @@ public final class BoltService: Sendable {
 struct BoltBackend: Sendable {
     let database: Database
     let waiting = WaitingResults()
+    let batches = LoopBatches()
     let messageByteCountMaximum: Int
     let receiveTimeoutSeconds: Int64
     /// nil while authentication is off.

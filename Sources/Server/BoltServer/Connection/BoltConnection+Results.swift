@@ -17,6 +17,8 @@ enum OpenResult {
 enum Awaited {
     /// The query's first rows or its end; that it runs, once that takes a while.
     case start(RecordPipe, queryID: Int?, atOnce: Bool)
+    /// The turn of a brief write, and then its commit.
+    case briefWrite(ReadyStatement)
     /// Rows.
     case rows(queryID: Int?, left: Int, isDiscarding: Bool)
 }
@@ -52,8 +54,18 @@ extension BoltConnection {
             }
         }
         guard let ready = try runAtOnce(statement, queryID: nil) else { return .done }
-        return start(ready.control, queryID: nil, keepsWritten: true) { pipe, makeEncoder throws(GraphError) in
-            try await database.whenEnforced(try await database.query(ready, makeEncoder), pipe)
+        guard database.isBriefWrite(ready) else { return startAlone(ready, after: nil) }
+        awaitTurn(ready)
+        return nil
+    }
+
+    /// - Parameter begun: a brief try that has not ended the statement.
+    func startAlone(_ ready: ReadyStatement, after begun: BegunWrite<RecordEncoder>?) -> BoltSession.Ending? {
+        start(ready.control, queryID: nil, keepsWritten: true) {
+            [database = backend.database] pipe, makeEncoder throws(GraphError) in
+            // The statement has run, so the failure of its commit answers PULL.
+            if begun?.hasRun == true, let plan = ready.plan { pipe.begin(ResultSummary(plan)) }
+            return try await database.whenEnforced(try await database.query(ready, after: begun, makeEncoder), pipe)
         }
     }
 
@@ -65,10 +77,17 @@ extension BoltConnection {
         switch beginning {
         case .ready(let ready): return ready
         case .answered(let encoder):
-            results.append((queryID, .whole(encoder.kept, encoder.summary)))
-            answerRun(encoder.summary, queryID: queryID)
+            answerRun(with: encoder, nil, queryID: queryID)
             return nil
         }
+    }
+
+    /// Answers RUN for a statement that has ended, and keeps its records for PULL.
+    func answerRun(with encoder: RecordEncoder, _ transactionID: TransactionID?, queryID: Int?) {
+        var summary = encoder.summary
+        summary.transactionID = transactionID
+        results.append((queryID, .whole(encoder.kept, summary)))
+        answerRun(summary, queryID: queryID)
     }
 
     /// What is left of a statement's result, and the transaction that it made.
@@ -102,6 +121,7 @@ extension BoltConnection {
         }
         results.append((queryID, .running(pipe)))
         awaited = .start(pipe, queryID: queryID, atOnce: false)
+        if queryID == nil, hasPipelinedDemand { pipe.demand() }
         tellStartSoon()
         return proceedWithAwaited()
     }
@@ -127,7 +147,7 @@ extension BoltConnection {
 
     private func proceedWithAwaited() -> BoltSession.Ending? {
         switch awaited {
-        case nil: return nil
+        case nil, .briefWrite?: return nil
         case .start(let pipe, let queryID, let atOnce)?:
             switch pipe.start(atOnce: atOnce) {
             case .waiting: return nil

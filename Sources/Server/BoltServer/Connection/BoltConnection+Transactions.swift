@@ -132,6 +132,7 @@ extension BoltConnection {
             self.transaction?.hasRun = true
             let control = backend.database.makeControl(statement.request)
             statement.control = control
+            if try runBriefly(statement, control, in: detached, queryID: queryID) { return .done }
             backend.database.chooseLane(for: statement.text, control)
             return start(control, queryID: queryID, keepsWritten: false) {
                 [backend, statement] pipe, makeEncoder throws(GraphError) in
@@ -171,6 +172,7 @@ extension BoltConnection {
             answerCommit(transaction.snapshot ?? (try? backend.database.snapshot())?.beginRead().snapshotTransactionID)
             return .done
         }
+        if transaction.schemaRules == nil, commitBriefly(detached, snapshot: transaction.snapshot) { return nil }
         let lastStep = lastStep.take()
         Task(executorPreference: executor) { [self] in
             await lastStep?.value
@@ -189,7 +191,7 @@ extension BoltConnection {
         return nil
     }
 
-    private func answerCommit(_ transactionID: TransactionID?) {
+    func answerCommit(_ transactionID: TransactionID?) {
         succeed { writer in
             if let transactionID {
                 writer.key("bookmark")
@@ -216,6 +218,7 @@ extension BoltConnection {
 
     /// Nobody waits any more for what is under way.
     func interrupt() {
+        if case .briefWrite(let ready)? = awaited { ready.control.cancel() }
         for case (_, .running(let pipe)) in results { pipe.end() }
     }
 

@@ -18,6 +18,7 @@ final class BoltConnection: @unchecked Sendable {
     let eventLoop: any EventLoop
     let executor: EventLoopExecutor
     let backend: BoltBackend
+    let batch: LoopBatch
     /// What drivers and logs call it.
     let name: String
 
@@ -35,6 +36,9 @@ final class BoltConnection: @unchecked Sendable {
     /// Memory for the actions of the next event.
     private var spareActions: [BoltSession.Action] = []
     private var isReadHeld = false
+    /// Whether its requests are handled in the phases of the ``LoopBatch``. A lone query is faster without.
+    var joinsBatches = false
+    private var hasDeferredRequests = false
     private(set) var isClosing = false
     private var isDraining = false
     /// Answers that wait for the end of the round.
@@ -69,12 +73,16 @@ final class BoltConnection: @unchecked Sendable {
         eventLoop = channel.eventLoop
         executor = EventLoopExecutor.of(eventLoop)
         self.backend = backend
+        batch = backend.batches.batch(of: eventLoop, backend.database)
         self.name = name
         chunks = ChunkReader(byteCountMaximum: 64 << 10, in: backend.database.context.memory)
     }
 
     /// Whether the client has nothing open here and waits for nothing.
     var isIdle: Bool { !isDecoding && session?.isIdle ?? true }
+
+    /// Whether the client has sent PULL or DISCARD behind the request that is under way.
+    var hasPipelinedDemand: Bool { session?.hasPipelinedDemand ?? false }
 
     // MARK: What happens on the channel
 
@@ -91,7 +99,18 @@ final class BoltConnection: @unchecked Sendable {
             greeting = ByteBuffer()
         }
         chunks.append(&bytes)
+        guard joinsBatches else { return readRequests() }
+        if !hasDeferredRequests { batch.addRequests(of: self) }
+        hasDeferredRequests = true
+    }
+
+    /// The socket has no more for now.
+    func finishReading() { if !hasDeferredRequests { flush() } }
+
+    func handleDeferredRequests() {
+        guard exchange(&hasDeferredRequests, with: false) else { return }
         readRequests()
+        batch.flush(self)
     }
 
     /// Whether more may be read now; if not, it is once some of what came has been carried out.
@@ -102,6 +121,8 @@ final class BoltConnection: @unchecked Sendable {
 
     /// The client has gone, or sends nothing any more: nobody waits for what is under way.
     func abandon() {
+        // They have come before the end.
+        handleDeferredRequests()
         context = nil
         isClosing = true
         keepAliveTimer?.cancel()
@@ -172,7 +193,7 @@ final class BoltConnection: @unchecked Sendable {
         }
         actions.removeAll(keepingCapacity: true)
         swap(&actions, &spareActions)
-        if case .start(let pipe, nil, _)? = awaited, session?.hasPipelinedDemand ?? false { pipe.demand() }
+        if case .start(let pipe, nil, _)? = awaited, hasPipelinedDemand { pipe.demand() }
         if session?.isBusy ?? false { keepAlive() }
     }
 
@@ -182,7 +203,7 @@ final class BoltConnection: @unchecked Sendable {
     private func proceed(after event: BoltSession.Event) {
         handle(event)
         readRequests()
-        flush()
+        batch.flush(self)
         if isReadHeld, mayRead() { context?.read() }
     }
 

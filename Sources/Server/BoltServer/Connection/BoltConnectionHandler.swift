@@ -14,7 +14,7 @@ final class BoltConnectionHandler: ChannelDuplexHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) { connection.receive(unwrapInboundIn(data)) }
 
-    func channelReadComplete(context: ChannelHandlerContext) { connection.flush() }
+    func channelReadComplete(context: ChannelHandlerContext) { connection.finishReading() }
 
     func read(context: ChannelHandlerContext) { if connection.mayRead() { context.read() } }
 

@@ -16,6 +16,7 @@ extension BoltRequest {
         var reader = PackStreamReader(message, usesUTC: usesUTC, meter: memory.map(GrowthMeter.init) ?? GrowthMeter())
         let (tag, fieldCount) = try reader.message()
         var fields = MessageFields(tag: tag)
+        fields.values.reserveCapacity(fieldCount)
         for _ in 0..<fieldCount { fields.values.append(try reader.value()) }
         guard reader.isAtEnd else { throw PackStreamReader.error("bytes follow its last field") }
         self = try Self.request(fields, version, memory)
