@@ -152,6 +152,8 @@ public final class Transaction {
         guard let writes else { throw GraphError(.readOnly, "a read transaction has nothing to commit") }
         if let failure { throw failure }
         try requireWritable()
+        // Readers of captured changes are told of every assignment.
+        let redundant = captureMode == .off ? RedundantAssignments(in: writes, over: state).numbers : []
         try requireIntact()
         for id in writes.deletedNodes where writes.hasRelationships(at: id, over: view, at: at) {
             let count = degree(NodeID(id), .both, types: [])
@@ -175,7 +177,7 @@ public final class Transaction {
         if let note = writeSet.changeNote { try cost.add(note) }
         commitMemory = cost.meter.reservation
         isClosed = true
-        let bytes = writeSet.encode(writes.commands)
+        let bytes = writeSet.encode(writes.commands, omitting: redundant)
         // The entry also has a header and the new names.
         guard bytes.count <= LogEntryHeader.maximumByteCount - 1 << 24 else {
             throw GraphError(

@@ -72,7 +72,8 @@ package struct WriteSet: Sendable {
         self.requestID = requestID
     }
 
-    func encode(_ commands: borrowing CommandBuffer) -> [UInt8] {
+    /// - Parameter omitted: the numbers of commands to leave out, in ascending order.
+    func encode(_ commands: borrowing CommandBuffer, omitting omitted: [Range<Int>] = []) -> [UInt8] {
         // It must not grow: that would copy all of it.
         let fixedByteCount = 64 + (requestID?.text.utf8.count ?? 0)
         let listByteCount = newNames.reduce(Claim.byteCount * claims.count + 8 * namedNodes.count) {
@@ -98,8 +99,14 @@ package struct WriteSet: Sendable {
             writer.write(name.kind.rawValue)
             writer.write(string: name.name)
         }
-        writer.write(UInt32(commands.count + (changeNote == nil ? 0 : 1)))
-        commands.write(0..<commands.count, into: &writer)
+        let keptCount = omitted.reduce(commands.count) { $0 - $1.count }
+        writer.write(UInt32(keptCount + (changeNote == nil ? 0 : 1)))
+        var next = 0
+        for gap in omitted {
+            commands.write(next..<gap.lowerBound, into: &writer)
+            next = gap.upperBound
+        }
+        commands.write(next..<commands.count, into: &writer)
         changeNote?.encode(into: &writer)
         writer.write(UInt32(claims.count))
         encodeClaims(into: &writer)
