@@ -11,7 +11,7 @@ import random
 import signal
 import subprocess
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 
 from clients import INTERFACES, Bolt, once, rows
 from harness import PROGRAM, Members, until
@@ -21,10 +21,13 @@ from workload import FIRST_DATA, READ_MILLISECONDS, SCHEMA, WORDS, Workload
 SEED = int(os.environ.get("MARTLET_SEED", "1"))
 ROUNDS = int(os.environ.get("MARTLET_ROUNDS", "1"))
 LIMIT = int(os.environ.get("MARTLET_LIMIT", "500"))
+SMALL_WRITE_PAUSE_SECONDS = 0.02
 
 
 def status(member):
-    return json.loads(member.connect().ask("/hastatus")[1])
+    code, text = member.connect().ask("/hastatus")
+    assert code == 200, f"{text}:\n{member.log()[-6000:]}"
+    return json.loads(text)
 
 
 class Run:
@@ -40,13 +43,15 @@ class Run:
         # For each write its rows, and whether these are nodes.
         self.acknowledged = {}
         self.outcomes = collections.Counter()
+        self.small_numbers = itertools.count(1)
+        self.acknowledged_small = set()
 
     def send(self, kind, request, client_count):
-        """All clients at once, each to any member through any interface, beside one kind of maintenance."""
+        """All clients at once, each to any member through any interface, beside maintenance and small writes."""
         what = f"seed {SEED}: {kind} from {client_count} clients: {request.text[:120]}"
         start = time.monotonic()
         time_limit = None if request.is_write else READ_MILLISECONDS
-        with ThreadPoolExecutor(client_count + 1) as pool:
+        with ThreadPoolExecutor(client_count + 2) as pool:
             maintenance = self.chance.choice([self.checkpoint, self.back_up, self.build_an_index, lambda _: None])
             maintained = pool.submit(maintenance, self.chance.choice(self.members))
             answers = {}
@@ -55,8 +60,10 @@ class Run:
                 answers[number] = pool.submit(
                     once, *way, request.text, request.parameters | {"write": number}, time_limit
                 )
+            small_writes = pool.submit(self.write_small, self.members[len(self.outcomes) % 3], answers.values())
         self.require_all_members(what)
         maintained.result()
+        small_writes.result()
         for number, future in answers.items():
             answer = future.result()
             assert not answer.error or answer.is_refusal, f"{what}: {answer.error}"
@@ -65,6 +72,17 @@ class Run:
                 self.acknowledged[number] = (answer.rows[0][0], ":Data" in request.text)
         self.move_snapshots()
         print(f"{time.monotonic() - start:4.1f} s, {what}")
+
+    def write_small(self, member, others):
+        """Writes that run on event loops, until the other clients have their answers."""
+        client = Bolt(member)
+        while wait(others, timeout=SMALL_WRITE_PAUSE_SECONDS).not_done:
+            number = next(self.small_numbers)
+            answer = client.run("CREATE (:Small {id: $id})", {"id": number})
+            assert not answer.error or answer.is_refusal, answer.error
+            if not answer.error:
+                self.acknowledged_small.add(number)
+        client.close()
 
     def require_all_members(self, what):
         for member in self.members:
@@ -102,6 +120,7 @@ class Run:
         assert marks == {number: count for number, (count, _) in self.acknowledged.items()}, SEED
         nodes = dict(rows(member, "MATCH (n:Data) RETURN toInteger(n.write), count(*)"))
         assert nodes == {number: count for number, (count, are_nodes) in self.acknowledged.items() if are_nodes}, SEED
+        assert {number for (number,) in rows(member, "MATCH (n:Small) RETURN n.id")} == self.acknowledged_small, SEED
 
 
 def test_no_member_ends_and_nothing_is_lost(tmp_path):
@@ -128,6 +147,7 @@ def test_no_member_ends_and_nothing_is_lost(tmp_path):
         assert watch.peak < promised_peak(LIMIT), SEED
         # A server that refuses everything would pass all else.
         assert len(run.acknowledged) >= ROUNDS * len(Workload.WRITES) / 2, run.outcomes
+        assert run.acknowledged_small
 
         for member in members:
             member.end(signal.SIGKILL)

@@ -22,6 +22,7 @@ WORDS = " ".join(f"w{number * number % 30011}" for number in range(8000))
 SCHEMA = [
     "CREATE CONSTRAINT FOR (n:Mark) REQUIRE n.id IS UNIQUE",
     "CREATE INDEX FOR (n:Data) ON (n.write)",
+    "CREATE INDEX FOR (n:Keyed) ON (n.key)",
     "CREATE INDEX FOR (n:Ranged) ON (n.text)",
     "CREATE FULLTEXT INDEX words FOR (n:Published) ON EACH [n.text]",
     "CREATE VECTOR INDEX near FOR (n:Embedded) ON n.embedding",
@@ -98,6 +99,15 @@ class Workload:
         rows = self.size("rows", 200_000)
         text = "UNWIND range(1, $rows) AS i MERGE (:Data {write: $write + i / 1e7})"
         return Request(text, {"rows": rows}, 200 * rows)
+
+    def upsert_in_columns(self):
+        width = self.size("keys", 200)
+        length = self.size("bytes", 4000)
+        row_bytes = width * (length + 32)
+        rows = self.size("rows", min(200_000, WRITTEN_BYTES // row_bytes))
+        assignments = ", ".join(f"n.c{number} = $text + toString(i)" for number in range(width))
+        text = f"UNWIND range(1, $rows) AS i MERGE (n:Keyed {{key: $write * 1000000 + i / 2}}) SET {assignments}"
+        return Request(text, {"rows": rows, "text": self.text(length)}, rows * row_bytes)
 
     def label_documents(self):
         label = self.chance.choice(["Published", "Ranged"])
@@ -183,6 +193,7 @@ class Workload:
         create_wide_nodes,
         create_a_hub,
         merge,
+        upsert_in_columns,
         label_documents,
         delete_links,
         shorten_documents,
