@@ -251,7 +251,7 @@ targets += [
             "crash-writer",
         ], optimized: true),
     tests("Engine/TraversalTests", ["GraphModel", "Storage", "Traversal", "TestSupport"], optimized: true),
-    tests("Cluster/CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"]),
+    tests("Cluster/CoordinationTests", ["GraphModel", "FileSystem", "Coordination", "TestSupport"], optimized: true),
     tests(
         "Cluster/EtcdCoordinationTests",
         ["GraphModel", "FileSystem", "JSON", "Coordination", "EtcdCoordination", "TestSupport"]),

@@ -15,7 +15,7 @@ PATIENT = "EndToEndTests.*(BackupFailure|BranchedData|Container|CoordinatorWatch
 # With hundreds under way at once, a test waits seconds for a thread, and misses the times that it measures.
 FEW_AT_ONCE = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "12"}
 # `soak` has the random runs at full length.
-SHORT = {"MARTLET_RUN_SECONDS": "10", "MARTLET_FUZZED_REQUESTS": "30000", "MARTLET_SCHEDULES": "10000"}
+SHORT = {"MARTLET_RUN_SECONDS": "10", "MARTLET_FUZZED_REQUESTS": "30000", "MARTLET_SCHEDULES": "5000"}
 
 
 def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Group:
