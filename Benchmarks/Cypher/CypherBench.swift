@@ -42,7 +42,7 @@ struct CypherBench {
         }
         _ = try BulkImporter(into: directory).run(nodes: nodes, relationships: relationships)
         let store = try Store.open(directory)
-        let committer = try LocalCommitter(store)
+        let committer = try Storage.LocalCommitter(store)
         let creation = committer.begin(nodes: 0, relationships: 0)
         for (label, key) in keys { try creation.createUniquenessConstraint(label: label, keys: [key]) }
         try committer.commitAndWait(creation)
