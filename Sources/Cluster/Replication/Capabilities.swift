@@ -74,7 +74,7 @@ final class Capabilities {
     func tick(_ now: Instant) {
         let master = engine.core.knownMaster(now: now).flatMap { includes($0) || engine.core.isMaster ? nil : $0 }
         if master != silentMaster?.member { silentMaster = master.map { ($0, now) } }
-        let isSending = engine.bulk.isMoving(now: now, to: engine.core.waits)
+        let isSending = engine.bulk.isMoving(now: now) { engine.core.waits(for: $0) }
         let isWorking = isWritingLarge(now) || isSending || engine.background.jobCount > 0 || engine.staging.isWorking
         let isBusy = clock.observe(isWorking: isWorking, now: now, engine.options)
         if isBusy { clock.pause(now: now, engine.options) }

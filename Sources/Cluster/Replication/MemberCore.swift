@@ -8,7 +8,9 @@ public import GraphModel
 /// A value without clock, I/O or threads: `step` takes an event, the time and a view of the log, and appends actions,
 /// which are carried out in order; `persist` is durable before the next one. Entries become durable later and are
 /// reported by an event.
-public struct MemberCore: Sendable {
+///
+/// It cannot be copied, or the compiler would copy all of it for each question that the engine asks.
+public struct MemberCore: ~Copyable, Sendable {
     /// Whether this member knows what it promised.
     enum Memory: Sendable {
         case whole

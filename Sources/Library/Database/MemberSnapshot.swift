@@ -91,8 +91,9 @@ struct MemberSnapshot: Sendable {
 
     init() {}
 
-    init(_ engine: MemberEngine, now: Instant) {
-        let core = engine.core
+    init(_ engine: MemberEngine, now: Instant) { self.init(engine, engine.core, now: now) }
+
+    private init(_ engine: MemberEngine, _ core: borrowing MemberCore, now: Instant) {
         isMaster = core.isMaster
         master = core.knownMaster(now: now)
         followed = core.followed

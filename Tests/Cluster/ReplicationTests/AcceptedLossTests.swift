@@ -65,7 +65,8 @@ import Testing
         var core = MemberCore(
             options: .init(member: .init(id: MemberID(1), address: "m:1"), clusterName: "c"), hardState: accepted,
             hasStore: true, log: Log(), seed: 1, now: Instant(nanoseconds: 1))
-        #expect(core.hard.isComplete)
+        let hard = core.hard
+        #expect(hard.isComplete)
         var actions: [MemberCore.Action] = []
         core.step(.tick, log: Log(), now: Instant(nanoseconds: 2), into: &actions)
         #expect(

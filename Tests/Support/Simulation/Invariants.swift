@@ -123,9 +123,8 @@ struct Invariants {
     /// Once an epoch has committed nobody may still believe to rule an older one: a linearizable read there would miss it.
     private func checkLeases(_ cluster: SimulatedCluster) -> String? {
         for node in cluster.nodes {
-            guard let core = node.engine?.core, let epoch = core.masterEpoch, epoch < highestCommittedEpoch,
-                epoch != node.epochOfOldLease,
-                core.leaseEnd(now: node.now) != nil
+            guard let engine = node.engine, let epoch = engine.core.masterEpoch, epoch < highestCommittedEpoch,
+                epoch != node.epochOfOldLease, engine.core.leaseEnd(now: node.now) != nil
             else { continue }
             return
                 "6: member \(node.memberID?.rawValue ?? 0) still has the lease of \(epoch) when \(highestCommittedEpoch) commits"
