@@ -208,18 +208,17 @@ import Transport
 
     @Test func aServerThatStopsMidwayLeavesNoHalfCopy() async throws {
         try await withTemporaryDirectory { directory in
-            // Slow enough that the copy cannot be through before the service has closed.
-            var options = BackupService.Options.forgetful
-            options.copyByteCountPerSecond = 20_000_000
-            let member = try await bigMember(directory, options)
-            let closing = Flag()
+            // The store is more than queues and sockets hold, so it cannot be through while the receiver waits.
+            let member = try await bigMember(directory)
+            let closed = Flag()
             let error = try await failure {
-                try await BackupClient.copyStore(from: member.address, into: directory + "/copy") { received, files in
-                    if received > 0, received < files, !closing.isSet {
-                        closing.set()
-                        let service = member.service
-                        Task { await service.close() }
+                try await BackupClient.copyStore(from: member.address, into: directory + "/copy") { received, _ in
+                    guard received > 0, !closed.isSet else { return }
+                    Task {
+                        await member.service.close()
+                        closed.set()
                     }
+                    while !closed.isSet { pauseThread(nanoseconds: 1_000_000) }
                 }
             }
             #expect(error.code == .network)

@@ -1,5 +1,4 @@
 import Backup
-import FileSystem
 import GraphModel
 import Storage
 import TestSupport
@@ -9,30 +8,18 @@ import Transport
 @Suite struct ResumeTests {
     @Test func aFullBackupGoesOnWithTheSegmentsThatCameWhole() async throws {
         try await withTemporaryDirectory { directory in
-            var setup = TestMember.Setup()
-            setup.service.copyByteCountPerSecond = 60_000_000
-            let member = try await TestMember(directory + "/store", setup)
+            let member = try await TestMember(directory + "/store")
             try await onThread {
                 try member.write(400, byteCount: 80_000)
                 try member.store.checkpoint()
             }
             let backup = directory + "/backup"
-            var options = BackupTool.Options(source: try BackupSource("single://\(member.address)"), directory: backup)
-            let closing = Flag()
-            let broken = try await failure { [options] in
-                _ = try await onThread {
-                    try BackupTool.run(options) { event in
-                        guard case .copying(let progress) = event, progress.part > 0.5, !closing.isSet else { return }
-                        let service = member.service
-                        Task {
-                            closing.set()
-                            await service.close()
-                        }
-                        // The rest must not come before a busy machine has a thread for that.
-                        while !closing.isSet { pauseThread(nanoseconds: 1_000_000) }
-                    }
-                }
-            }
+            let half = Int(member.store.beginCopy().byteCount / 2)
+            let relay = try await BreakingRelay(to: member.address, afterByteCount: half)
+            var options = BackupTool.Options(source: try BackupSource("single://\(relay.address)"), directory: backup)
+            let broken = try await failure { [options] in _ = try await onThread { try BackupTool.run(options) } }
+            try await relay.close()
+            await member.service.close()
             #expect(broken.code == .network && broken.message.contains("goes on"), "\(broken)")
             #expect(try list(directory) == ["backup.incomplete", "store"])
             // Some of the segments are others by now.
