@@ -207,3 +207,6 @@ class Workload:
             if kind in self.WRITES:
                 request.text += MARK
             yield kind.__name__, request, self.size("clients", WRITTEN_BYTES // max(1, request.weight))
+        # Last, when the documents are at their largest. The commit compares each text with the stored one.
+        repetition = "MATCH (n:Doc) WITH n LIMIT 300 SET n.seen = $write, n.text = n.text"
+        yield "repeat_documents", Request(repetition + MARK), 1
