@@ -122,10 +122,18 @@ extension MemberCore {
         let wanted =
             peer.isPolling && !master.isPushedTo(id, now: now, options) ? peer.demandedThrough : log.last.transactionID
         if stream.sentThrough >= wanted, peer.entriesDueAt != nil { master.peers[id]?.entriesDueAt = nil }
-        if stream.sentThrough < wanted, stream.inFlightByteCount < options.windowByteCount,
-            !backlog.shippingTargets.contains(id),
-            !holdsBack(wanted.rawValue - stream.sentThrough.rawValue, from: id, stream, &master, now)
+        let unsentCount = wanted.rawValue - min(wanted, stream.sentThrough).rawValue
+        let mayShip =
+            unsentCount > 0 && stream.inFlightByteCount < options.windowByteCount
+            && !backlog.shippingTargets.contains(id)
+        // A client of that member waits for the commit point.
+        let isWaitedFor = peer.demandedThrough > peer.commitPointSent && peer.demandedThrough <= master.commitPoint
+        if mayShip, unsentCount < Self.shipAtOnceCount, !isWaitedFor, let end = master.endOfWait(ofSpare: id, now: now)
         {
+            // The commit point travels with the entries of its next turn.
+            master.peers[id]?.entriesDueAt = end
+            master.peers[id]?.commitPointDueAt = nil
+        } else if mayShip, !holdsBack(unsentCount, from: id, stream, &master, now) {
             master.peers[id]?.entriesDueAt = nil
             master.peers[id]?.commitPointSent = master.commitPoint
             master.peers[id]?.commitPointDueAt = nil
@@ -137,8 +145,6 @@ extension MemberCore {
                         sentAt: now),
                     maximumByteCount: Self.shipByteCountMaximum))
         } else if peer.commitPointSent < master.commitPoint {
-            // A client of that member waits for it, or it has waited for entries long enough.
-            let isWaitedFor = peer.demandedThrough > peer.commitPointSent && peer.demandedThrough <= master.commitPoint
             if isWaitedFor || peer.commitPointDueAt.map({ now >= $0 }) ?? false {
                 sendHeartbeat(to: id, &master, log, now, &actions)
             } else if peer.commitPointDueAt == nil {
@@ -148,16 +154,13 @@ extension MemberCore {
     }
 
     /// Whether a few new entries wait for the answer to those under way, so that the slave's disk and every thread on the
-    /// way handle them together. A slave that is slower than that is sent them all the same. A spare slave's entries wait
-    /// for its next turn.
+    /// way handle them together. A slave that is slower than that is sent them all the same.
     private func holdsBack(
         _ count: UInt64, from peer: MemberID, _ stream: Peer.Stream, _ master: inout MasterReplication, _ now: Instant
     ) -> Bool {
         guard count < Self.shipAtOnceCount, let state = master.peers[peer] else { return false }
         let limit: Instant
-        if let turn = master.nextTurn(ofSpare: peer, now: now) {
-            limit = turn
-        } else if !stream.inFlight.isEmpty {
+        if !stream.inFlight.isEmpty {
             limit = now + Self.shipDelay
         } else if count < state.batchCount / 2 {
             limit = Instant(nanoseconds: now.nanoseconds + Self.gatheringNanoseconds)

@@ -74,6 +74,8 @@ struct Peer: Sendable {
     var isPolling = false
     /// Wanted at once up to here: the member asked for it, or its client waits.
     var demandedThrough = TransactionID.zero
+    /// When it was last sent entries that it had demanded.
+    private(set) var demandMetAt: Instant?
     /// The last mismatch that was answered, so that its echoes are not.
     private var rewound: (to: TransactionID, at: Instant)?
 
@@ -90,6 +92,9 @@ struct Peer: Sendable {
         if case .streaming(let stream) = progress { return stream.sentThrough }
         return nil
     }
+
+    /// Whether it has demanded entries that were not sent yet.
+    var hasUnsentDemand: Bool { sentThrough.map { demandedThrough > $0 } ?? false }
 
     /// The oldest entries that it has not acknowledged.
     var oldestInFlight: (through: TransactionID, sentAt: Instant)? {
@@ -112,6 +117,7 @@ struct Peer: Sendable {
 
     mutating func sent(through transactionID: TransactionID, byteCount: Int, at now: Instant) {
         shippedAt = now
+        if hasUnsentDemand { demandMetAt = now }
         if let sentThrough, sentThrough < transactionID {
             batchCount = transactionID.rawValue - sentThrough.rawValue
         }

@@ -91,6 +91,15 @@ extension SimulatedCluster {
         return longest / 1000
     }
 
+    /// A client with the bookmark of a transaction reads at a member. Returns how long it waited, in microseconds.
+    package func awaitBookmark(_ transaction: UInt64, at member: Int) -> UInt64 {
+        let (node, start) = (nodes[member - 1], now)
+        node.engine?.waitUntilApplied(TransactionID(transaction), deadline: node.now + 1000) { _ in }
+        settle(node)
+        for _ in 0..<10_000 where applied(at: member) < transaction { runUntil(now + 50_000) }
+        return (now - start) / 1000
+    }
+
     package func logSyncCount(at member: Int) -> UInt64 { nodes[member - 1].engine?.store?.logSyncCount ?? 0 }
 
     /// A client writes at a member and does not wait.
