@@ -31,6 +31,10 @@ extension QueryNotification {
                     "Schema.HintedIndexNotFound", status: "01N31", .warning, "HINT",
                     title: "A hint names an index that does not exist.",
                     "There is no index on :\(labelOrType)(\(keys.joined(separator: ", "))). SHOW INDEXES lists them.")
+            case .hintNotObeyed(let hint, let reason):
+                self.init(
+                    "Statement.DirectiveIgnored", status: "03000", .information, "HINT",
+                    title: "A hint or an option has no effect.", "The plan does not follow \(hint): \(reason).")
             case .ignoredDirective(let name):
                 self.init(
                     "Statement.DirectiveIgnored", status: "03000", .information, "HINT",

@@ -9,7 +9,8 @@ package struct QueryNotification: Sendable {
         /// No relationship can have the types that a pattern asks for.
         case unsatisfiableTypes
         case hintedIndexNotFound(labelOrType: String, keys: [String])
-        /// A hint or an option that only Neo4j needs, as the message names it.
+        case hintNotObeyed(String, reason: String)
+        /// An option that only Neo4j needs, as the message names it.
         case ignoredDirective(String)
         case unknownOption(String)
         /// A part of a pattern is connected with no other, and is scanned for each row.
@@ -33,7 +34,7 @@ package struct QueryNotification: Sendable {
             case .unknownType(let name): transaction.token(.relationshipType, name) == nil
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
-            case .unsatisfiableTypes, .ignoredDirective, .unknownOption, .cartesianProduct: true
+            case .unsatisfiableTypes, .hintNotObeyed, .ignoredDirective, .unknownOption, .cartesianProduct: true
             case .procedureWarning, .parametersNotProvided: true
             }
         }
@@ -69,15 +70,24 @@ extension PlanContext {
                 position: (position.line, position.column)))
     }
 
-    /// Tells the client of each hint and option that has no effect.
+    /// Tells the client why the plan does not follow a hint.
+    func notifyOfDisobeyedHints() {
+        for (entry, reason) in hints.disobeyed {
+            var subject = QueryNotification.Subject.hintNotObeyed(entry.hint.text, reason: reason)
+            if case .index(let labelOrType, let keys) = entry.hint.kind {
+                let missing = QueryNotification.Subject.hintedIndexNotFound(labelOrType: labelOrType, keys: keys)
+                if missing.holds(in: transaction) { subject = missing }
+            }
+            notify(subject, at: entry.offset)
+        }
+    }
+
+    /// Tells the client of each option that has no effect.
     func notifyOfDirectives() {
         for directive in query.directives {
             let subject: QueryNotification.Subject
             switch directive.kind {
-            case .indexHint(let labelOrType, let keys):
-                let missing = QueryNotification.Subject.hintedIndexNotFound(labelOrType: labelOrType, keys: keys)
-                subject = missing.holds(in: transaction) ? missing : .ignoredDirective("USING INDEX")
-            case .hint(let text): subject = .ignoredDirective(text)
+            case .hint: continue
             case .option(let name): subject = .ignoredDirective("the option `\(name)`")
             case .unknownOption(let name): subject = .unknownOption(name)
             }

@@ -91,8 +91,8 @@ struct ApplicationStatementTests {
     @Test(
         arguments: [
             ("MATCH (p:P) USING INDEX p:P(nosuch) RETURN p", ["Schema.HintedIndexNotFound"]),
-            ("MATCH (p:P) USING INDEX p:P(k) WHERE p.k = 1 RETURN p", ["Statement.DirectiveIgnored"]),
-            ("MATCH (p:P) USING SCAN p:P RETURN p", ["Statement.DirectiveIgnored"]),
+            ("MATCH (p:P) USING INDEX p:P(k) RETURN p", ["Statement.DirectiveIgnored"]),
+            ("MATCH (p:P) USING SCAN p:P RETURN p", []),
             ("CYPHER runtime=parallel RETURN 1", ["Statement.DirectiveIgnored"]),
             ("CREATE INDEX FOR (n:A) ON (n.k) OPTIONS {nonsense: 1}", ["Statement.UnknownOption"]),
             ("CREATE INDEX FOR (n:A) ON (n.k) OPTIONS {indexProvider: 'range-1.0'}", ["Statement.DirectiveIgnored"]),

@@ -16,7 +16,9 @@ extension Parser {
         }
         while isNext(.using) {
             let offset = current.start
-            directives.append(Directive(kind: try hint(), offset: offset))
+            let (kind, variables) = try hint()
+            let hint = Hint(kind: kind, variables: variables, text: text(from: offset), patternOffset: parts[0].offset)
+            directives.append(Directive(kind: .hint(hint), offset: offset))
         }
         return parts
     }
@@ -32,26 +34,23 @@ extension Parser {
         return isRepeatable
     }
 
-    /// Parses USING and what follows it. Hints correct Neo4j's cost model, so no plan follows them.
-    private mutating func hint() throws(GraphError) -> Directive.Kind {
-        let offset = current.start
+    /// Parses USING and what follows it.
+    private mutating func hint() throws(GraphError) -> (kind: Hint.Kind, variables: [String]) {
         try expect(.using)
         if accept(.join) {
             try expect(.on)
-            _ = try list { parser throws(GraphError) in try parser.name("a variable") }
-            return .hint(text(from: offset))
+            return (.join, try list { parser throws(GraphError) in try parser.name("a variable") })
         }
         if accept(.scan) {
-            _ = try name("a variable")
+            let variable = try name("a variable")
             try expect(.colon)
-            _ = try symbolicName("a label or a type")
-            return .hint(text(from: offset))
+            return (.scan(labelOrType: try symbolicName("a label or a type")), [variable])
         }
         _ = accept(.range) || accept(.text) || accept(.point) || acceptWord("BTREE")
         guard accept(.index) else { throw expected("INDEX, SCAN or JOIN") }
         if !isNext(.colon, 1) { try expectWord("SEEK") }
-        _ = try name("a variable")
+        let variable = try name("a variable")
         let (labelOrType, keys) = try oldTarget()
-        return .indexHint(labelOrType: labelOrType, keys: keys)
+        return (.index(labelOrType: labelOrType, keys: keys), [variable])
     }
 }

@@ -9,7 +9,7 @@ extension ExpressionCompiler {
             clauses.count <= 2,
             context.expectsManyRows,
             case .match(let parts, optional: false)? = clauses.first?.kind,
-            parts.allSatisfy({ $0.selector == nil && $0.shortest == .none }),
+            parts.allSatisfy({ $0.selector == nil && $0.shortest == .none }), context.hints.entries(for: parts).isEmpty,
             parts.flatMap(\.relationships).allSatisfy({ $0.length == nil && $0.repeated == nil })
         else { return nil }
         var filter: Expression?

@@ -37,6 +37,9 @@ final class PlanContext {
     var sampledRowCounts: [[CodeUnitKey]: Double] = [:]
     /// Whether a MATCH so far begins with so many nodes that samples are worth reading.
     var expectsManyRows = false
+    var hints: HintBook
+    /// Set while the plans inside a dependent join are made, which must not get one again.
+    var isWithinDependentJoin = false
     var isWrite = false
     /// What a client needs to run the plans inside expressions.
     var privilege = Privilege.anybody
@@ -61,6 +64,7 @@ final class PlanContext {
         self.options = options
         self.query = query
         dialect = query.dialect
+        hints = HintBook(query.directives)
         self.transaction = transaction
         estimator = CardinalityEstimator(transaction, options.statistics)
         recorder = mode == .run ? nil : PlanRecorder(profiles: mode == .profile)

@@ -69,6 +69,7 @@ final class Planner {
             let bound = try Binder.bind(body, context).body
             try planner.plan(context.needsLowering ? try ClauseLowering(context).lower(bound) : bound)
             planner.optimize(.statement)
+            context.notifyOfDisobeyedHints()
         }
         let needed = Set(planner.columns.map(\.slot))
         let steps = planner.steps

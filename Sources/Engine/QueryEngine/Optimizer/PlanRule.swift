@@ -113,12 +113,16 @@ package enum PlanRule: String, CaseIterable, Sendable {
         default: .openCypher
         }
     }
+
+    /// Whether it may put something else in the place of a scan.
+    var replacesScans: Bool { [.relationshipScan, .expansionReversal, .indexOrder].contains(self) }
 }
 
 extension PlanContext {
     /// Whether a rule is switched on, and the statement is in its domain.
     func allows(_ rule: PlanRule) -> Bool {
         guard options.mergesRows, !options.disabledRules.contains(rule) else { return false }
+        if hints.hasScan, rule.replacesScans { return false }
         return rule.domain == .any || dialect == .cypher9 && (rule.domain == .openCypher || isGraphSteady)
     }
 

@@ -46,6 +46,7 @@ struct MatchPlanner {
     var namesBesideCounts: Set<String>?
     /// The WITH or RETURN directly behind the MATCH.
     var nextProjection: Projection?
+    var hints: [HintBook.Entry] = []
 
     struct Condition {
         let expression: Expression
@@ -102,9 +103,10 @@ struct MatchPlanner {
         try test(isEnd: false)
         let roots = self.roots()
         let mandatory = mandatoryEdges(from: roots)
-        try seekIsolated()
         // Shortest paths come last, because conditions on them may read everything else.
         let shortest = mandatory.filter { graph.edges[$0].shortest != .none }
+        try obeyHints(following: mandatory.subtracting(shortest))
+        try seekIsolated()
         try follow(mandatory.subtracting(shortest))
         while case let ends = Set(shortest.flatMap { [graph.edges[$0].from, graph.edges[$0].to] }).subtracting(bound),
             !ends.isEmpty
@@ -222,6 +224,7 @@ struct MatchPlanner {
 
     /// Starts at the cheapest of these vertices, or at one of these relationships when an index finds fewer of it.
     mutating func start(among vertices: Set<Int>, or edges: Set<Int> = []) throws(GraphError) {
+        if try startAtHint(among: vertices, or: edges) { return }
         let nodes = planner.transaction.nodeCount()
         var candidates = vertices.sorted().filter { !bound.contains($0) }
         if let forced = planner.options.forcedStart, !candidates.isEmpty {
@@ -315,16 +318,20 @@ struct MatchPlanner {
             try scan(best.vertex, labels: best.labels)
         } else if let label = best.labels.first {
             planner.steps.append(join ?? .nodesByLabel(slot, label: label))
-            // The scan already satisfies a condition that asks only for this label.
-            for index in conditions.indices where conditions[index].names == [graph.vertices[best.vertex].name] {
-                if case .hasLabels(let subject, [label]) = conditions[index].expression.kind, subject.isVariable {
-                    conditions[index].isSettled = true
-                }
-            }
+            settleLabel(label, of: best.vertex)
         } else {
             planner.steps.append(join ?? .allNodes(slot))
         }
         try bind(best.vertex)
+    }
+
+    /// A scan satisfies a condition that asks only for its label.
+    mutating func settleLabel(_ label: String, of vertex: Int) {
+        for index in conditions.indices where conditions[index].names == [graph.vertices[vertex].name] {
+            if case .hasLabels(let subject, [label]) = conditions[index].expression.kind, subject.isVariable {
+                conditions[index].isSettled = true
+            }
+        }
     }
 
     /// Whether a seek would walk a large part of its index again for each of many rows, where an equality of the vertex's own

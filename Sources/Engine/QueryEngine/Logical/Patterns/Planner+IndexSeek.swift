@@ -52,6 +52,18 @@ extension MatchPlanner {
         }
     }
 
+    /// The same with one index.
+    func seek(_ element: String, by name: String, _ kind: TokenKind, keys: [String]) -> SeekCandidate? {
+        let transaction = planner.transaction
+        let wanted = keys.map { transaction.token(.propertyKey, $0) }
+        return seek(element, [name], kind) { token in
+            let all =
+                kind == .label
+                ? transaction.indexedKeys(label: token) : transaction.indexedKeys(relationshipType: token)
+            return all.filter { $0 == wanted }
+        }
+    }
+
     private func seek(
         _ element: String, _ names: [String], _ kind: TokenKind, _ indexes: (TokenID) -> [[TokenID]]
     ) -> SeekCandidate? {

@@ -14,6 +14,7 @@ extension Planner {
         let outer = scope
         var planner = try matchPlanner(parts, filter, connectedAt: mustConnect ? offset : nil)
         if !isOptional { planner.nextProjection = later.first?.projection }
+        planner.hints = context.hints.entries(for: parts)
         let graph = planner.graph
         if !isOptional, context.allows(.factorisedCounting) { planner.namesBesideCounts = later.namesBesideCounts }
         if let selected = parts.first(where: { $0.selector != nil }), parts.count > 1 {

@@ -86,7 +86,9 @@ extension MatchPlanner {
             case .scan(let vertex): try start(among: [vertex])
             case .seek(let vertex): try addSeek(vertex)
             case .hashJoin(let vertex, let edges, let build, let rowCount):
-                try addHashJoin(on: vertex, edges, build, breakEvenRowCount: rowCount)
+                try addHashJoin(on: vertex, edges, breakEvenRowCount: rowCount) { builder throws(GraphError) in
+                    try builder.add(build)
+                }
             }
         }
     }

@@ -31,6 +31,7 @@ extension MatchPlanner {
             condition.isSettled = condition.names.isSubset(of: side.available)
             return condition
         }
+        side.hints = []
         (side.done, side.scannedCount, side.followsRows, side.mayHashJoin) = ([], 0, false, false)
         return side
     }
@@ -47,16 +48,19 @@ extension MatchPlanner {
         }
     }
 
-    /// - Parameter edges: single relationships that meet the rest of the pattern only at `vertex` and at constants.
-    mutating func addHashJoin(on vertex: Int, _ edges: [Int], _ moves: [JoinOrder.Move], breakEvenRowCount: Int)
-        throws(GraphError)
-    {
+    /// - Parameters:
+    ///   - edges: single relationships that meet the rest of the pattern only at `vertex` and at constants.
+    ///   - match: adds the steps of the build side.
+    mutating func addHashJoin(
+        on vertex: Int, _ edges: [Int], breakEvenRowCount: Int, match: (inout MatchPlanner) throws(GraphError) -> Void
+    ) throws(GraphError) {
         let moved = movableConditions(edges)
         var (builder, loop) = (buildSide(edges), self)
         (loop.conditions, loop.done, loop.mayHashJoin) = (moved.map { conditions[$0] }, [], false)
+        loop.hints = []
         let join = Step.HashJoin(
             node: graph.vertices[vertex].slot,
-            build: try planner.nested { () throws(GraphError) in try builder.add(moves) },
+            build: try planner.nested { () throws(GraphError) in try match(&builder) },
             nestedLoop: try planner.nested { () throws(GraphError) in try loop.follow(Set(edges)) },
             produced: graph.ends(of: edges).subtracting(bound).sorted().map { graph.vertices[$0].slot }
                 + edges.map { graph.edges[$0].slot },
