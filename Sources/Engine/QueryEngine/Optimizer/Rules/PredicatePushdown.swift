@@ -28,7 +28,8 @@ extension [Clause] {
         for condition in conditions {
             if !hasVariables { requireMatches(for: condition, context) }
             if context.allows(.predicatePushdown),
-                let place = earliestPlace(of: condition, isBehindOthers: !left.isEmpty),
+                let place = earliestPlace(
+                    of: condition, isBehindOthers: !left.isEmpty, movesWalks: context.allows(.pathPredicatePushdown)),
                 add(place.condition, toMatchAt: place.index)
             {
                 context.record(.predicatePushdown)
@@ -71,16 +72,19 @@ extension [Clause] {
 
     /// The index of the MATCH, and the condition with the names that hold there.
     private func earliestPlace(
-        of written: Expression, isBehindOthers: Bool
+        of written: Expression, isBehindOthers: Bool, movesWalks: Bool
     ) -> (index: Int, condition: Expression)? {
-        guard written.isPlainCondition, var condition = last?.reading(written, isOwner: true) else { return nil }
+        guard written.isPlainCondition || movesWalks && written.walkOfCondition != nil,
+            var condition = last?.reading(written, isOwner: true)
+        else { return nil }
         var place: (index: Int, condition: Expression)?
         // A variable that is no entity may be no map or list either. An earlier condition may guard against that.
         var isGuarded = isBehindOthers
         for index in indices.dropLast().suffix(Self.distanceMaximum).reversed() {
             if case .filter? = dropFirst(index + 2).first?.kind { isGuarded = true }
-            let names = condition.variables
-            if names.contains(where: self[index].finds),
+            var names = condition.variables
+            let walk = condition.walkOfCondition.flatMap { names.remove($0) }
+            if walk.map(self[index].findsWalk) ?? names.contains(where: self[index].finds),
                 names.allSatisfy({ isDeclared($0, upTo: index, asEntity: isGuarded) })
             {
                 place = (index, condition)
@@ -137,7 +141,7 @@ extension Clause {
         }
     }
 
-    /// A plain condition that keeps the same rows before the clause as this one does behind it; nil when there is none.
+    /// A condition of the same kind that keeps the same rows before the clause as this one does behind it; nil when there is none.
     ///
     /// - Parameter isOwner: whether the condition is in the clause's own WHERE.
     fileprivate func reading(_ condition: Expression, isOwner: Bool) -> Expression? {
@@ -146,10 +150,11 @@ extension Clause {
         case .with(let projection) where projection.skip == nil && projection.limit == nil:
             let seesEarlier =
                 isOwner && !projection.isDistinct && !projection.items.contains(where: \.expression.containsAggregate)
-            let earlier = condition.replacingVariables { name, variable in
+            func source(_ name: String, _ variable: Expression) -> Expression? {
                 projection.source(of: name) ?? (seesEarlier ? variable : nil)
             }
-            return earlier.flatMap { $0.isPlainCondition ? $0 : nil }
+            guard condition.isPlainCondition else { return condition.replacingVariablesOfWalkCondition(source) }
+            return condition.replacingVariables(source).flatMap { $0.isPlainCondition ? $0 : nil }
         default: return nil
         }
     }
