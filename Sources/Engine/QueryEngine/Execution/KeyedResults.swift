@@ -1,6 +1,6 @@
 internal import GraphModel
 
-/// The results of a subquery that depends on its row only by the keys of a join. Rows with equal keys share them.
+/// The results of a subquery that depends on its row only by some keys. Rows with equal keys share them.
 final class KeyedResults {
     fileprivate var keys: RowNumbering
     /// For each column of the results, the value for each number of the keys.
@@ -8,8 +8,21 @@ final class KeyedResults {
     /// What the findings count for it.
     fileprivate var byteCount = 0
 
+    fileprivate var rowCount = 0
+
     /// More keys than these are taken to be different for all rows.
-    fileprivate static let countMaximum = 1 << 16
+    private static let countMaximum = 1 << 16
+    private static let byteCountMaximum = 64 << 20
+    /// Nodes of which hardly one has come twice in so many rows are taken to come from a scan.
+    private static let trialRowCount = 1 << 12
+
+    /// Whether it is worth keeping for more rows.
+    fileprivate func isUseful(_ subplan: Subplan, _ frame: Frame) -> Bool {
+        let areNodes = subplan.joinKeys.allSatisfy { if case .slot(let slot) = $0.shape { slot.isID } else { false } }
+        if areNodes, rowCount >= Self.trialRowCount, keys.count > rowCount - rowCount / 20 { return false }
+        return keys.count <= Self.countMaximum
+            && byteCount <= min(Self.byteCountMaximum, frame.control.byteCountMaximum / 16)
+    }
 
     fileprivate init(keyCount: Int) { keys = RowNumbering(keyCount: keyCount) }
 }
@@ -29,13 +42,14 @@ extension Frame {
         let isComplete = (try? add(outside, to: known, subplan, compute)) != nil
         let byteCount = heldByteCount - before
         release(byteCount)
-        guard isComplete, known.keys.count <= KeyedResults.countMaximum else {
+        findings.byteCount += byteCount
+        known.byteCount += byteCount
+        known.rowCount += outside.rowCount
+        guard isComplete, known.isUseful(subplan, self) else {
             findings.byteCount -= known.byteCount
             findings.results[subplan.number] = .some(nil)
             return isComplete ? known.values : nil
         }
-        findings.byteCount += byteCount
-        known.byteCount += byteCount
         findings.results[subplan.number] = known
         return known.values
     }

@@ -12,6 +12,8 @@ struct ListSubquery: Sendable {
 
     /// For the lists of one batch together.
     fileprivate static let byteCountMaximum = 16 << 20
+    /// No client gets it: the rows then run on their own.
+    fileprivate static let tooLong = GraphError(.queryMemory, "the lists of a batch are too long to be made together")
 }
 
 extension Frame {
@@ -30,6 +32,15 @@ extension Frame {
     }
 
     private func make(_ subquery: ListSubquery) -> Int {
+        let shared = results(of: subquery.subplan, for: batch) { rows throws(GraphError) in
+            batch = rows
+            guard let lists = try lists(subquery) else { throw ListSubquery.tooLong }
+            return [lists]
+        }
+        if let shared {
+            batchLists[subquery.subplan.number] = shared[0]
+            return 0
+        }
         let before = heldByteCount
         if let lists = try? lists(subquery) {
             batchLists[subquery.subplan.number] = lists

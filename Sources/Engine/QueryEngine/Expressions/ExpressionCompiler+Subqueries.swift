@@ -70,6 +70,7 @@ extension ExpressionCompiler {
             switch step {
             case .filter: guard step.isRowByRow else { return }
             case .expand(let expansion) where expansion.length == nil: hopCount += expansion.isInto ? 0 : 1
+            case .expand(let expansion) where !endsAtFirst && !expansion.isInto && step.isRowByRow: continue
             case .join(let join) where !endsAtFirst && !join.rowKeys.isEmpty: continue
             default: return
             }
@@ -77,7 +78,7 @@ extension ExpressionCompiler {
         guard locals.isEmpty, hopCount <= 1 || !endsAtFirst, context.applies(.decorrelation) else { return }
         let row = context.slot(.node)
         var subplan = recorded(planner.steps, needed: [row], isAlternative: true)
-        subplan.joinKeys = planner.steps.joinKeys(needing: [])
+        subplan.joinKeys = planner.steps.decidingKeys(needing: [], context)
         let count = VectorExpression.rowCount(subplan, row: row, join)
         if endsAtFirst { existenceCounts[offset] = count } else { rowCounts[offset] = count }
     }
@@ -232,7 +233,8 @@ extension ExpressionCompiler {
         guard let steps = planner.steps.allSatisfy(\.keepsRowsApart) ? planner.steps : planner.steps.sortingEach(row),
             context.applies(.decorrelation)
         else { return alone }
-        let together = recorded(steps, needed: [row, slot], isAlternative: true)
+        var together = recorded(steps, needed: [row, slot], isAlternative: true)
+        together.joinKeys = steps.decidingKeys(needing: [slot], context)
         listSubqueries[offset] = ListSubquery(subplan: together, row: row, element: slot)
         return { [number = together.number] frame, row throws(GraphError) in
             frame.batchLists[number].isEmpty ? try alone(frame, row) : frame.batchLists[number][row]

@@ -239,7 +239,8 @@ struct PhysicalPlanner {
         case .aggregateEach(let inner, let aggregates, let row):
             let read = Step.aggregate(keys: [], aggregates: aggregates).reads
             var subplan = subplan(inner, Self.sorted(read) + [row])
-            subplan.joinKeys = inner.joinKeys(needing: read)
+            let isRepeatable = aggregates.allSatisfy { $0.argument?.isRandom != true }
+            subplan.joinKeys = isRepeatable ? inner.decidingKeys(needing: read, context) : []
             return AggregateEachPlan(subplan: subplan, row: row, aggregates: aggregates)
         case .distinct(let slots): return DistinctPlan(keys: slots.map(Compiled.reading), slots: all)
         case .sort(let keys, let skip, let limit):

@@ -23,5 +23,27 @@ extension Planner {
         else { return nil }
         return [.aggregateEach(before, aggregates, row: context.slot(.node))] + behind
     }
+}
 
+extension [Step] {
+    /// The values of a row that alone decide what the steps of a subquery find, so that they run once for each distinct
+    /// input: the keys of a join, or up to two nodes. None where there are no such values, or the steps are too cheap.
+    ///
+    /// - Parameter needed: the slots that are read behind the steps.
+    func decidingKeys(needing needed: Set<Slot>, _ context: PlanContext) -> [Compiled] {
+        let keys = joinKeys(needing: needed)
+        guard keys.isEmpty, context.allows(.memoisation), allSatisfy(\.isRowByRow) else { return keys }
+        let inputs = liveSlots(after: needed)[0].sorted { $0.index < $1.index }
+        let isCostly = count(where: \.isCostly) > 1 || contains(where: \.hasVariableLength)
+        guard isCostly, contains(where: \.isExpansion), inputs.count <= 2, inputs.allSatisfy({ $0.holding == .node })
+        else { return [] }
+        return inputs.map(Compiled.reading)
+    }
+}
+
+extension Step {
+    /// Whether it reads more of the graph than a label.
+    fileprivate var isCostly: Bool {
+        if case .filter(let test, _) = self { test.label == nil } else { isExpansion }
+    }
 }
