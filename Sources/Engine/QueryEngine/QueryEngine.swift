@@ -39,7 +39,10 @@ public final class QueryEngine: Sendable {
         package var vectorRowCountMinimum = 8
         /// A pattern that begins with so many nodes or more is planned with samples of the graph.
         package var sampledRowCountMinimum = 1000
-        /// A scan asks for other threads when its first part has taken so long.
+        /// The work that a dependent join may spend on a node before its rows have earned it. With it, tests reach the tables
+        /// in small graphs.
+        package var joinHeadStart = 0
+        /// A pipeline asks for other threads when its first morsels have taken so long.
         package var helpAfterNanoseconds: UInt64 = 150_000
         /// Whether a plan may rely on facts about the graph that each execution has to check.
         var makesAssumptions = true

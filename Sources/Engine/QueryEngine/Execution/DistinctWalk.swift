@@ -74,6 +74,8 @@ private final class DistinctWalkOperator: BatchingOperator {
         try walk.run()
         defer { walk.clear() }
         let count = walk.resultCount
+        // The walk has done all its work before its first row.
+        try frame.work.add(count)
         if !plan.isEndNeeded && plan.distance == nil && carried.isEmpty {
             output.rowCount += count
             return try flush()

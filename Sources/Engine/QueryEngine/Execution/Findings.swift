@@ -9,6 +9,8 @@ final class Findings {
     var byteCount = 0
     /// By the numbers of their plans.
     var joins: [Int: JoinedScanPlan.State] = [:]
+    var hashJoins: [Int: HashJoinPlan.State] = [:]
+    var dependentJoins: [Int: JoinTables] = [:]
     var semiJoins: [Int: SemiJoin.State] = [:]
     /// By the numbers of their subplans; nil for one that shares none.
     var results: [Int: KeyedResults?] = [:]

@@ -108,6 +108,9 @@ final class Frame {
     /// Their share of the budget, and how much they may hold before it has to grow.
     var reservation: MemoryReservation?
     var reservedByteCount = Frame.unreservedByteCount
+    var work = WorkMeter()
+    /// While an ``ExchangeOperator`` deals out rows: how many times as many it has as it has dealt so far. Otherwise nil.
+    var morselGrowth: Int?
     /// Steps of loops within expressions since the last check whether the query must end.
     var stepCount = 0
     /// One for each IN.

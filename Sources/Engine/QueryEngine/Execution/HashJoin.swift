@@ -12,11 +12,8 @@ struct HashJoinPlan: OperatorPlan {
     let produced: [Slot]
     let carried: [Slot]
 
-    func make(_ frame: Frame, next: Operator) -> Operator { HashJoinOperator(frame, next: next, self) }
-}
-
-private final class HashJoinOperator: BatchingOperator {
-    private struct Table {
+    /// It never changes once it is built, so helpers read it too.
+    struct Table {
         let matches: Batch
         /// The first match of each node, and the next one of each match; -1 for none.
         var first = IntegerTable()
@@ -24,12 +21,30 @@ private final class HashJoinOperator: BatchingOperator {
         var byteCount = 0
     }
 
+    /// What an execution knows of the join. It outlives the runs of a subplan.
+    struct State {
+        fileprivate var table: Table?
+        fileprivate var hasFailed = false
+        /// The values that the build side reads, and the number of rows that have had them in a row.
+        fileprivate var arguments: [Value] = []
+        fileprivate var rowCount = 0
+
+        /// The same for a frame that does not count the table's memory.
+        var borrowed: State {
+            var state = self
+            state.table?.byteCount = 0
+            state.rowCount = 0
+            return state
+        }
+    }
+
+    func make(_ frame: Frame, next: Operator) -> Operator { HashJoinOperator(frame, next: next, self) }
+}
+
+private final class HashJoinOperator: BatchingOperator {
+    private typealias Table = HashJoinPlan.Table
+
     private let plan: HashJoinPlan
-    private var table: Table?
-    private var hasFailed = false
-    /// The values that the build side reads, and the number of rows that have had them in a row.
-    private var arguments: [Value] = []
-    private var rowCount = 0
     private var pairs: (rows: ContiguousArray<Int>, matches: ContiguousArray<Int>) = ([], [])
 
     init(_ frame: Frame, next: Operator, _ plan: HashJoinPlan) {
@@ -45,18 +60,19 @@ private final class HashJoinOperator: BatchingOperator {
                 pairs.rows.append(row)
                 pairs.matches.append(match)
                 if pairs.rows.count >= frame.batchRowCount, try !emitPairs(batch, table.matches) { return false }
-                match = table.next[match]
+                match = plan.step.wantsOneMatch ? -1 : table.next[match]
             }
         }
         return try emitPairs(batch, table.matches)
     }
 
     private func runNestedLoop(_ batch: Batch) throws(GraphError) -> Bool {
-        var wantsMore = true
+        var (wantsMore, lastRow) = (true, -1)
         try frame.run(plan.nestedLoop, forAllOf: batch, numberedIn: plan.step.row) { found throws(GraphError) in
             let rows = found.columns[plan.step.row.index].ids
             pairs.rows.append(count: found.rowCount) { Int(rows[$0]) }
-            pairs.matches.append(count: found.rowCount) { $0 }
+            if plan.step.wantsOneMatch { pairs.rows.removeAll { exchange(&lastRow, with: $0) == $0 } }
+            pairs.matches.append(count: pairs.rows.count) { $0 }
             wantsMore = try emitPairs(batch, found)
             return wantsMore
         }
@@ -72,29 +88,22 @@ private final class HashJoinOperator: BatchingOperator {
     }
 
     private func table(for batch: Batch) -> Table? {
-        if hasFailed { return nil }
-        if !hasArguments(batch) {
-            frame.release(table.take()?.byteCount ?? 0)
-            (arguments, rowCount) = (plan.build.imports.map { batch.value($0, 0) }, 0)
-            if !hasArguments(batch) { return nil }
+        var state = frame.findings.hashJoins[plan.build.number] ?? HashJoinPlan.State()
+        defer { frame.findings.hashJoins[plan.build.number] = state }
+        if state.hasFailed { return nil }
+        if !batch.hasOnly(state.arguments, in: plan.build.imports) {
+            frame.findings.byteCount -= state.table?.byteCount ?? 0
+            state = HashJoinPlan.State(arguments: plan.build.imports.map { batch.value($0, 0) })
+            if !batch.hasOnly(state.arguments, in: plan.build.imports) { return nil }
         }
-        rowCount += batch.rowCount
+        state.rowCount += batch.rowCount
         // A full batch is likely to be followed by more.
-        if table == nil, rowCount * (batch.rowCount >= frame.batchRowCount ? 4 : 1) >= plan.step.breakEvenRowCount {
-            let before = frame.heldByteCount
-            // The nested loop meets the same error if it concerns a row.
-            table = try? build(batch)
-            hasFailed = table == nil
-            if hasFailed { frame.release(frame.heldByteCount - before) }
+        let growth = max(batch.rowCount >= frame.batchRowCount ? 4 : 1, frame.morselGrowth ?? 1)
+        if state.table == nil, state.rowCount * growth >= plan.step.breakEvenRowCount {
+            state.table = frame.find { () throws(GraphError) in try build(batch) }
+            state.hasFailed = state.table == nil
         }
-        return table
-    }
-
-    private func hasArguments(_ batch: Batch) -> Bool {
-        arguments.count == plan.build.imports.count
-            && zip(plan.build.imports, arguments).allSatisfy { slot, wanted in
-                (0..<batch.rowCount).allSatisfy { batch.value(slot, $0).isIdentical(to: wanted) }
-            }
+        return state.table
     }
 
     /// nil when the table would take more than a quarter of the query's memory.
@@ -120,8 +129,18 @@ private final class HashJoinOperator: BatchingOperator {
     }
 
     override func reset() {
-        (table, hasFailed, arguments, rowCount, pairs) = (nil, false, [], 0, ([], []))
+        pairs = ([], [])
         super.reset()
+    }
+}
+
+extension Batch {
+    /// Whether all rows have these values in these slots.
+    func hasOnly(_ values: [Value], in slots: [Slot]) -> Bool {
+        values.count == slots.count
+            && zip(slots, values).allSatisfy { slot, wanted in
+                (0..<rowCount).allSatisfy { value(slot, $0).isIdentical(to: wanted) }
+            }
     }
 }
 

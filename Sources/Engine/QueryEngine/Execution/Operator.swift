@@ -121,6 +121,7 @@ class BatchingOperator: Operator {
     final func flush() throws(GraphError) -> Bool {
         guard output.rowCount > 0 else { return true }
         try frame.checkControl()
+        try frame.work.add(output.rowCount)
         flushedRowCount += output.rowCount
         defer {
             output.clear(carried)

@@ -7,7 +7,8 @@ extension Step {
     var privilege: Privilege {
         switch self {
         case .allNodes, .nodesByLabel, .nodesByID, .allRelationships, .relationshipsByType, .relationshipsByID,
-            .indexSeek, .join, .hashJoin, .countMatches, .expand, .distinctWalk, .endpoints, .entity, .path, .count,
+            .indexSeek, .join, .hashJoin, .dependentJoin, .countMatches, .expand, .distinctWalk, .endpoints, .entity,
+            .path, .count,
             .shortestPath, .repetition,
             .pathSelection, .startIndex:
             return .read

@@ -13,7 +13,7 @@ extension Step {
     var isRowByRow: Bool {
         switch self {
         case .allNodes, .nodesByLabel, .allRelationships, .relationshipsByType, .indexSeek, .join, .endpoints, .entity,
-            .path, .hashJoin, .countMatches:
+            .path, .hashJoin, .dependentJoin, .countMatches:
             true
         case .unwind(let value, _), .nodesByID(_, let value, _), .relationshipsByID(_, let value, _): !value.isRandom
         case .unwindRange(let bounds, _): !bounds.contains(where: \.isRandom)
@@ -36,4 +36,9 @@ extension Step {
     var isExpansion: Bool { if case .expand = self { true } else { false } }
     var isSort: Bool { if case .sort = self { true } else { false } }
     var isFilter: Bool { if case .filter = self { true } else { false } }
+}
+
+extension ArraySlice<Step> {
+    /// Whether the number of equal rows before the steps makes no difference.
+    var ignoreEqualRows: Bool { first { $0.ignoresEqualRows != nil || !$0.isRowByRow }?.ignoresEqualRows ?? false }
 }

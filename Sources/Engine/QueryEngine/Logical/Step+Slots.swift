@@ -46,6 +46,7 @@ extension Step {
         case .join(let join): return join.reads
         case .hashJoin(let join):
             return join.nestedLoop.liveSlots(after: [join.node])[0].union(join.build.liveSlots(after: [])[0])
+        case .dependentJoin(let join): return join.nestedLoop.liveSlots(after: [])[0]
         case .countMatches(let count):
             return Set(
                 [count.branch.expansion.from, count.factor].compactMap { $0 } + (count.branch.mask?.reads ?? []))
@@ -99,6 +100,7 @@ extension Step {
         case .pathSelection(let step): return step.writes
         case .indexSeek(let seek): return [seek.slot]
         case .hashJoin(let join): return Set(join.produced)
+        case .dependentJoin(let join): return join.nestedLoop.reduce(into: []) { $0.formUnion($1.writes) }
         case .countMatches(let count): return [count.product]
         case .join(let join): return join.part.reduce(into: [join.slot]) { $0.formUnion($1.writes) }
         case .distinctWalk(let walk): return walk.distance.map { [walk.to, $0] } ?? [walk.to]

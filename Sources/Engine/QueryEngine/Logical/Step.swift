@@ -16,6 +16,7 @@ indirect enum Step: Sendable {
     case indexSeek(IndexSeek)
     case join(Join)
     case hashJoin(HashJoin)
+    case dependentJoin(DependentJoin)
     case countMatches(MatchCount)
     case expand(Expansion)
     case distinctWalk(DistinctWalk)

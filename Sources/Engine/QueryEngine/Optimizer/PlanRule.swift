@@ -75,6 +75,7 @@ package enum PlanRule: String, CaseIterable, Sendable {
     case optionalProductElimination
     case eagerAggregation
     case lateListMaterialisation
+    case dependentJoin
     case relationshipPruning
     case latePathMaterialisation
 
@@ -108,9 +109,16 @@ package enum PlanRule: String, CaseIterable, Sendable {
             .any
         case .nodeHashJoin, .filterThroughProjection, .distinctElimination, .relationshipScan, .expansionReversal,
             .labelCheckElimination, .factorisedCounting, .limitThroughOptional, .optionalProductElimination,
-            .eagerAggregation, .lateListMaterialisation:
+            .eagerAggregation, .lateListMaterialisation, .dependentJoin:
             .reading
-        default: .openCypher
+        case .shortestPathSelection, .matchMerging, .outerJoinSimplification, .predicatePushdown,
+            .predicateSimplification, .predicateInference, .pathPredicatePushdown, .entitySeek, .joinReordering,
+            .valueHashJoin, .pathColumns, .scalarReplacement, .collectFusion, .countNormalisation, .topNPerGroup,
+            .decorrelation, .memoisation, .semiJoin, .subqueryHoisting, .loopOptimisation, .columnPruning,
+            .existenceByDegree, .limitPushdown, .indexOrder, .updateDeduplication, .repetitionSimplification,
+            .relationshipPruning, .latePathMaterialisation, .lateProjection, .censusScan, .distancePruning,
+            .columnWrites, .batchMerge:
+            .openCypher
         }
     }
 

@@ -199,6 +199,7 @@ struct PhysicalPlanner {
             return HashJoinPlan(
                 step: join, build: subplan(join.build, produced + [join.node], runsOnce: true),
                 nestedLoop: subplan(join.nestedLoop, produced + [join.row]), produced: produced, carried: carried)
+        case .dependentJoin(let join): return dependentJoin(join, step.writes, after, carried)
         case .countMatches(let count): return MatchCountPlan(step: count, branch: branch(count.branch), slots: all)
         case .allRelationships(let slot): return ScanPlan(slot: slot, name: nil, carried: carried)
         case .relationshipsByType(let slot, let type):
@@ -314,6 +315,27 @@ struct PhysicalPlanner {
         defer { recorder?.rows = rows }
         if runsOnce { recorder?.rows = nil }
         return Subplan(steps, needed: Set(needed), context: context, recorder: recorder)
+    }
+
+    private func dependentJoin(_ join: Step.DependentJoin, _ written: Set<Slot>, _ after: Set<Slot>, _ carried: [Slot])
+        -> DependentJoinPlan
+    {
+        let wasWithin = exchange(&context.isWithinDependentJoin, with: true)
+        defer { context.isWithinDependentJoin = wasWithin }
+        let tested = join.residual.reduce(into: Set<Slot>()) { $0.formUnion($1.slots) }
+        let produced = Self.sorted(after.intersection(written))
+        let stored = Self.sorted(after.union(tested).intersection(written))
+        let sides = join.sides.map { side in
+            let build = subplan(side.steps, stored + [side.probe].compactMap { $0 }, runsOnce: true)
+            return DependentJoinPlan.Side(key: side.key, probe: side.probe, build: build)
+        }
+        return DependentJoinPlan(
+            nestedLoop: subplan(join.nestedLoop, produced + [join.row]), row: join.row, sides: sides,
+            arguments: Self.sorted(Set(sides.flatMap(\.build.imports)).subtracting(sides.map(\.key))),
+            residual: join.residual, residualInputs: Self.sorted(tested.subtracting(written)), stored: stored,
+            produced: produced, carried: carried, wantsOneMatch: join.wantsOneMatch,
+            buildWorkMinimum: context.options.joinBuildWorkMinimum, rowWorkMinimum: context.options.joinRowWorkMinimum,
+            headStart: context.options.joinHeadStart)
     }
 
     private func branch(_ step: Step.MatchCount.Branch) -> MatchCountPlan.Branch {

@@ -126,7 +126,8 @@ extension Step {
         case .entity(let from, let to): return "Convert #\(from.index) to #\(to.index)"
         case .filter(let predicate, let isLenient): return "Filter \(predicate.text)\(isLenient ? " (early)" : "")"
         case .path(let slot, _): return "ProjectPath #\(slot.index)"
-        case .hashJoin(let join): return "NodeHashJoin #\(join.node.index)"
+        case .hashJoin(let join): return "NodeHashJoin\(join.wantsOneMatch ? "(Semi)" : "") #\(join.node.index)"
+        case .dependentJoin(let join): return join.text
         case .countMatches(let count): return "CountMatches \(count.isOptional ? "optional " : "")\(count.branch.text)"
         case .optional: return "Optional"
         case .apply: return "Apply"

@@ -100,6 +100,7 @@ struct DifferentialRun {
         // A few short values, so that projections work in slices and operators drain.
         if options.batchRowCount > 2 { options.batchByteCount = 200 }
         (options.vectorRowCountMinimum, options.sampledRowCountMinimum, options.helpAfterNanoseconds) = (1, 0, 0)
+        options.joinHeadStart = generator.pick([0, 8, 1000])
         options.costNoiseSeed = generator.chance(70) ? generator.random.next() : nil
         options.disabledRules = Set(PlanRule.allCases.filter { _ in generator.chance(percent) })
         options.tracesRules = true

@@ -5,6 +5,8 @@ extension QueryGenerator {
         defer { retired = [] }
         if !writes, chance(4) { return shortestFirst() }
         if !writes, chance(8) { return countWithExclusions() }
+        if !writes, chance(4) { return pathConditionBehindWith() }
+        if !writes, chance(10) { return chainForRepeatedNodes() }
         if !writes, chance(20) { return scanOfALabel() }
         var clauses = [joinedMatch(hopCount: pick([0, 0, 1, 1, 1, 2, 2, 3, 3, 4, 5]))]
         for _ in 0..<pick([0, 0, 0, 1, 1, 2]) { clauses += continuation() }
@@ -37,7 +39,7 @@ extension QueryGenerator {
         }
         if parts.isEmpty { parts = ["(\(newNode()))"] }
         let conditions = (0..<pick([0, 0, 0, 1, 1, 2])).map { _ in plainCondition() }
-        return "MATCH " + parts.joined(separator: ", ")
+        return "MATCH " + parts.joined(separator: ", ") + hints()
             + (conditions.isEmpty ? "" : " WHERE " + conditions.joined(separator: " AND "))
     }
 

@@ -74,7 +74,8 @@ struct RowMerging {
         var index = 0
         while index < steps.count {
             guard var (walk, end) = walk(from: index) else {
-                result.append(onePath(index) ?? mergedInside(index) ?? adapted(steps[index], after: result))
+                let merged = onePath(index) ?? oneMatch(index) ?? mergedInside(index)
+                result.append(merged ?? adapted(steps[index], after: result))
                 index += 1
                 continue
             }
@@ -127,6 +128,15 @@ struct RowMerging {
         else { return nil }
         expansion.wantsOnePath = true
         return .expand(expansion)
+    }
+
+    /// A hash join whose matches nothing reads, as a semi-join; nil for other steps.
+    private func oneMatch(_ index: Int) -> Step? {
+        guard case .hashJoin(var join) = steps[index], merges[index + 1],
+            live[index + 1].isDisjoint(with: join.produced)
+        else { return nil }
+        join.wantsOneMatch = true
+        return .hashJoin(join)
     }
 
     /// An optional part that does not find equal rows; nil for other steps.

@@ -15,6 +15,8 @@ extension Step {
         let row: Slot
         /// For so many rows the nested loop costs as much as the build side.
         let breakEvenRowCount: Int
+        /// Whether it is a semi-join: nothing reads a match, and equal rows make no difference.
+        var wantsOneMatch = false
     }
 }
 

@@ -57,6 +57,7 @@ struct RowEstimate {
             (join.part.isEmpty ? count * estimator.nodeCount(label: join.label) : after(join.part).count)
                 * join.tests.reduce(join.nodeKeys.isEmpty ? 1 : 0.01) { $0 * $1.selectivity }
         case .hashJoin(let join): after(join.nestedLoop).count
+        case .dependentJoin(let join): after(join.nestedLoop).count
         case .expand(let expansion): count * growth(of: expansion)
         case .distinctWalk(let walk): rowCount(after: walk)
         case .filter(let predicate, _): count * selectivity(of: predicate)
