@@ -363,7 +363,9 @@ if environment["MARTLET_CORE_ONLY"] != nil {
 if sanitizesThreads {
     let files = [
         "StorageTests": ["ConcurrencyTests.swift"],
-        "QueryEngineTests": ["VectorTests.swift", "SearchModelTests.swift", "Support.swift"],
+        "QueryEngineTests": [
+            "VectorTests.swift", "ParallelTests.swift", "ForumGraph.swift", "SearchModelTests.swift", "Support.swift",
+        ],
         "DatabaseTests": ["BackgroundWorkTests.swift", "TestMembers.swift", "Support.swift"],
     ]
     for target in targets {

@@ -32,6 +32,11 @@ FIRST_DATA = [
     "UNWIND range(1, 2000) AS i CALL (i) { CREATE (:Doc {text: toString(i) + $text}) } IN TRANSACTIONS OF 100 ROWS",
     "CREATE (hub:Hub) WITH hub UNWIND range(1, 60000) AS i CREATE (hub)-[:LINK]->()",
 ]
+# Many rows have the same hub, whose matches fill the tables of a dependent join. Helpers buffer rows for the distinct count.
+JOIN_AT_HUBS = (
+    "MATCH (hub:Hub)-[:LINK]->(a) WITH hub, a LIMIT 100000"
+    " MATCH (hub)-[:LINK]->(b) WHERE id(b) % 3 = 0 RETURN count(DISTINCT b)"
+)
 # Each write returns what its rows are, and creates its mark in the same transaction.
 MARK = " WITH count(*) AS count CREATE (:Mark {id: $write, count: count}) RETURN count"
 
@@ -207,6 +212,7 @@ class Workload:
             if kind in self.WRITES:
                 request.text += MARK
             yield kind.__name__, request, self.size("clients", WRITTEN_BYTES // max(1, request.weight))
+        yield "join_at_hubs", Request(JOIN_AT_HUBS), 4
         # Last, when the documents are at their largest. The commit compares each text with the stored one.
         repetition = "MATCH (n:Doc) WITH n LIMIT 300 SET n.seen = $write, n.text = n.text"
         yield "repeat_documents", Request(repetition + MARK), 1

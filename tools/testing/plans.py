@@ -79,7 +79,7 @@ def everything() -> list[Stage]:
 def soak() -> list[Stage]:
     suites = ["SimulationTests", "LongModelTests", "DifferentialTests|SnapshotRefreshTests", "BoltServerTests"]
     suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests"]
-    sanitized = "ConcurrencyTests|VectorTests/random|SearchModelTests/fullText|BackgroundWorkTests"
+    sanitized = "ConcurrencyTests|VectorTests/random|ParallelTests|SearchModelTests/fullText|BackgroundWorkTests"
     sanitize = f"swift test -c release --sanitize=thread --scratch-path .build-tsan --filter {sanitized}"
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [

@@ -73,8 +73,6 @@ private final class SortOperator: BatchingOperator, Gathering {
         return if let projection { try projection.push(batch) } else { try take(batch) }
     }
 
-    func resume() {}
-
     func absorb(_ other: Operator) throws(GraphError) -> Bool {
         if let other = other as? SortOperator { _ = try take(other.rows) }
         return true

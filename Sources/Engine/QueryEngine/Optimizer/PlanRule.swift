@@ -93,6 +93,8 @@ package enum PlanRule: String, CaseIterable, Sendable {
     case columnWrites
     /// MERGE searches for all rows of a batch at once.
     case batchMerge
+    /// Threads share the operators before a grouping or a sort.
+    case morselParallelism
 
     /// The statements for which a rule is correct.
     enum Domain {
@@ -105,7 +107,8 @@ package enum PlanRule: String, CaseIterable, Sendable {
 
     var domain: Domain {
         switch self {
-        case .countFromStore, .degreeCounting, .projectionInlining, .pathPruning, .distinctPushdown, .intersection:
+        case .countFromStore, .degreeCounting, .projectionInlining, .pathPruning, .distinctPushdown, .intersection,
+            .morselParallelism:
             .any
         case .nodeHashJoin, .filterThroughProjection, .distinctElimination, .relationshipScan, .expansionReversal,
             .labelCheckElimination, .factorisedCounting, .limitThroughOptional, .optionalProductElimination,

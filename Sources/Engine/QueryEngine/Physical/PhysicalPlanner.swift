@@ -9,11 +9,27 @@ struct PhysicalPlanner {
     /// Set for EXPLAIN and PROFILE.
     var recorder: PlanRecorder?
 
+    /// Operators, and the steps that they do together.
+    struct Stage {
+        let operators: [any OperatorPlan]
+        let steps: ArraySlice<Step>
+        /// The slots that are needed before it.
+        let inputs: [Slot]
+    }
+
     func operators(_ steps: [Step], needed: Set<Slot>) -> [any OperatorPlan] {
+        stages(steps, needed: needed).flatMap(\.operators)
+    }
+
+    func stages(_ steps: [Step], needed: Set<Slot>) -> [Stage] {
         let steps = Optimizer.run(.last, on: steps, needed: needed, context)
         let live = steps.liveSlots(after: needed)
-        var result: [any OperatorPlan] = []
+        var result: [Stage] = []
         var index = 0
+        func add(_ operators: [any OperatorPlan], upTo end: Int) {
+            result.append(Stage(operators: operators, steps: steps[index..<end], inputs: Self.sorted(live[index])))
+            index = end
+        }
         let operatorByteCount = 3072 + 32 * min(context.slotCount, Columns.denseCountMaximum)
         for slots in live { context.planByteCount += operatorByteCount + 256 * slots.count }
         let input = recorder?.rows
@@ -25,20 +41,18 @@ struct PhysicalPlanner {
         while index < steps.count {
             // EXPLAIN and PROFILE show each step on its own.
             if recorder == nil, let fused = intersection(steps, live, index) ?? filledCreation(steps, index) {
-                result.append(fused)
-                index += 2
+                add([fused], upTo: index + 2)
                 continue
             }
             if recorder == nil, index > 0, case .limit(let limit) = steps[index], !limit.isRandom,
                 case .sort(_, _, let own?) = steps[index - 1], codeUnitsEqual(own.text, limit.text)
             {
                 // The sort passes on no more rows.
-                index += 1
+                add([], upTo: index + 1)
                 continue
             }
             if recorder == nil, let (filters, end) = filters(steps, live, index) {
-                result.append(filters)
-                index = end
+                add([filters], upTo: end)
                 continue
             }
             if recorder == nil, let projections = projections(steps, index) {
@@ -46,8 +60,7 @@ struct PhysicalPlanner {
                 let deferred = deferring(
                     projections, inputs: live[index], steps[end...].first, live[end...].dropFirst().first ?? [])
                 if deferred != nil { context.record(.lateProjection) }
-                result += deferred ?? [projections]
-                index = deferred == nil ? end : end + 1
+                add(deferred ?? [projections], upTo: deferred == nil ? end : end + 1)
                 continue
             }
             let after = live[index + 1]
@@ -57,13 +70,11 @@ struct PhysicalPlanner {
                 let plan = make(steps[index], after, carried: carried)
                 recorder.rows = (recorder.rows ?? RowEstimate(context)).after([steps[index]])
                 recorder.endOperator(number, steps[index])
-                result.append(
-                    recorder.profiles
-                        ? ProfiledPlan(plan: plan, number: number, readsRows: steps[index].readsRows) : plan)
+                let profiled = ProfiledPlan(plan: plan, number: number, readsRows: steps[index].readsRows)
+                add([recorder.profiles ? profiled : plan], upTo: index + 1)
             } else {
-                result.append(make(steps[index], after, carried: carried))
+                add([make(steps[index], after, carried: carried)], upTo: index + 1)
             }
-            index += 1
         }
         return result
     }
@@ -127,28 +138,6 @@ struct PhysicalPlanner {
             context.applies(.censusScan)
         else { return nil }
         return [census] + operators.dropFirst()
-    }
-
-    /// Lets threads share the beginning of a query, from its scan to an aggregation or a sort with a limit.
-    func sharingScan(_ operators: [any OperatorPlan], _ steps: [Step]) -> [any OperatorPlan] {
-        guard let scan = operators.first as? ScanPlan,
-            let end = operators.prefix(64).firstIndex(where: { $0 is AggregatePlan || $0 is SortPlan })
-        else { return operators }
-        let shared = SharedScanPlan(
-            scan: scan, between: Array(operators[1..<end]), gathering: operators[end],
-            helpAfterNanoseconds: context.options.helpAfterNanoseconds)
-        for step in steps {
-            switch step {
-            case .aggregate(_, let aggregates):
-                return aggregates.contains(where: \.isDistinct) ? operators : [shared] + operators[(end + 1)...]
-            case .sort(_, _, let limit): return limit == nil ? operators : [shared] + operators[(end + 1)...]
-            // Each morsel would make the table again.
-            case .join, .hashJoin: return operators
-            case .tally: continue
-            default: if !step.isRowByRow { return operators }
-            }
-        }
-        return operators
     }
 
     /// Makes a single operator for an expansion and the one after it, if the second closes a triangle.

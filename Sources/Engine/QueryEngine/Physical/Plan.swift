@@ -92,9 +92,9 @@ struct Plan: Sendable {
         }
 
         let planner = PhysicalPlanner(context: logical.context, recorder: recorder)
-        let plain = planner.operators(logical.steps, needed: Set(logical.columns.map(\.slot)))
-        operators =
-            isWrite ? plain : planner.takingCensus(plain, logical.steps) ?? planner.sharingScan(plain, logical.steps)
+        let stages = planner.stages(logical.steps, needed: Set(logical.columns.map(\.slot)))
+        let plain = stages.flatMap(\.operators)
+        operators = isWrite ? plain : planner.takingCensus(plain, logical.steps) ?? planner.parallelising(stages)
         if let rule = logical.context.faultyRule {
             throw GraphError(.general, "the rule \(rule) has made a wrong plan: this is a fault of the planner")
         }
@@ -108,7 +108,7 @@ struct Plan: Sendable {
         connections = logical.context.connections
         resultLayout = ResultLayout(columns.map(\.slot))
         // Idle operators keep their buffers, which the plan cache does not count.
-        isReusable = operators.count + subplanCount <= 128 && operators.allSatisfy(\.isReusable)
+        isReusable = plain.count + subplanCount <= 128 && operators.allSatisfy(\.isReusable)
         isPointRead = recorder == nil && !isWrite && Self.isPointRead(logical.steps)
         brevity = recorder == nil ? Brevity(logical.context.query, logical.steps) : nil
         isStreamed =

@@ -186,8 +186,6 @@ private final class AggregateOperator: BatchingOperator, Gathering {
         return numbering.numbers
     }
 
-    func resume() { weigh(1) }
-
     func absorb(_ other: Operator) throws(GraphError) -> Bool {
         guard let other = other as? AggregateOperator, overflow == nil,
             spillDirectory(adding: other.heldByteCount) == nil
