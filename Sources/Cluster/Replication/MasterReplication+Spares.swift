@@ -1,7 +1,7 @@
 internal import Coordination
 internal import GraphModel
 
-// Thrifty replication with hedging (decision 0046).
+// Thrifty replication with hedging (decision 0048).
 //
 // 1. The quickest slaves that make a quorum are sent entries as they come.
 // 2. The others are spare: they are sent entries in turns. That saves most of their syncs and wake-ups.
