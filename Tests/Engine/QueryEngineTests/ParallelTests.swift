@@ -101,8 +101,10 @@ import Testing
         ("MATCH (m:Message)-[:BY]->(p) RETURN m.id LIMIT 2000", 3),
         ("MATCH (m:Message)-[:BY]->(p) WITH p LIMIT 2000 RETURN count(p)", 3),
         ("MATCH (m:Message) RETURN sum(m.day)", 0),
+        ("UNWIND range(1, 300) AS i RETURN sum(COUNT { (p:Person) WHERE p.name = 'p' + i })", 3),
+        ("UNWIND range(1, 300) AS i MATCH (p:Person) WHERE p.name = 'p' + i RETURN count(*)", 3),
     ])
-    func nobodyHelpsBeforeALimitOrAgainstTheSetting(query: String, helperCount: Int) throws {
+    func nobodyHelpsBeforeALimitOrAValueJoinNorAgainstTheSetting(query: String, helperCount: Int) throws {
         let visitors = Visitors(count: helperCount, staying: 1000)
         _ = try run(query, ForumGraph.make(), visitors)
         #expect(visitors.morselCount.load(ordering: .relaxed) == 0)

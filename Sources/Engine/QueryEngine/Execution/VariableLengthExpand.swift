@@ -54,6 +54,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private var stepCount = 0
     private var types: [TokenID] = []
     private var distances: DistancesToEnd
+    /// The state of the graph in which they hold.
+    private var snapshot: TransactionID?
     /// Set when one path between two known nodes is enough.
     private let search: ShortestPathSearch?
 
@@ -77,7 +79,9 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             maximum = min(maximum, max(0, Int(bound)))
         }
         // The query may have changed the graph since the last batch.
-        distances.reset()
+        let transaction = frame.transaction
+        if !transaction.isReadOnly || snapshot != transaction.snapshotTransactionID { distances.reset() }
+        snapshot = transaction.snapshotTransactionID
         for row in 0..<batch.rowCount {
             start = batch.columns[plan.expansion.from.index].ids[row]
             if start == noID { continue }

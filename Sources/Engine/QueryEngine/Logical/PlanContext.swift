@@ -118,7 +118,9 @@ final class PlanContext {
         return subplanCount
     }
 
-    private var joinCount = 0
+    private(set) var joinCount = 0
+    /// Known once the logical plan is complete.
+    var hasValueJoinInExpression = false
 
     /// A number for a new hash join.
     func join() -> Int {

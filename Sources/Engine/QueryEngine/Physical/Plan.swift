@@ -91,6 +91,8 @@ struct Plan: Sendable {
             }
         }
 
+        // So far only the plans of expressions have got their operators.
+        logical.context.hasValueJoinInExpression = logical.context.joinCount > 0
         let planner = PhysicalPlanner(context: logical.context, recorder: recorder)
         let stages = planner.stages(logical.steps, needed: Set(logical.columns.map(\.slot)))
         let plain = stages.flatMap(\.operators)

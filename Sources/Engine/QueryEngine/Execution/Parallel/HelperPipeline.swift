@@ -13,20 +13,26 @@ final class HelperPipeline {
     private let batch: Batch
     /// Has a frame of its own, because it goes to the query's thread while the other operators go on.
     private var partialResult: PartialResult?
-    private(set) var hasDoneAMorsel = false
 
     /// - Parameter model: a frame of the execution that no other thread uses meanwhile.
     init?(_ plan: ParallelPipelinePlan, from position: Int, like model: Frame) {
         guard let transaction = model.transaction.sibling() else { return nil }
-        let frame = model.makeInner()
-        frame.begin(transaction, within: model)
-        frame.findings.hashJoins = model.findings.hashJoins
+        let frame = Self.makeFrame(like: model, in: transaction)
         let first = PartialResult(plan, like: frame)
         let gate = Gate(frame, target: first.end)
         head = plan.operators[position...].reversed().reduce(gate as Operator) { $1.make(frame, next: $0) }
         control = model.control.forHelpers()
         batch = Batch(slotCount: frame.slotCount)
         (self.plan, self.frame, self.gate, partialResult) = (plan, frame, gate, first)
+    }
+
+    /// Another frame of the same execution. It has those of the model's values and tables that never change.
+    static func makeFrame(like model: Frame, in transaction: Transaction) -> Frame {
+        let frame = model.makeInner()
+        frame.begin(transaction, within: model)
+        frame.rememberedValues = model.rememberedValues
+        frame.findings.hashJoins = model.findings.hashJoins.mapValues(\.borrowed)
+        return frame
     }
 
     deinit {
@@ -41,7 +47,6 @@ final class HelperPipeline {
     func work(on morsel: Range<Int>, of source: MorselSource) throws(GraphError) {
         _ = try moveToThisThread()
         try source.feed(morsel, to: head, in: batch)
-        hasDoneAMorsel = true
     }
 
     /// Gives away what it has made of the morsels since the last call.
@@ -67,9 +72,7 @@ final class PartialResult {
     let end: Operator
 
     fileprivate init(_ plan: ParallelPipelinePlan, like model: Frame) {
-        let frame = model.makeInner()
-        frame.begin(model.transaction, within: model)
-        end = plan.makePartialResult(frame)
+        end = plan.makePartialResult(HelperPipeline.makeFrame(like: model, in: model.transaction))
     }
 
     deinit {

@@ -25,8 +25,8 @@ final class MorselTeam: Sendable {
         var phase = Phase.running
         let control: ExecutionControl
         let beganAt = monotonicNanoseconds()
-        /// Whether its pipeline is still at its first morsel, in which it may build a table that the query's thread has.
-        var isWarmingUp: Bool
+        /// Whether it is still at its first morsel, in which it may build a table that the query's thread has.
+        var isWarmingUp = true
         var byteCount = 0
     }
 
@@ -78,9 +78,7 @@ final class MorselTeam: Sendable {
         helperCountMaximum: Int, idlePipelines: [HelperPipeline], _ frame: Frame
     ) {
         guard let transaction = frame.transaction.sibling() else { return nil }
-        let model = frame.makeInner()
-        model.begin(transaction, within: frame)
-        model.findings.hashJoins = frame.findings.hashJoins.mapValues(\.borrowed)
+        let model = HelperPipeline.makeFrame(like: frame, in: transaction)
         (self.source, self.plan, self.position, self.helperCountMaximum) = (source, plan, position, helperCountMaximum)
         resultByteCountMaximum = min(
             frame.control.byteCountMaximum / 4, plan.gathering == nil ? Self.bufferedByteCountMaximum : .max)
@@ -213,7 +211,7 @@ final class MorselTeam: Sendable {
         else { return nil }
         let start = cursor.rest.lowerBound
         let morsel = cursor.take()
-        state.parts[start] = Part(cursor: cursor, control: pipeline.control, isWarmingUp: !pipeline.hasDoneAMorsel)
+        state.parts[start] = Part(cursor: cursor, control: pipeline.control)
         return Job(start: start, pipeline: pipeline, morsel: morsel)
     }
 

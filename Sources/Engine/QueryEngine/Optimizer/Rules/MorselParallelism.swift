@@ -11,11 +11,13 @@ extension PhysicalPlanner {
 
     /// Lets threads share each run of operators that take each row on its own, if a grouping or a sort needs all its rows.
     ///
-    /// PROFILE measures a single thread.
+    /// PROFILE measures a single thread. A value join chooses its table by the size of a batch, and each helper would scan for
+    /// one of its own. So threads begin only behind the last one, and never where an expression has one.
     ///
     /// - Parameter stages: those of a statement that only reads.
     func parallelising(_ stages: [Stage]) -> [any OperatorPlan] {
-        guard recorder?.profiles != true, context.isGraphSteady, context.allows(.morselParallelism),
+        guard recorder?.profiles != true, !context.hasValueJoinInExpression, context.isGraphSteady,
+            context.allows(.morselParallelism),
             !stages.contains(where: \.endsEarly)
         else { return stages.flatMap(\.operators) }
         var result: [any OperatorPlan] = []
@@ -45,7 +47,9 @@ extension PhysicalPlanner {
         // Neither a buffer nor an exchange knows weights.
         guard gathering != nil || firstTally == nil else { return nil }
         let scan = range.lowerBound == 0 ? stages[0].operators.first as? ScanPlan : nil
+        let lastJoin = stages[range].lastIndex { $0.steps.contains(where: \.hasValueJoin) }
         let places = (range.lowerBound...(firstTally ?? range.upperBound)).filter { place in
+            guard place > lastJoin ?? -1 else { return false }
             if place == range.lowerBound { return place > 0 }
             guard stages[place - 1].steps.contains(where: \.multipliesRows) else { return false }
             guard place == range.upperBound else { return true }
@@ -114,6 +118,14 @@ extension Step {
 
     private var isDistinctWalk: Bool { if case .distinctWalk = self { true } else { false } }
     fileprivate var isTally: Bool { if case .tally = self { true } else { false } }
+
+    fileprivate var hasValueJoin: Bool {
+        switch self {
+        case .join: true
+        case .optional(let inner, _, _), .aggregateEach(let inner, _, _): inner.contains(where: \.hasValueJoin)
+        default: false
+        }
+    }
 
     fileprivate var multipliesRows: Bool {
         switch self {
