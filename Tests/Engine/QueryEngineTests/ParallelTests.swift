@@ -46,6 +46,7 @@ import Testing
         "MATCH (p:Person) WITH collect(p) AS l UNWIND l AS p OPTIONAL MATCH (p)<-[:BY]-(m {day: 3}) RETURN m.id, count(*)",
         "MATCH (m:Message)-[:BY]->(p) WITH p, count(*) AS n MATCH (p)<-[:BY]-(o) WHERE o.day > n RETURN n, max(o.id)",
         "MATCH (m:Message) MATCH (p:Person) WHERE p.id * 2 = m.day RETURN p.name, collect(m.id)",
+        "UNWIND range(1, 300) AS i MATCH (p:Person) WHERE p.name = 'p' + i RETURN count(*)",
         "MATCH (p:Person) RETURN p.id, COUNT { (p)-[:KNOWS]->()<-[:BY]-({day: 5}) } AS n ORDER BY n",
     ])
     func helpersChangeNeitherRowsNorOrder(query: String) throws {
@@ -102,7 +103,8 @@ import Testing
         ("MATCH (m:Message)-[:BY]->(p) WITH p LIMIT 2000 RETURN count(p)", 3),
         ("MATCH (m:Message) RETURN sum(m.day)", 0),
         ("UNWIND range(1, 300) AS i RETURN sum(COUNT { (p:Person) WHERE p.name = 'p' + i })", 3),
-        ("UNWIND range(1, 300) AS i MATCH (p:Person) WHERE p.name = 'p' + i RETURN count(*)", 3),
+        // Many rows enter the join, and too few leave it to be shared.
+        ("UNWIND range(12, 311) AS i MATCH (p:Person) WHERE p.name = 'p' + i RETURN count(*)", 3),
     ])
     func nobodyHelpsBeforeALimitOrAValueJoinNorAgainstTheSetting(query: String, helperCount: Int) throws {
         let visitors = Visitors(count: helperCount, staying: 1000)
