@@ -67,7 +67,8 @@ private final class HashJoinOperator: BatchingOperator {
     }
 
     private func runNestedLoop(_ batch: Batch) throws(GraphError) -> Bool {
-        var (wantsMore, lastRow) = (true, -1)
+        var wantsMore = true
+        var lastRow = -1
         try frame.run(plan.nestedLoop, forAllOf: batch, numberedIn: plan.step.row) { found throws(GraphError) in
             let rows = found.columns[plan.step.row.index].ids
             pairs.rows.append(count: found.rowCount) { Int(rows[$0]) }

@@ -167,8 +167,10 @@ private final class DependentJoinOperator: BatchingOperator {
 
     /// Returns false after an error too: the nested loop meets the same one if it concerns the row.
     private func build(_ side: Int, for row: Int, of batch: Batch, budget: Int, _ tables: JoinTables) -> Bool {
-        let (own, number) = (plan.sides[side], keyNumbers[side][row])
-        let (workBefore, outerLimit) = (frame.work.count, frame.work.limit)
+        let own = plan.sides[side]
+        let number = keyNumbers[side][row]
+        let workBefore = frame.work.count
+        let outerLimit = frame.work.limit
         frame.work.limit = min(outerLimit, addSaturating(workBefore, budget))
         defer { frame.work.limit = outerLimit }
         var probed: ContiguousArray<UInt64> = []

@@ -30,7 +30,10 @@ final class ExchangeOperator: Operator {
         _ frame: Frame, next: Operator, _ entry: ParallelPipelinePlan.Entry, of plan: ParallelPipelinePlan,
         endingIn gate: Gate
     ) {
-        (self.entry, self.plan, head, self.gate) = (entry, plan, next, gate)
+        self.entry = entry
+        self.plan = plan
+        head = next
+        self.gate = gate
         super.init(frame, next: next)
     }
 
@@ -136,7 +139,10 @@ final class ExchangeOperator: Operator {
 
     override func reset() {
         if dealtCount > 0 { batch.trim() }
-        (roundRowCount, dealtCount, hasGivenUp, idlePipelines) = (Self.firstRoundRowCount, 0, false, [])
+        roundRowCount = Self.firstRoundRowCount
+        dealtCount = 0
+        hasGivenUp = false
+        idlePipelines = []
         super.reset()
     }
 }

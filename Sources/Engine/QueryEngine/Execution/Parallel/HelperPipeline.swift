@@ -23,7 +23,10 @@ final class HelperPipeline {
         head = plan.operators[position...].reversed().reduce(gate as Operator) { $1.make(frame, next: $0) }
         control = model.control.forHelpers()
         batch = Batch(slotCount: frame.slotCount)
-        (self.plan, self.frame, self.gate, partialResult) = (plan, frame, gate, first)
+        self.plan = plan
+        self.frame = frame
+        self.gate = gate
+        partialResult = first
     }
 
     /// Another frame of the same execution. It has those of the model's values and tables that never change.

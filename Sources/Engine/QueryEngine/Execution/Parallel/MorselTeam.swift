@@ -79,7 +79,10 @@ final class MorselTeam: Sendable {
     ) {
         guard let transaction = frame.transaction.sibling() else { return nil }
         let model = HelperPipeline.makeFrame(like: frame, in: transaction)
-        (self.source, self.plan, self.position, self.helperCountMaximum) = (source, plan, position, helperCountMaximum)
+        self.source = source
+        self.plan = plan
+        self.position = position
+        self.helperCountMaximum = helperCountMaximum
         resultByteCountMaximum = min(
             frame.control.byteCountMaximum / 4, plan.gathering == nil ? Self.bufferedByteCountMaximum : .max)
         state = Monitor(State(own: cursor, idlePipelines: idlePipelines, model: model))
@@ -165,7 +168,8 @@ final class MorselTeam: Sendable {
     func disband() -> [HelperPipeline] {
         state.withLock { state in
             for part in state.parts.values { part.control.cancel() }
-            (state.parts, state.takesNewParts) = ([:], false)
+            state.parts = [:]
+            state.takesNewParts = false
             return exchange(&state.idlePipelines, with: [])
         }
     }

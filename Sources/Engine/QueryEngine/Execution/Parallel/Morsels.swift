@@ -20,7 +20,8 @@ enum MorselSource: Sendable {
         let frame = head.frame
         switch self {
         case .scan(let scan):
-            var (cursor, hasMore) = (UInt64(morsel.lowerBound), true)
+            var cursor = UInt64(morsel.lowerBound)
+            var hasMore = true
             while hasMore {
                 try frame.checkControl()
                 batch.columns[scan.slot.index].ids.removeAll(keepingCapacity: true)
@@ -65,7 +66,8 @@ struct MorselCursor {
     private static let growthMaximum = 8
 
     init(_ range: Range<Int>, lengthMaximum: Int) {
-        (rest, self.lengthMaximum) = (range, lengthMaximum)
+        rest = range
+        self.lengthMaximum = lengthMaximum
         length = max(1, min(range.count / 256, 64, lengthMaximum))
     }
 

@@ -123,9 +123,12 @@ private final class ParallelPipelineOperator: Operator {
             if position < plan.operators.count { head = plan.operators[position].make(frame, next: head) }
             guard let entry = plan.entries.first(where: { $0.position == position }) else { continue }
             let exchange = ExchangeOperator(frame, next: head, entry, of: plan, endingIn: gate)
-            (head, firstExchange) = (exchange, exchange)
+            head = exchange
+            firstExchange = exchange
         }
-        (scan, self.head, self.firstExchange) = (plan.scan, head, firstExchange)
+        scan = plan.scan
+        self.head = head
+        self.firstExchange = firstExchange
         super.init(frame, next: end)
     }
 

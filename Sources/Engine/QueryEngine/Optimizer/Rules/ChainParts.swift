@@ -23,7 +23,9 @@ struct ChainParts {
     init?(_ steps: [Step], from start: Slot, to target: Slot?, constants: Set<Slot>) {
         let ends = Set([start, target].compactMap { $0 })
         let own = steps.reduce(into: ends) { $0.formUnion($1.writes) }
-        (self.start, self.target, self.constants) = (start, target, constants.subtracting(own))
+        self.start = start
+        self.target = target
+        self.constants = constants.subtracting(own)
         for step in steps {
             switch step {
             case .filter(let test, _):
@@ -63,7 +65,9 @@ struct ChainParts {
 
     /// Lets each hop avoid the earlier relationships, and tests each condition as soon as its slots are filled.
     private func assemble(_ hops: [Step], from key: Slot) -> [Step] {
-        var (steps, filled, untested) = ([Step](), constants.union([key]), conditions)
+        var steps = [Step]()
+        var filled = constants.union([key])
+        var untested = conditions
         for hop in hops {
             if case .expand(var expansion) = hop {
                 let avoided = distinctPairs.filter { $0.contains(expansion.relationship) }.joined().filter(
@@ -115,8 +119,12 @@ extension Step.Expansion {
         var result = Self(
             from: turned ? to : from, to: turned ? from : to, relationship: relationship,
             direction: turned ? direction.reversed : direction, types: types, isInto: false, unique: [], length: length)
-        (result.lengthBound, result.isReversed) = (lengthBound, isReversed != turned)
-        if !turned { (result.hopTests, result.hops) = (hopTests, hops) }
+        result.lengthBound = lengthBound
+        result.isReversed = isReversed != turned
+        if !turned {
+            result.hopTests = hopTests
+            result.hops = hops
+        }
         return result
     }
 }

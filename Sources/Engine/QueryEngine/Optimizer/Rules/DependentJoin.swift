@@ -88,7 +88,8 @@ extension Optimizer {
         while let earlier = lastHop(before: first), let hop = steps[earlier].chainHop, hop.to == from,
             hop.from != target, last - earlier < Self.stepCountMaximum
         {
-            (first, from) = (earlier, hop.from)
+            first = earlier
+            from = hop.from
         }
         return first
     }
@@ -116,7 +117,8 @@ extension Optimizer {
 
     /// The chain from its first hop that several rows reach; nil if it is likely to be cheap, or becomes an intersection.
     private func worthwhilePart(_ whole: Chain) -> Chain? {
-        var (chain, rows) = (whole, rows(before: whole.range.lowerBound))
+        var chain = whole
+        var rows = rows(before: whole.range.lowerBound)
         let runsOnce = !isCorrelated
         while !chain.range.isEmpty, runsOnce && rows.count <= 1.5 || steps[chain.range.lowerBound].chainHop == nil {
             rows.advance(over: steps[chain.range.removeFirst()])
