@@ -25,7 +25,8 @@ import Testing
     func theWorkIsDoneOnceForANode(query: String) throws {
         let graph = try ForumGraph.make()
         #expect(try graph.sorted(query) == graph.plainLines(query).sorted())
-        let (rowCount, plan) = (try graph.largestRowCount(query), try graph.plan(query))
+        let rowCount = try graph.largestRowCount(query)
+        let plan = try graph.plan(query)
         #expect(1...20_000 ~= rowCount, "\(rowCount) rows in \(plan)")
     }
 

@@ -17,7 +17,10 @@ import Testing
         let morselCount = Atomic(0)
         private let stay: Int
 
-        init(count: Int = 3, staying stay: Int) { (helperCountMaximum, self.stay) = (count, stay) }
+        init(count: Int = 3, staying stay: Int) {
+            helperCountMaximum = count
+            self.stay = stay
+        }
 
         func wait(_ control: ExecutionControl, untilSchema isMet: (Transaction) throws(GraphError) -> Bool) {}
 
@@ -30,7 +33,8 @@ import Testing
         _ query: String, _ graph: Graph, _ helpers: (any QueryHelping)?, byteCountMaximum: Int = 0
     ) throws -> [String] {
         var options = QueryEngine.Options()
-        (options.batchRowCount, options.helpAfterNanoseconds) = (64, 0)
+        options.batchRowCount = 64
+        options.helpAfterNanoseconds = 0
         let transaction = graph.store.beginRead()
         let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
         let control = ExecutionControl(byteCountMaximum: byteCountMaximum, surroundings: helpers)

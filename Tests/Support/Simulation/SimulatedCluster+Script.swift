@@ -81,7 +81,8 @@ extension SimulatedCluster {
     package func writeSteadily(at member: Int, count: Int) -> UInt64 {
         var longest: UInt64 = 0
         for _ in 0..<count {
-            let (before, start) = (committedCount, now)
+            let before = committedCount
+            let start = now
             for _ in 0..<10_000 where committedCount == before {
                 if clients[0].pendingNode == nil { ask(nodes[member - 1], for: clients[0]) }
                 runUntil(now + 50_000)
@@ -93,7 +94,8 @@ extension SimulatedCluster {
 
     /// A client with the bookmark of a transaction reads at a member. Returns how long it waited, in microseconds.
     package func awaitBookmark(_ transaction: UInt64, at member: Int) -> UInt64 {
-        let (node, start) = (nodes[member - 1], now)
+        let node = nodes[member - 1]
+        let start = now
         node.engine?.waitUntilApplied(TransactionID(transaction), deadline: node.now + 1000) { _ in }
         settle(node)
         for _ in 0..<10_000 where applied(at: member) < transaction { runUntil(now + 50_000) }
