@@ -24,7 +24,7 @@ extension StoreView {
         scratch new: inout [AdjacencyEntry]
     ) {
         withUnsafeTemporaryAllocation(of: Changes.Element.self, capacity: layers.count) { changes in
-            _ = findChanges(node, isIncoming: isIncoming, into: changes)
+            _ = findChanges(node, isIncoming: isIncoming, types: [], into: changes)
             copyAdjacency(node, changes, isIncoming: isIncoming, at: transaction, to: &builder, scratch: &new)
         }
     }

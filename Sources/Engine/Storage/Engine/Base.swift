@@ -21,6 +21,7 @@ final class Base: @unchecked Sendable {
     let manifest: Manifest
     let damage: StoreDamage
     let memory: MemoryBudget
+    let readerLoss = ReaderLoss()
     /// The size of all files.
     let byteCount: Int
     /// Tells the bases of this store apart. A place in a run of one base means nothing in another.
@@ -262,15 +263,6 @@ final class Base: @unchecked Sendable {
         let slot = Int(id & relationshipMask)
         guard slot < segment.slotCount, segment.file.isVerified || verify(segment) else { return nil }
         return (segment, slot)
-    }
-
-    /// Starts loading the memory that ``adjacency(_:isIncoming:)`` leads to, without waiting for it.
-    @inline(__always)
-    func prefetchAdjacency(_ id: UInt64, isIncoming: Bool) {
-        let range = id >> nodeShift
-        if range >= rangeCount { return }
-        let adjacency = adjacencies + (Int(range) * 2 + (isIncoming ? 1 : 0))
-        if let (found, slot) = UnsafePointer(adjacency).locate(Int(id & nodeMask)) { found.pointee.prefetch(slot) }
     }
 
     /// The place of a relationship in the run of one of its two nodes; nil when the base does not have it.

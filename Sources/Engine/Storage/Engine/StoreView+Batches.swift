@@ -1,86 +1,88 @@
-internal import CMartlet
 internal import GraphModel
-internal import Synchronization
 
 /// Finds the relationships of many nodes at a time.
 ///
 /// Each node needs several reads from memory, one depending on the other, and each is a cache miss. Here the first
-/// reads of 16 nodes are started together, then the second ones, and so on. So the waiting times overlap.
+/// reads of 32 nodes are started together, then the second ones, and so on. So the waiting times overlap.
 extension StoreView {
-    private static let batchCount = 16
+    private static var batchCount: Int { 32 }
+    /// The file that has a node's run, and its slot there.
+    private typealias Place = (adjacency: UnsafePointer<Adjacency>, slot: Int)
 
     /// Calls `body` with each node and its run. The run is nil when overlays have changed it or it is not contiguous.
+    ///
+    /// - Parameter changed: those of the types that any overlay has changed.
     @inline(__always)
     func forEachRun(
-        _ nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, types: [TokenID], mayChange: Bool,
+        _ nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, types: [TokenID], changed: TypeMask,
         _ body: (UInt64, NeighbourRun?) -> Void
     ) {
         withUnsafeTemporaryAllocation(of: NeighbourRun?.self, capacity: Self.batchCount) { runs in
-            var index = 0
-            while index < nodes.count {
-                let count = min(Self.batchCount, nodes.count - index)
-                for place in 0..<count { base.prefetchAdjacency(nodes[index + place], isIncoming: isIncoming) }
-                if !types.isEmpty, base.adjacency(nodes[index], isIncoming: isIncoming)?.0.pointee.onlyType == nil {
-                    for node in nodes[index..<index + count] {
-                        if let (adjacency, slot) = base.adjacency(node, isIncoming: isIncoming) {
-                            adjacency.pointee.prefetchGroups(slot)
-                        }
-                    }
-                }
-                for place in 0..<count {
-                    let run = run(nodes[index + place], isIncoming: isIncoming, types: types, mayChange: mayChange)
-                    run?.prefetch()
-                    runs.initializeElement(at: place, to: run)
-                }
-                for place in 0..<count { body(nodes[index + place], runs[place]) }
-                index += count
+            for first in stride(from: 0, to: nodes.count, by: Self.batchCount) {
+                let batch = UnsafeBufferPointer(rebasing: nodes[first..<min(first + Self.batchCount, nodes.count)])
+                findStoredRuns(batch, isIncoming: isIncoming, types: types, into: runs)
+                if !changed.isEmpty { dropChangedRuns(batch, isIncoming: isIncoming, types: changed, from: runs) }
+                for place in batch.indices { body(batch[place], runs[place]) }
             }
         }
     }
 
-    /// Calls `run` and `edge` with the visible relationships of many nodes, one node after the other. For nodes whose
-    /// relationships an overlay has changed.
-    @inline(__always)
-    func forEachPart(
-        _ nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, types: [TokenID], at transaction: UInt64,
-        run: (borrowing Adjacency, TokenID, Range<Int>) -> Void,
-        edge: (TokenID, _ neighbour: UInt64, _ relationship: UInt64) -> Void
+    private func findStoredRuns(
+        _ nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, types: [TokenID],
+        into runs: UnsafeMutableBufferPointer<NeighbourRun?>
     ) {
-        let layerCount = layers.count
-        withUnsafeTemporaryAllocation(
-            of: UnsafeMutablePointer<NodeEntry>?.self, capacity: Self.batchCount * layerCount
-        ) { entries in
-            var index = 0
-            while index < nodes.count {
-                let count = min(Self.batchCount, nodes.count - index)
-                for place in 0..<count {
-                    base.prefetchAdjacency(nodes[index + place], isIncoming: isIncoming)
-                    for number in 0..<layerCount { layers[number].nodes.prefetch(nodes[index + place]) }
+        withUnsafeTemporaryAllocation(of: Place?.self, capacity: Self.batchCount) { places in
+            for index in nodes.indices {
+                let place: Place? = base.adjacency(nodes[index], isIncoming: isIncoming)
+                if let place { place.adjacency.pointee.prefetch(place.slot) }
+                places.initializeElement(at: index, to: place)
+            }
+            if !types.isEmpty, places[0]?.adjacency.pointee.onlyType == nil {
+                for case let place? in places[..<nodes.count] { place.adjacency.pointee.prefetchGroups(place.slot) }
+            }
+            for index in nodes.indices {
+                var run: NeighbourRun? = NeighbourRun.empty
+                if let (adjacency, slot) = places[index] {
+                    run = adjacency.pointee.run(slot, types: types).map { adjacency.pointee.run($0) }
+                    run?.prefetch()
                 }
-                for place in 0..<count {
-                    for number in 0..<layerCount {
-                        let entry = layers[number].node(nodes[index + place])
-                        if let entry { martlet_prefetch(entry) }
-                        entries.initializeElement(at: place * layerCount + number, to: entry)
-                    }
-                    if let (adjacency, slot) = base.adjacency(nodes[index + place], isIncoming: isIncoming) {
-                        adjacency.pointee.run(adjacency.pointee.run(slot)).prefetch()
-                    }
-                }
-                for entry in entries[..<(count * layerCount)] {
-                    entry?.pointee.withDelta(isIncoming: isIncoming) { $0.prefetch() }
-                }
-                for place in 0..<count {
-                    let changes = Changes(rebasing: entries[place * layerCount..<(place + 1) * layerCount])
-                    if let (adjacency, slot) = base.adjacency(nodes[index + place], isIncoming: isIncoming) {
-                        forEachRest(
-                            adjacency, slot, changes, isIncoming: isIncoming, types: types, at: transaction, run)
-                    }
-                    forEachAdded(changes, isIncoming: isIncoming, types: types, at: transaction, edge)
-                }
-                index += count
+                runs.initializeElement(at: index, to: run)
             }
         }
+    }
+
+    private func dropChangedRuns(
+        _ nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, types: TypeMask,
+        from runs: UnsafeMutableBufferPointer<NeighbourRun?>
+    ) {
+        for index in 0..<layers.count {
+            withLayer(index) { layer in
+                layer.forEachChangedRun(among: nodes, isIncoming: isIncoming, types: types) { place, _ in
+                    runs[place] = nil
+                }
+            }
+        }
+    }
+
+    /// Writes the number of each node's relationships of one type or of all to `target`. Returns how many nodes had changes.
+    ///
+    /// Each overlay adds what it has created, and takes away what it has deleted of the relationships below it. So no run is read.
+    func degrees(
+        of nodes: UnsafeBufferPointer<UInt64>, isIncoming: Bool, type: TokenID?, changed: TypeMask,
+        at transaction: UInt64,
+        into target: UnsafeMutablePointer<Int64>
+    ) -> Int {
+        base.degrees(of: nodes, isIncoming: isIncoming, type: type, into: target)
+        var changedCount = 0
+        for index in 0..<layers.count {
+            withLayer(index) { layer in
+                layer.forEachChangedRun(among: nodes, isIncoming: isIncoming, types: changed) { row, delta in
+                    target[row] += Int64(delta.degreeChange(type: type, at: transaction))
+                    changedCount += 1
+                }
+            }
+        }
+        return changedCount
     }
 }
 

@@ -3,17 +3,17 @@ internal import Synchronization
 
 extension StoreView {
     /// The entry of a node in each overlay, newest first. An entry is nil when that overlay has not changed the node's
-    /// relationships in the direction asked for.
+    /// relationships of the types and the direction asked for.
     typealias Changes = UnsafeMutableBufferPointer<UnsafeMutablePointer<NodeEntry>?>
 
-    /// Looks a node up in all overlays. Returns false when none has changed its relationships in this direction.
+    /// Looks a node up in all overlays. Returns false when none has changed its relationships of these types in this direction.
     @inline(__always)
-    func findChanges(_ node: UInt64, isIncoming: Bool, into changes: Changes) -> Bool {
+    func findChanges(_ node: UInt64, isIncoming: Bool, types: [TokenID], into changes: Changes) -> Bool {
         var isChanged = false
         for index in 0..<layers.count {
             var entry: UnsafeMutablePointer<NodeEntry>?
             if let found = withLayer(index, { $0.relationships.count > 0 ? $0.node(node) : nil }),
-                !found.pointee.withDelta(isIncoming: isIncoming, { $0.isEmpty })
+                found.pointee.hasChanged(TypeMask(types), isIncoming: isIncoming)
             {
                 entry = found
                 isChanged = true
@@ -24,24 +24,26 @@ extension StoreView {
     }
 
     /// Goes through a node's visible relationships in one direction. Calls `run` with runs of the base, then `edge`
-    /// with each relationship that was added since.
-    @inline(__always)
+    /// with each relationship that was added since. Returns whether an overlay has changed any of them.
+    @inline(__always) @discardableResult
     func forEachPart(
         _ node: UInt64, isIncoming: Bool, types: [TokenID], at transaction: UInt64,
         run: (borrowing Adjacency, TokenID, Range<Int>) -> Void,
         edge: (TokenID, _ neighbour: UInt64, _ relationship: UInt64) -> Void
-    ) {
+    ) -> Bool {
         withUnsafeTemporaryAllocation(of: UnsafeMutablePointer<NodeEntry>?.self, capacity: layers.count) { changes in
-            let isChanged = findChanges(node, isIncoming: isIncoming, into: changes)
+            let isChanged = findChanges(node, isIncoming: isIncoming, types: types, into: changes)
             let found = base.adjacency(node, isIncoming: isIncoming)
             if !isChanged {
-                guard let (adjacency, slot) = found else { return }
-                return adjacency.pointee.forEachGroup(slot, types: types) { run(adjacency.pointee, $0, $1) }
+                guard let (adjacency, slot) = found else { return false }
+                adjacency.pointee.forEachGroup(slot, types: types) { run(adjacency.pointee, $0, $1) }
+                return false
             }
             if let (adjacency, slot) = found {
                 forEachRest(adjacency, slot, changes, isIncoming: isIncoming, types: types, at: transaction, run)
             }
             forEachAdded(changes, isIncoming: isIncoming, types: types, at: transaction, edge)
+            return true
         }
     }
 
@@ -139,13 +141,15 @@ extension StoreView {
         }
     }
 
-    /// Appends the neighbours of a node, and the ids of the relationships that lead to them.
+    /// Appends the neighbours of a node, and the ids of the relationships that lead to them. Returns whether an overlay has
+    /// changed any of them.
     func expand(
         _ node: UInt64, _ direction: Direction, types: [TokenID], at transaction: UInt64,
         neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>
-    ) {
+    ) -> Bool {
+        var hasChangedOutgoing = false
         if direction != .incoming {
-            forEachPart(
+            hasChangedOutgoing = forEachPart(
                 node, isIncoming: false, types: types, at: transaction,
                 run: { adjacency, _, entries in
                     adjacency.append(entries, to: &neighbours)
@@ -156,10 +160,10 @@ extension StoreView {
                     relationships.append(relationship)
                 })
         }
-        if direction == .outgoing { return }
+        if direction == .outgoing { return hasChangedOutgoing }
         // A relationship from a node to itself is in both lists. With `.both` it counts once.
         let skipsLoops = direction == .both
-        forEachPart(
+        let hasChangedIncoming = forEachPart(
             node, isIncoming: true, types: types, at: transaction,
             run: { adjacency, _, entries in
                 if !skipsLoops || adjacency.run(entries).count(of: node) == 0 {
@@ -177,22 +181,24 @@ extension StoreView {
                 neighbours.append(neighbour)
                 relationships.append(relationship)
             })
+        return hasChangedOutgoing || hasChangedIncoming
     }
 
-    /// Appends only the neighbours. Relationship ids are not read.
+    /// The same for only the neighbours. Relationship ids are not read.
     func expand(
         _ node: UInt64, _ direction: Direction, types: [TokenID], at transaction: UInt64,
         neighbours: inout ContiguousArray<UInt64>
-    ) {
+    ) -> Bool {
+        var hasChangedOutgoing = false
         if direction != .incoming {
-            forEachPart(
+            hasChangedOutgoing = forEachPart(
                 node, isIncoming: false, types: types, at: transaction,
                 run: { adjacency, _, entries in adjacency.append(entries, to: &neighbours) },
                 edge: { _, neighbour, _ in neighbours.append(neighbour) })
         }
-        if direction == .outgoing { return }
+        if direction == .outgoing { return hasChangedOutgoing }
         let skipsLoops = direction == .both
-        forEachPart(
+        let hasChangedIncoming = forEachPart(
             node, isIncoming: true, types: types, at: transaction,
             run: { adjacency, _, entries in
                 if !skipsLoops || adjacency.run(entries).count(of: node) == 0 {
@@ -203,6 +209,7 @@ extension StoreView {
                 }
             },
             edge: { _, neighbour, _ in if !skipsLoops || neighbour != node { neighbours.append(neighbour) } })
+        return hasChangedOutgoing || hasChangedIncoming
     }
 
     /// The number of a node's relationships. It reads the neighbours only for `.both`, to count relationships from a
@@ -229,16 +236,10 @@ extension StoreView {
     /// The neighbours of a node as they lie in the base. nil when they are not one contiguous run, or when an overlay
     /// has changed them.
     ///
-    /// - Parameter mayChange: whether any overlay has changed a relationship at all. If not, none is asked.
+    /// - Parameter changed: those of the types that any overlay has changed. For none, no overlay is asked.
     @inline(__always)
-    func run(_ node: UInt64, isIncoming: Bool, types: [TokenID], mayChange: Bool) -> NeighbourRun? {
-        if mayChange {
-            for layer in layers where layer.relationships.count > 0 {
-                if let entry = layer.node(node), !entry.pointee.withDelta(isIncoming: isIncoming, { $0.isEmpty }) {
-                    return nil
-                }
-            }
-        }
+    func run(_ node: UInt64, isIncoming: Bool, types: [TokenID], changed: TypeMask) -> NeighbourRun? {
+        if hasChangedRun(node, isIncoming: isIncoming, types: changed) { return nil }
         guard let (adjacency, slot) = base.adjacency(node, isIncoming: isIncoming) else { return NeighbourRun.empty }
         guard let entries = adjacency.pointee.run(slot, types: types) else { return nil }
         return adjacency.pointee.run(entries)

@@ -41,6 +41,20 @@ final class StoreView: Sendable {
     /// Whether any overlay has changed a relationship.
     var hasRelationships: Bool { layers.contains { $0.relationships.count > 0 } }
 
+    /// The types of which any overlay has created or deleted a relationship.
+    var changedTypes: TypeMask {
+        uncountedLayers.indices.reduce(TypeMask()) { all, index in all.union(withLayer(index) { $0.changedTypes.value })
+        }
+    }
+
+    /// Whether an overlay may have changed a node's relationships of some types in one direction.
+    @inline(__always)
+    func hasChangedRun(_ node: UInt64, isIncoming: Bool, types: TypeMask) -> Bool {
+        if types.isEmpty { return false }
+        return firstAnswer { $0.node(node)?.pointee.hasChanged(types, isIncoming: isIncoming) == true ? true : nil }
+            ?? false
+    }
+
     // MARK: Nodes
 
     /// Whether any overlay has changed a node.

@@ -106,7 +106,23 @@ struct IDSlots {
     // MARK: Reading, any thread
 
     @inline(__always)
-    func isMarked(_ id: UInt64) -> Bool { marks(of: id).pointee.load(ordering: .relaxed) &>> id & 1 != 0 }
+    func isMarked(_ id: UInt64) -> Bool { marked(around: id) &>> id & 1 != 0 }
+
+    /// Calls `body` with the position of each id that ``isMarked(_:)``.
+    @inline(__always)
+    func forEachMarked(among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
+        // In registers: the compiler would read the header again after each call of `body`.
+        let words = header.pointee.marks
+        let mask = header.pointee.markMask
+        for row in ids.indices {
+            let word = words[Int(truncatingIfNeeded: ids[row] >> 6 & mask)].load(ordering: .relaxed)
+            if word &>> ids[row] & 1 != 0 { body(row) }
+        }
+    }
+
+    /// The marks of the 64 ids around `id`.
+    @inline(__always)
+    func marked(around id: UInt64) -> UInt64 { marks(of: id).pointee.load(ordering: .relaxed) }
 
     @inline(__always)
     func prefetch(_ id: UInt64) { martlet_prefetch(cell(of: id) ?? slot(Self.hash(id))) }

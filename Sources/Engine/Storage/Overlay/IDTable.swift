@@ -49,9 +49,22 @@ struct IDTable: ~Copyable, @unchecked Sendable {
     /// Calls `body` with the position of each id that the table ``mayHave(_:)``.
     @inline(__always)
     func forEachPossible(among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
+        slots.forEachMarked(among: ids) { row in
+            if ids[row] != .max && mayHaveGroup(of: ids[row]) { body(row) }
+        }
+    }
+
+    /// The same for ids that follow one another, 64 at a time.
+    @inline(__always)
+    func forEachPossible(in ids: Range<UInt64>, _ body: (Int) -> Void) {
         let slots = slots
-        for row in ids.indices where slots.isMarked(ids[row]) && ids[row] != .max && mayHaveGroup(of: ids[row]) {
-            body(row)
+        for first in stride(from: ids.lowerBound & ~63, to: ids.upperBound, by: 64) where mayHaveGroup(of: first) {
+            var bits = slots.marked(around: first)
+            while bits != 0 {
+                let id = first + UInt64(bits.trailingZeroBitCount)
+                if ids.contains(id) { body(Int(id - ids.lowerBound)) }
+                bits &= bits - 1
+            }
         }
     }
 

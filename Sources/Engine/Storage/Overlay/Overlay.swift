@@ -25,6 +25,8 @@ final class Overlay: @unchecked Sendable {
     let relationships = IDTable(minimumCapacity: 64)
     let nodeMarks = ChangeMarks()
     let relationshipMarks = ChangeMarks()
+    /// The types of the relationships that were created or deleted.
+    let changedTypes = TypeMask.Shared()
     /// Counts it from its checkpoint on, for as long as a snapshot keeps it.
     let retirement = AtomicLazyReference<MemoryReservation>()
 
@@ -229,8 +231,9 @@ final class Overlay: @unchecked Sendable {
                 neighbour: neighbour.rawValue, relationship: record.id.rawValue, createdBy: transactionID,
                 type: record.type)
         }
-        let outgoingIndex = nodeEntry(record.start.rawValue).pointee.outgoing.added.append(edge(record.end), in: &arena)
-        let incomingIndex = nodeEntry(record.end.rawValue).pointee.incoming.added.append(edge(record.start), in: &arena)
+        let (start, end) = changedEnds(of: record)
+        let outgoingIndex = start.pointee.outgoing.added.append(edge(record.end), in: &arena)
+        let incomingIndex = end.pointee.incoming.added.append(edge(record.start), in: &arena)
         let entry = arena.make(
             RelationshipEntry(
                 id: record.id.rawValue, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
@@ -242,6 +245,19 @@ final class Overlay: @unchecked Sendable {
         }
         relationships.insert(record.id.rawValue, UInt(bitPattern: entry))
         markExistence(record, true, transactionID)
+    }
+
+    /// The entries of the two nodes of a relationship that is being created or deleted, with its type marked.
+    @inline(__always)
+    private func changedEnds(of record: RelationshipRecord) -> (
+        start: UnsafeMutablePointer<NodeEntry>, end: UnsafeMutablePointer<NodeEntry>
+    ) {
+        let start = nodeEntry(record.start.rawValue)
+        let end = nodeEntry(record.end.rawValue)
+        start.pointee.outgoingTypes.insert(record.type)
+        end.pointee.incomingTypes.insert(record.type)
+        changedTypes.insert(record.type)
+        return (start, end)
     }
 
     private func markExistence(_ record: RelationshipRecord, _ exists: Bool, _ transactionID: UInt64) {
@@ -265,8 +281,7 @@ final class Overlay: @unchecked Sendable {
         let entry = relationshipEntry(record)
         entry.pointee.deletedBy.store(transactionID, ordering: .releasing)
         markExistence(record, false, transactionID)
-        let start = nodeEntry(record.start.rawValue)
-        let end = nodeEntry(record.end.rawValue)
+        let (start, end) = changedEnds(of: record)
         if entry.pointee.createdBy > 0 {
             start.pointee.outgoing.added.elements[entry.pointee.outgoingIndex].pointee.deletedBy
                 .store(transactionID, ordering: .releasing)

@@ -7,6 +7,14 @@ struct NodeEntry: ~Copyable {
     let newestVersion = Atomic<UInt>(0)
     let outgoing = NodeDelta()
     let incoming = NodeDelta()
+    /// The types in the lists of each direction. An expansion of other types reads the base alone.
+    let outgoingTypes = TypeMask.Shared()
+    let incomingTypes = TypeMask.Shared()
+
+    @inline(__always)
+    func hasChanged(_ types: TypeMask, isIncoming: Bool) -> Bool {
+        types.meets(isIncoming ? incomingTypes.value : outgoingTypes.value)
+    }
 
     @inline(__always)
     func version(at transactionID: UInt64) -> EntityVersion? {
@@ -27,6 +35,23 @@ struct NodeDelta: ~Copyable {
 
     @inline(__always)
     var isEmpty: Bool { added.isEmpty && removed.isEmpty }
+
+    /// By how many relationships a snapshot has more than what is below the overlay.
+    ///
+    /// - Parameter type: nil for all.
+    @inline(__always)
+    func degreeChange(type: TokenID?, at transaction: UInt64) -> Int {
+        let newEdges = added.elements
+        let lostEdges = removed.elements
+        var change = 0
+        for index in 0..<newEdges.count where newEdges[index].pointee.isVisible(at: transaction) {
+            if type == nil || type == newEdges[index].pointee.type { change += 1 }
+        }
+        for index in 0..<lostEdges.count where lostEdges[index].pointee.deletedBy <= transaction {
+            if type == nil || type == lostEdges[index].pointee.type { change -= 1 }
+        }
+        return change
+    }
 
     /// Starts loading both lists.
     @inline(__always)

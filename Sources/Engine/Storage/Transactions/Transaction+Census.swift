@@ -63,6 +63,7 @@ extension Transaction {
             if !changed.isEmpty { list(changed) }
             cursor = changed.upperBound
         }
+        overlayReads.add(census.others.count, in: base)
         if counter.isOverfull {
             census = Census()
             list(start..<end)

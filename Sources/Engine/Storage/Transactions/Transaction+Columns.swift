@@ -31,16 +31,52 @@ extension Transaction {
             var changed: [Int] = []
             let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes)
             guard gather(gathering, ids, into: vector, whereChanged: { changed.append($0) }) else { return false }
-            if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
+            if changed.isEmpty { return true }
+            overlayReads.add(changed.count, in: base)
             defer {
-                if areNodes, !changed.isEmpty, ids.count >= DecodedColumns.batchRowCountMinimum, ids.asRange == nil {
+                if areNodes, ids.count >= DecodedColumns.batchRowCountMinimum, ids.asRange == nil {
                     countChanged(changed.count, of: key)
                 }
             }
+            if areNodes, virtual.nodes.isEmpty, ownChanges(ofProperty: key, areNodes: true) == nil {
+                return changed.withUnsafeBufferPointer { readVersions(key, of: ids, rows: $0, into: vector) }
+            }
+            if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
             return changed.allSatisfy { row in
                 currentValue(key, of: ids[row], isNode: areNodes).map { vector.set(row, $0) } ?? false
             }
         }
+    }
+
+    /// Writes over some rows what the overlays have of a property of nodes, the oldest overlay first.
+    private func readVersions(
+        _ key: TokenID, of ids: UnsafeBufferPointer<UInt64>, rows: UnsafeBufferPointer<Int>, into vector: Vector
+    ) -> Bool {
+        var fits = true
+        for layer in view.layers.reversed() {
+            layer.forEachVersion(of: ids, rows: rows, at: at) { row, version in
+                if let property = version.cells.property(key) {
+                    fits = fits && vector.set(row, property)
+                } else if !version.isPartial {
+                    vector.setNull(row)
+                    // A writer gets an error for a node that is gone.
+                    fits = fits && (version.exists || isReadOnly)
+                }
+            }
+        }
+        return fits
+    }
+
+    /// Calls `body` with each row whose property may differ from the base, and with its value: nil when this transaction
+    /// has deleted the entity. Stops, and returns false, as soon as `body` does.
+    func allChangedValues(
+        _ key: TokenID, of ids: UnsafeBufferPointer<UInt64>, areNodes: Bool, _ body: (Int, Value?) -> Bool
+    ) -> Bool {
+        var changed: [Int] = []
+        forEachChanged(.property(key), among: ids, ids.asRange, areNodes: areNodes) { changed.append($0) }
+        overlayReads.add(changed.count, in: base)
+        forEachOwn(ownChanges(ofProperty: key, areNodes: areNodes), among: ids) { changed.append($0) }
+        return changed.allSatisfy { body($0, currentValue(key, of: ids[$0], isNode: areNodes)) }
     }
 
     /// The same for the ``Temporal/orderKey`` of values. Returns false unless all have one sort, which is not `.duration`.
@@ -50,6 +86,7 @@ extension Transaction {
         vector.begin(.integer, count: ids.count)
         let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes, temporalSort: sort)
         var changed: [Int] = []
+        defer { overlayReads.add(changed.count, in: base) }
         return sort != .duration
             && ids.withUnsafeBufferPointer { gather(gathering, $0, into: vector) { changed.append($0) } }
             && changed.allSatisfy { row in
@@ -108,7 +145,10 @@ extension Transaction {
         vector.begin(.integer, count: ids.count)
         ids.withUnsafeBufferPointer { ids in
             let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes, readsCodes: true)
-            _ = gather(gathering, ids, into: vector) { vector.cells.words[$0] = -1 }
+            _ = gather(gathering, ids, into: vector) { row in
+                vector.cells.words[row] = -1
+                overlayReads.add(1, in: base)
+            }
         }
     }
 

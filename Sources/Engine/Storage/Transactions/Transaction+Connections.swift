@@ -15,7 +15,7 @@ extension Transaction {
         if let (adjacency, slot) = base.adjacency(node, isIncoming: isIncoming) {
             adjacency.pointee.forEachGroup(slot, types: types) { cost += $1.count }
         }
-        guard hasChangedAdjacency, view.mayHaveChanged(node) else { return cost }
+        guard view.hasChangedRun(node, isIncoming: isIncoming, types: changedTypes.among(types)) else { return cost }
         for layer in view.layers {
             cost += layer.node(node)?.pointee.withDelta(isIncoming: isIncoming) { $0.added.elements.count } ?? 0
         }

@@ -35,7 +35,10 @@ extension Transaction {
         }
         nodes.withUnsafeBufferPointer { nodes in
             func ask(_ row: Int) { cells.words[row] = hasLabel(label, NodeID(nodes[row])) ? 1 : 0 }
-            forEachChanged(.label(label), among: nodes, areNodes: true, ask)
+            forEachChanged(.label(label), among: nodes, areNodes: true) { row in
+                ask(row)
+                overlayReads.add(1, in: base)
+            }
             forEachOwn(ownChanges(ofLabel: label), among: nodes, ask)
         }
     }

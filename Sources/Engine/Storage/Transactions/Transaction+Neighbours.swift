@@ -10,21 +10,28 @@ extension Transaction {
         if !hasOwnAdjacency {
             if direction != .both,
                 let run = view.run(
-                    node.rawValue, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency)
+                    node.rawValue, isIncoming: direction == .incoming, types: types, changed: changedTypes.among(types))
             {
                 return run.append(to: &neighbours)
             }
-            return view.expand(node.rawValue, direction, types: types, at: at, neighbours: &neighbours)
+            return expandInSnapshot(node.rawValue, direction, types: types, neighbours: &neighbours)
         }
         var relationships: ContiguousArray<UInt64> = []
         expand(node, direction, types: types, neighbours: &neighbours, relationships: &relationships)
     }
 
+    /// The same where the neighbours are no single run of the base.
+    private func expandInSnapshot(
+        _ node: UInt64, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>
+    ) {
+        let isChanged = view.expand(node, direction, types: types, at: at, neighbours: &neighbours)
+        if isChanged { overlayReads.add(1, in: base) }
+    }
+
     /// Expands many nodes. Appends their neighbours, one node after the other, and for each node the number of its
     /// neighbours to `counts`.
     ///
-    /// Where the graph has not changed since the last checkpoint, the memory for several nodes is loaded at the same
-    /// time.
+    /// The memory for several nodes is loaded at the same time.
     public func expand(
         _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID],
         neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
@@ -43,7 +50,7 @@ extension Transaction {
             var (pending, place) = (NeighbourRun.empty, counts.count)
             counts.overwrite(count: place + nodes.count) { counts in
                 view.forEachRun(
-                    nodes, isIncoming: direction == .incoming, types: types, mayChange: hasChangedAdjacency
+                    nodes, isIncoming: direction == .incoming, types: types, changed: changedTypes.among(types)
                 ) { node, run in
                     defer { place &+= 1 }
                     if let run, let both = pending.joined(with: run) {
@@ -52,7 +59,7 @@ extension Transaction {
                     pending.append(to: &neighbours)
                     pending = run ?? .empty
                     let before = neighbours.count
-                    if run == nil { view.expand(node, direction, types: types, at: at, neighbours: &neighbours) }
+                    if run == nil { expandInSnapshot(node, direction, types: types, neighbours: &neighbours) }
                     counts[place] = run?.count ?? neighbours.count - before
                 }
             }
@@ -80,17 +87,12 @@ extension Transaction {
         }
         let isIncoming = direction == .incoming
         from.withNodes { nodes in
-            if hasChangedAdjacency {
-                view.forEachPart(
-                    nodes, isIncoming: isIncoming, types: types, at: at,
-                    run: { into.insert($0.run($2)) }, edge: { _, neighbour, _ in into.insert(neighbour) })
-            } else {
-                view.forEachRun(nodes, isIncoming: isIncoming, types: types, mayChange: false) { node, run in
-                    if let run { return into.insert(run) }
-                    neighbours.removeAll(keepingCapacity: true)
-                    view.expand(node, direction, types: types, at: at, neighbours: &neighbours)
-                    for neighbour in neighbours { into.insert(neighbour) }
-                }
+            view.forEachRun(nodes, isIncoming: isIncoming, types: types, changed: changedTypes.among(types)) {
+                node, run in
+                if let run { return into.insert(run) }
+                neighbours.removeAll(keepingCapacity: true)
+                expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
+                for neighbour in neighbours { into.insert(neighbour) }
             }
         }
     }
@@ -104,7 +106,7 @@ extension Transaction {
         if let reads { from.withNodes { reads.recordExpansion($0[places], direction, types) } }
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard !hasOwnAdjacency, direction != .both, !hasChangedAdjacency else {
+        guard !hasOwnAdjacency, direction != .both else {
             for place in places {
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(from[place]), direction, types: types, neighbours: &neighbours)
@@ -116,13 +118,13 @@ extension Transaction {
         from.withNodes { nodes in
             view.forEachRun(
                 UnsafeBufferPointer(rebasing: nodes[places]), isIncoming: direction == .incoming, types: types,
-                mayChange: false
+                changed: changedTypes.among(types)
             ) { node, run in
                 if let run {
                     into.insert(run)
                 } else {
                     neighbours.removeAll(keepingCapacity: true)
-                    view.expand(node, direction, types: types, at: at, neighbours: &neighbours)
+                    expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
                     for neighbour in neighbours { into.insert(neighbour) }
                 }
                 ends.append(into.count)
@@ -152,13 +154,13 @@ extension Transaction {
             for (index, place) in places.enumerated() { sources.initializeElement(at: index, to: nodes[place]) }
             view.forEachRun(
                 UnsafeBufferPointer(sources), isIncoming: direction == .incoming, types: types,
-                mayChange: hasChangedAdjacency
+                changed: changedTypes.among(types)
             ) { node, run in
                 if let run {
                     nodes.insert(run)
                 } else {
                     neighbours.removeAll(keepingCapacity: true)
-                    view.expand(node, direction, types: types, at: at, neighbours: &neighbours)
+                    expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
                     for neighbour in neighbours { nodes.insert(neighbour) }
                 }
                 ends.append(nodes.count)

@@ -116,7 +116,8 @@ extension Transaction {
     private func storedRun(
         _ node: UInt64, _ direction: Direction, _ types: [TokenID]
     ) -> (UnsafePointer<Adjacency>, Range<Int>)? {
-        guard !hasOwnAdjacency, direction != .both, !hasChangedAdjacency || !view.mayHaveChanged(node),
+        guard !hasOwnAdjacency, direction != .both,
+            !view.hasChangedRun(node, isIncoming: direction == .incoming, types: changedTypes.among(types)),
             let (adjacency, slot) = base.adjacency(node, isIncoming: direction == .incoming)
         else { return nil }
         return adjacency.pointee.run(slot, types: types).map { (adjacency, $0) }
@@ -169,8 +170,9 @@ extension Transaction {
         }
         // The two arrays may have different lengths at the beginning, because some callers keep only one of them.
         let (start, neighbourStart) = (relationships.count, neighbours.count)
-        view.expand(
+        let isChanged = view.expand(
             node.rawValue, direction, types: types, at: at, neighbours: &neighbours, relationships: &relationships)
+        if isChanged { overlayReads.add(1, in: base) }
         guard hasOwnAdjacency else { return }
         let hasRemovals = writes?.nodesWithRemovals.contains(node.rawValue) ?? false
         if hasRemovals {
@@ -225,18 +227,16 @@ extension Transaction {
             cells.words[row] = nodes[row] == .max ? 0 : Int64(degree(NodeID(nodes[row]), direction, types: types))
         }
         guard !hasOwnAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
-        nodes.withUnsafeBufferPointer { nodes in
-            base.degrees(of: nodes, isIncoming: direction == .incoming, type: types.first, into: cells.words)
-            for layer in view.layers where hasChangedAdjacency {
-                layer.nodes.forEachPossible(among: nodes) { row in
-                    if row + 16 < nodes.count { layer.nodes.prefetch(nodes[row + 16]) }
-                    if layer.node(nodes[row])?.pointee.withDelta(isIncoming: direction == .incoming, { $0.isEmpty })
-                        == false
-                    {
-                        ask(row)
-                    }
-                }
-            }
+        let changedCount = nodes.withUnsafeBufferPointer { nodes in
+            view.degrees(
+                of: nodes, isIncoming: direction == .incoming, type: types.first, changed: changedTypes.among(types),
+                at: at,
+                into: cells.words)
         }
+        overlayReads.add(changedCount, in: base)
+        invariant(
+            changedCount == 0
+                || cells.rows.allSatisfy { cells.words[$0] == view.degree(nodes[$0], direction, types: types, at: at) },
+            "the overlays' changes of degrees differ from their relationships")
     }
 }

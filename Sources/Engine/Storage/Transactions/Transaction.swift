@@ -27,6 +27,9 @@ public final class Transaction {
     let hasChangedAdjacency: Bool
     /// The same for nodes.
     let hasChangedNodes: Bool
+    /// The types of which the overlays had created or deleted a relationship by then.
+    let changedTypes: TypeMask
+    var overlayReads = ReaderLoss.Counter()
     /// Whether this transaction has created or deleted a relationship. Until then it expands as fast as one that reads.
     var hasOwnAdjacency = false
     private let reserve: IDReserve?
@@ -84,6 +87,7 @@ public final class Transaction {
         isReadOnly = true
         hasChangedAdjacency = state.view.hasRelationships
         hasChangedNodes = state.view.hasNodes
+        changedTypes = state.view.changedTypes
         reserve = nil
         locks = nil
         (defersLocks, reads) = (false, nil)
@@ -104,6 +108,7 @@ public final class Transaction {
         at = state.position.transactionID.rawValue
         hasChangedAdjacency = state.view.hasRelationships
         hasChangedNodes = state.view.hasNodes
+        changedTypes = state.view.changedTypes
         self.reserve = reserve
         self.locks = locks
         self.store = store

@@ -2,7 +2,7 @@ package import GraphModel
 
 /// Values of one kind for many rows, without a `Value` for any of them. Some may be null.
 ///
-/// A text is the address and the length of its UTF-8 bytes. These lie in a mapped segment or in the vector itself. So
+/// A text is the address and the length of its UTF-8 bytes. These lie in a segment, in an overlay or in the vector itself. So
 /// texts are valid while the transaction is open, and until the vector gets other values.
 @usableFromInline package final class Vector {
     package enum Kind: Sendable {
@@ -128,6 +128,21 @@ package import GraphModel
         case .string(let string) where string.text.utf8.count <= Self.copiedByteCountMaximum && accepts(.text):
             var text = string.text
             text.withUTF8 { makeText(row, byteCount: $0.count).copyMemory(from: UnsafeRawBufferPointer($0)) }
+        default: return false
+        }
+        return true
+    }
+
+    /// The same for a property of an overlay. A text is not copied.
+    @inline(__always)
+    func set(_ row: Int, _ property: PackedProperty) -> Bool {
+        cells.isNull[row] = false
+        switch property.content {
+        case .null: setNull(row)
+        case .boolean(let flag) where accepts(.boolean): cells.words[row] = flag ? 1 : 0
+        case .integer(let integer) where accepts(.integer): cells.words[row] = integer
+        case .float(let float) where accepts(.float): cells.set(row, float)
+        case .text(let text) where accepts(.text): cells.set(row, text)
         default: return false
         }
         return true
