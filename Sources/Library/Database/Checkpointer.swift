@@ -42,7 +42,8 @@ final class Checkpointer: Sendable {
         let isScheduled = schedule.withLock {
             $0.isDue(
                 applied: store.applied.transactionID, checkpointed: store.checkpointed.transactionID,
-                byteCount: store.backlogByteCount, interval: store.options.checkpointInterval,
+                byteCount: store.backlogByteCount, readerLoss: store.readerLoss,
+                interval: store.options.checkpointInterval,
                 now: monotonicNanoseconds() / 1_000_000)
         }
         guard isScheduled || store.isCheckpointDue || checkpoints.problem != nil else { return Self.interval }

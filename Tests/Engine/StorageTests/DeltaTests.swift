@@ -171,7 +171,7 @@ import Testing
             return (0..<2000).first { second in
                 schedule.isDue(
                     applied: TransactionID(1 + min(second, end)), checkpointed: .zero, byteCount: byteCount,
-                    interval: interval, now: second * 1000)
+                    readerLoss: 0, interval: interval, now: second * 1000)
             }
         }
         #expect(firstDue(writesUntil: 10, byteCount: 8 << 20) == 11)

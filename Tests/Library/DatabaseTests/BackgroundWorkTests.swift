@@ -60,6 +60,21 @@ import Testing
         }
     }
 
+    /// The changes stay far below the threshold, and the writer never pauses.
+    @Test func slowedReadersBringACheckpoint() async throws {
+        let test = try TestDatabase()
+        func run(_ text: String) async throws -> [[Value]] {
+            try await test.database.query(Statement(text)) { RowCollector() }.consumer.rows
+        }
+        _ = try await run("UNWIND range(1, 20000) AS i CREATE (:Item {n: 1})")
+        let before = test.store.checkpointed
+        while test.store.checkpointed == before {
+            _ = try await run("CREATE (:Other)")
+            #expect(try await run("MATCH (n:Item) RETURN sum(n.n)") == [[.integer(20000)]])
+            try #require(test.store.readerLoss > 0 || test.store.checkpointed != before)
+        }
+    }
+
     @Test func largeCommitsSearchesCheckpointsAndMergesRunSideBySide() async throws {
         let cluster = try await TestMembers {
             // So documents are validated, shipped and applied on other threads, and increments are not.

@@ -9,6 +9,9 @@ extension Store {
     /// Whether the overlay has grown enough for the next checkpoint.
     public var isCheckpointDue: Bool { !options.isReadOnly && backlogByteCount >= options.checkpointByteCount }
 
+    /// Roughly the time that readers have lost to unmerged changes since the last checkpoint.
+    package var readerLoss: Milliseconds { state.view.base.readerLoss.time }
+
     /// Whether checkpoints may begin to write format 3. A member's store needs the word of the cluster.
     package var allowsFormat3: Bool {
         get { !options.isClustered || clusterReadsFormat3.load(ordering: .relaxed) }

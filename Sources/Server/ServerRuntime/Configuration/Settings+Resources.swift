@@ -28,7 +28,7 @@ extension Settings {
         "Longest wait of a request for a query thread, or for a place among the 64 long queries", parse: Parse.duration)
     static let checkpointInterval = Setting<Milliseconds>(
         "martlet.checkpoint.interval", default: "15m",
-        allowed: "a duration; 0 also turns off checkpoints of an idle server",
+        allowed: "a duration; 0 also turns off checkpoints for an idle server and for slowed readers",
         "Longest time between a change and its checkpoint", parse: Parse.duration)
     static let scrubInterval = Setting<Milliseconds>(
         "martlet.scrub.interval", default: "1d", allowed: "a duration; 0 is never",
