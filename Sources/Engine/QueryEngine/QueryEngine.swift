@@ -26,8 +26,7 @@ public final class QueryEngine: Sendable {
         package var extensions = ExtensionCatalog.empty
         /// Whether rules are counted and verified for all plans, as they are for EXPLAIN.
         package var tracesRules = checksInvariants
-        /// With a seed, the costs of join orders are distorted at random. Tests reach unusual plans that way.
-        package var costNoiseSeed: UInt64?
+        package var costModel: any CostModel = StandardCostModel()
         /// Roughly the most memory of all plans that are kept, in bytes.
         package var planCacheByteCountMaximum = 128 << 20
         /// Each engine has its own.

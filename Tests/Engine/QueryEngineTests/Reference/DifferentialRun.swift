@@ -101,7 +101,7 @@ struct DifferentialRun {
         if options.batchRowCount > 2 { options.batchByteCount = 200 }
         (options.vectorRowCountMinimum, options.sampledRowCountMinimum, options.helpAfterNanoseconds) = (1, 0, 0)
         options.joinHeadStart = generator.pick([0, 8, 1000])
-        options.costNoiseSeed = generator.chance(70) ? generator.random.next() : nil
+        if generator.chance(70) { options.costModel = RandomCostModel(seed: generator.random.next()) }
         options.disabledRules = Set(PlanRule.allCases.filter { _ in generator.chance(percent) })
         options.tracesRules = true
         return ("lowered, without \(options.disabledRules.map(\.rawValue).sorted())", QueryEngine(options), "")

@@ -1,150 +1,110 @@
-// The cost and the rows of each move. The number of rows depends only on which elements are matched, not on their order.
-extension JoinGraph {
-    enum Cost {
-        static let row = 4.0
-        /// A scan costs more than a seek even in an empty graph, whose plan also has to serve the first large batch.
-        static let scanStart = 2000.0
-        static let seek = 500.0
-        static let soughtNode = 20.0
-        /// To find the relationships of a node in the processor's cache, and what a miss adds.
-        static let adjacency = 12.0
-        static let cacheMiss = 70.0
-        /// So many nodes fit the cache.
-        static let cachedNodeCount = 200_000.0
-        static let undirectedAdjacency = 60.0
-        static let path = 25.0
-        static let connectionSearch = 120.0
-        static let tableEntry = 50.0
-        static let tableProbe = 12.0
-    }
+/// What the planner believes that work costs. No result depends on it, so tests pass in a random one to reach unusual plans.
+package protocol CostModel: Sendable {
+    var prices: Prices { get }
 
-    func scanning(_ place: Int, after order: JoinOrder) -> JoinOrder? {
-        guard let count = vertices[place].scannedCount else { return nil }
-        var next = starting(
-            at: place, .scan(vertex: vertices[place].index), order, Cost.scanStart + count * Cost.row, count)
-        next.scanned = place
-        return next
-    }
-
-    func seeking(_ place: Int, after order: JoinOrder) -> JoinOrder? {
-        vertices[place].soughtCount.map { count in
-            starting(at: place, .seek(vertex: vertices[place].index), order, Cost.seek + count * Cost.soughtNode, count)
-        }
-    }
-
-    private func starting(at place: Int, _ move: JoinOrder.Move, _ order: JoinOrder, _ cost: Double, _ count: Double)
-        -> JoinOrder
-    {
-        // However few rows are expected, each one that comes pays the whole price.
-        let rows = max(1, order.rowCount)
-        return adding(vertices[place].bit, by: move, to: order, cost: rows * cost, testedCount: rows * count)
-    }
-
-    /// nil when the edge is matched already, or neither of its ends is.
-    func expanding(_ edge: Edge, after order: JoinOrder) -> JoinOrder? {
-        guard edge.bit & order.matched == 0, ends(of: edge) & order.matched != 0 else { return nil }
-        let isInto = ends(of: edge) & ~order.matched == 0
-        let near = vertices[edge.from.vertex].bit & order.matched != 0 ? edge.from : edge.to
-        var cost = expansionCost(edge, from: near, order)
-        if isInto { cost = edge.hasVariableLength ? 0.6 * cost : connectionCost(edge, order) }
-        return adding(edge.bit | ends(of: edge), by: .expand(edge: edge.index), to: order, cost: cost)
-    }
-
-    private func expansionCost(_ edge: Edge, from end: Edge.End, _ order: JoinOrder) -> Double {
-        adjacencyCost(edge, end, order) + order.rowCount * end.fanOut
-            * (edge.hasVariableLength ? Cost.path : 2 * Cost.row)
-    }
-
-    private func adjacencyCost(_ edge: Edge, _ end: Edge.End, _ order: JoinOrder) -> Double {
-        order.rowCount * (edge.isUndirected || edge.hasVariableLength ? Cost.undirectedAdjacency : Cost.adjacency)
-            + missCost(end.vertex, order)
-    }
-
-    private func missCost(_ place: Int, _ order: JoinOrder) -> Double {
-        let share = order.scanned == place ? 0 : min(1, vertices[place].domainSize / Cost.cachedNodeCount)
-        return min(order.rowCount, order.runCounts[place]) * share * Cost.cacheMiss
-    }
-
-    /// Expand-into searches from the end with the smaller degree, or asks a table of the end that rows share.
-    private func connectionCost(_ edge: Edge, _ order: JoinOrder) -> Double {
-        [edge.from, edge.to].reduce(.infinity) { least, end in
-            let search = Cost.connectionSearch + end.fanOut * Cost.row
-            let table = 2 * order.runCounts[end.vertex] * search + order.rowCount * Cost.tableProbe
-            return min(
-                least,
-                missCost(end.vertex, order)
-                    + min(order.rowCount * (search + end.fanOut * (end.skew - 1) * Cost.row), table))
-        }
-    }
-
-    /// nil unless the nested loop drops most of the rows that it makes. Where rows only multiply, eager aggregation gains far
-    /// more, and it does not see into a join.
+    /// The cost of a move that matches some elements of a pattern after others.
     ///
-    /// - Parameter build: matches the component on its own.
-    func joining(_ component: Elements, on vertex: Vertex, build: JoinOrder, after order: JoinOrder) -> JoinOrder? {
-        let tableCost = Cost.scanStart + build.cost + build.rowCount * Cost.tableEntry
-        let loopCost = greedy(from: order, within: component).cost - order.cost
-        let move = JoinOrder.Move.hashJoin(
-            vertex: vertex.index, edges: edges.filter { $0.bit & component != 0 }.map(\.index), build: build.moves,
-            breakEvenRowCount: Int(min(1e9, order.rowCount * min(1, tableCost / max(1, loopCost)))))
+    /// - Parameter estimate: what the move costs at ``prices``.
+    func cost(ofAdding elements: UInt64, to matched: UInt64, estimate: Double) -> Double
 
-        var next = adding(
-            component, by: move, to: order, cost: 2 * tableCost + order.rowCount * Cost.tableProbe, testedCount: 0)
-        let later = filters.filter {
-            $0.cost > 0 && $0.elements & ~next.matched == 0 && $0.elements & ~order.matched != 0
-                && $0.elements & ~component != 0
-        }
-        let joinedCount = later.reduce(next.rowCount) { $0 / $1.selectivity }
-        next.cost += joinedCount * later.reduce(4 * Cost.row) { $0 + $1.cost }
-        let isSelective = joinedCount < CardinalityEstimator.rowCountMaximum && loopCost > 16 * Cost.row * joinedCount
-        return isSelective || noiseSeed != nil ? next : nil
+    /// Whether a hash join may compete with a nested loop that gives so many rows at this cost.
+    func considersHashJoin(loopCost: Double, rowCount: Double) -> Bool
+
+    /// Whether a factorised count remembers its result for each node.
+    func memoises(_ hop: CountedHop) -> Bool
+
+    /// Whether it counts all neighbours, and then takes away those that a row excludes.
+    ///
+    /// - Parameter excludedCount: the longest list of neighbours that a row excludes.
+    func masks(_ hop: CountedHop, excludedCount: Double) -> Bool
+}
+
+/// The estimates for one hop of a factorised count.
+package struct CountedHop: Sendable {
+    /// The rows that reach it.
+    let rowCount: Double
+    /// The nodes from which it may start.
+    let nodeCount: Double
+    let fanOut: Double
+}
+
+/// The prices of the executor's work, in rough nanoseconds.
+package struct Prices: Sendable {
+    /// To pass a row on.
+    let row = 4.0
+    /// To make a row for a relationship, and pass it on.
+    let expandedRow = 8.0
+    /// The same for a path of a variable length.
+    let path = 25.0
+
+    /// A scan costs more than a seek even in an empty graph, whose plan also has to serve the first large batch.
+    let scanStart = 2000.0
+    let seek = 500.0
+    let soughtNode = 20.0
+
+    /// To find the relationships of a node in the processor's cache: in one direction, and in both or for a walk.
+    let adjacency = 12.0
+    let undirectedAdjacency = 60.0
+    /// What a miss of the cache adds, and how many nodes fit it.
+    let cacheMiss = 70.0
+    let cachedNodeCount = 200_000.0
+    /// The share of that work that remains where only a degree is read.
+    let degreeShare = 0.5
+    /// The share of a walk that remains where its end is known.
+    let knownEndShare = 0.6
+
+    /// To begin a search for the relationships between two known nodes.
+    let connectionSearch = 120.0
+    /// A table of a node's neighbours costs as much as so many searches.
+    let searchesPerTable = 2.0
+
+    let tableEntry = 50.0
+    let tableProbe = 12.0
+    let joinedRow = 16.0
+    /// A hash join runs its nested loop until that has cost as much as its table. So it pays for the table twice.
+    let tablePaymentCount = 2.0
+
+    /// To test a row: with a subquery, with properties or labels, and with neither.
+    let subqueryTest = 40.0
+    let entityTest = 8.0
+    let plainTest = 2.0
+
+    /// What the rest of a pattern is assumed to cost for each row, where orders of different parts are ranked.
+    let laterWork = 20.0
+    /// To sample the graph is worth it for a pattern that costs so much for each node of the least sample.
+    let sampledNode = 30.0
+
+    package init() {}
+}
+
+/// The model of all plans outside of tests.
+struct StandardCostModel: CostModel {
+    /// A join has to save so much for each row that it gives. Where rows only multiply, eager aggregation gains far more, and
+    /// it does not see into a join.
+    private static let joinSavingMinimum = 64.0
+    /// How often a node must come for a memo, and for a mask.
+    private static let memoVisitCountMinimum = 2.0
+    private static let maskVisitCountMinimum = 4.0
+    /// Beside a larger expansion, a look-up in a memo costs nothing.
+    private static let memoFanOutMinimum = 8.0
+    private static let maskFanOutMinimum = 4.0
+    /// A mask may be so many times as long as the list that it saves.
+    private static let maskLengthRatioMaximum = 4.0
+
+    var prices: Prices { Prices() }
+
+    func cost(ofAdding elements: UInt64, to matched: UInt64, estimate: Double) -> Double { estimate }
+
+    func considersHashJoin(loopCost: Double, rowCount: Double) -> Bool {
+        rowCount < CardinalityEstimator.rowCountMaximum && loopCost > Self.joinSavingMinimum * rowCount
     }
 
-    /// The cost of counting the matches of all other edges without making their rows; nil unless these are countable trees.
-    func countingCost(after order: JoinOrder) -> Double? {
-        guard allEdges & ~order.matched & ~countable == 0 else { return nil }
-        var (state, cost) = (order, 0.0)
-        var inputs = Array(repeating: order.rowCount, count: vertices.count)
-        while let edge = edges.first(where: { $0.bit & state.matched == 0 && ends(of: $0) & state.matched != 0 }) {
-            let isForward = vertices[edge.from.vertex].bit & state.matched != 0
-            let (near, far) = isForward ? (edge.from, edge.to) : (edge.to, edge.from)
-            let bit = vertices[far.vertex].bit
-            guard bit & countable & ~state.matched != 0 else { return nil }
-            state.matched |= edge.bit | bit
-            state.rowCount = min(inputs[near.vertex], vertices[near.vertex].domainSize)
-            let isDegree =
-                !edges.contains { $0.bit != edge.bit && ends(of: $0) & bit != 0 }
-                && !filters.contains { $0.elements == bit }
-            cost += inputs[near.vertex] * Cost.row
-            cost += isDegree ? adjacencyCost(edge, near, state) / 2 : expansionCost(edge, from: near, state)
-            inputs[far.vertex] = state.rowCount * edge.selectivity * vertices[far.vertex].domainSize
-            state.runCounts[far.vertex] = inputs[far.vertex]
-        }
-        return allEdges & ~state.matched == 0 ? cost : nil
+    func memoises(_ hop: CountedHop) -> Bool {
+        hop.rowCount > Self.memoVisitCountMinimum * hop.nodeCount || hop.fanOut > Self.memoFanOutMinimum
     }
 
-    /// - Parameter testedCount: the rows that filters get, if that is fewer than the elements make.
-    private func adding(
-        _ elements: Elements, by move: JoinOrder.Move, to order: JoinOrder, cost: Double,
-        testedCount: Double = .infinity
-    ) -> JoinOrder {
-        var (next, cost) = (order, cost)
-        let new = elements & ~order.matched
-        next.matched |= new
-        next.moves.append(move)
-        for vertex in vertices where vertex.bit & new != 0 { next.rowCount *= vertex.domainSize }
-        for edge in edges where edge.bit & new != 0 { next.rowCount *= edge.selectivity }
-        for filter in filters where filter.elements & new != 0 && filter.elements & ~next.matched == 0 {
-            cost += min(next.rowCount, testedCount) * filter.cost
-            if filter.selectivity > 1 {
-                cost += min(next.rowCount, testedCount) * (filter.selectivity - 1) * 2 * Cost.row
-            }
-            next.rowCount *= filter.selectivity
-        }
-        next.rowCount = min(next.rowCount, CardinalityEstimator.rowCountMaximum)
-        for place in vertices.indices where vertices[place].bit & new != 0 { next.runCounts[place] = next.rowCount }
-        if let noiseSeed { cost = Double(1 + IDSet.hash(UInt64(IDSet.hash(noiseSeed &+ new)) ^ order.matched) % 1000) }
-        next.cost += cost
-        return next
+    func masks(_ hop: CountedHop, excludedCount: Double) -> Bool {
+        hop.fanOut >= Self.maskFanOutMinimum && hop.rowCount > Self.maskVisitCountMinimum * hop.nodeCount
+            && excludedCount <= Self.maskLengthRatioMaximum * hop.fanOut
     }
 }

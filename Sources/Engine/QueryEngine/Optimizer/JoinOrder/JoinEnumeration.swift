@@ -22,7 +22,8 @@ extension JoinGraph {
             guard let next = expanding(edge, after: order) else { continue }
             let isInto = ends(of: edge) & ~order.matched == 0
             if isInto, !edge.hasVariableLength { return next }
-            let rank = edge.hasVariableLength ? max(next.rowCount, (next.cost - order.cost) / Cost.path) : next.rowCount
+            let rank =
+                edge.hasVariableLength ? max(next.rowCount, (next.cost - order.cost) / prices.path) : next.rowCount
             if rank < 0.999 * (best?.rank ?? .infinity) { best = (next, edge, rank) }
         }
         guard let best else { return nil }
@@ -67,10 +68,9 @@ extension JoinGraph {
     private func enumerate(below limit: Double, mayScan: Bool, visit: (JoinOrder) -> [JoinOrder]) {
         var bySize = [[Elements: JoinOrder]](repeating: [:], count: vertices.count + edges.count + 1)
         bySize[bound.nonzeroBitCount][bound] = JoinOrder(self)
+        func rank(_ order: JoinOrder) -> Double { order.cost + prices.laterWork * order.rowCount }
         for size in bySize.indices {
-            let orders = bySize[size].values.sorted {
-                ($0.cost + 20 * $0.rowCount, $0.matched) < ($1.cost + 20 * $1.rowCount, $1.matched)
-            }
+            let orders = bySize[size].values.sorted { (rank($0), $0.matched) < (rank($1), $1.matched) }
             for order in orders.prefix(Self.beamWidth) {
                 var extended = edges.compactMap { expanding($0, after: order) } + visit(order)
                 for place in vertices.indices where vertices[place].bit & order.matched == 0 {

@@ -54,9 +54,15 @@ struct JoinGraph {
     var bound: Elements = 0
     /// The elements of which only the number of matches is needed.
     var countable: Elements = 0
-    var inputRowCount = 1.0
-    /// See ``QueryEngine/Options/costNoiseSeed``.
-    var noiseSeed: UInt64?
+    let inputRowCount: Double
+    let model: any CostModel
+    let prices: Prices
+
+    init(inputRowCount: Double, _ model: any CostModel) {
+        self.inputRowCount = inputRowCount
+        self.model = model
+        prices = model.prices
+    }
 
     var allEdges: Elements { edges.reduce(0) { $0 | $1.bit } }
 

@@ -11,7 +11,7 @@ extension MatchPlanner {
     mutating func joinGraph(_ edges: [Int], rowCount: Double, samples: Bool) -> JoinGraph {
         let indexes = graph.ends(of: edges).sorted()
         let labels = likelyLabels(indexes, edges)
-        var result = JoinGraph(inputRowCount: max(1, rowCount), noiseSeed: planner.options.costNoiseSeed)
+        var result = JoinGraph(inputRowCount: max(1, rowCount), planner.options.costModel)
         var bits: [String: JoinGraph.Elements] = [:]
         for index in indexes {
             let vertex = joinVertex(index, labels[index], bit: 1 << result.vertices.count, samples: samples)
@@ -29,7 +29,7 @@ extension MatchPlanner {
             result.edges.append(joinEdge(index, bit: 1 << (indexes.count + place), indexes, labels))
             bits[edge.name] = result.edges[place].bit
         }
-        result.filters = skewFactors(result) + filters(bits)
+        result.filters = skewFactors(result) + filters(bits, result.prices)
         result.countable = countableNames(edges).reduce(0) { $0 | bits[$1, default: 0] }
         return result
     }
@@ -112,7 +112,7 @@ extension MatchPlanner {
         return factors
     }
 
-    private func filters(_ bits: [String: JoinGraph.Elements]) -> [JoinGraph.Filter] {
+    private func filters(_ bits: [String: JoinGraph.Elements], _ prices: Prices) -> [JoinGraph.Filter] {
         conditions.compactMap { condition in
             let missing = condition.names.subtracting(available)
             guard !condition.isSettled, !condition.isLabelTest, missing.allSatisfy({ bits[$0] != nil }) else {
@@ -122,7 +122,8 @@ extension MatchPlanner {
             return .init(
                 elements: missing.reduce(0) { $0 | bits[$1, default: 0] }, selectivity: condition.selectivity,
                 cost: expression.first(where: \.looksAround) != nil
-                    ? 40 : expression.first(where: \.readsEntities) != nil ? 8 : 2)
+                    ? prices.subqueryTest
+                    : expression.first(where: \.readsEntities) != nil ? prices.entityTest : prices.plainTest)
         }
     }
 

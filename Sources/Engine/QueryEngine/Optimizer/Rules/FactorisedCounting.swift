@@ -52,13 +52,16 @@ extension Optimizer {
 
     private func memoising(_ branch: Step.MatchCount.Branch, rowCount: Double) -> Step.MatchCount.Branch {
         var branch = branch
-        let (nodeCount, fanOut) = (
-            estimator.domainSize(of: branch.expansion.from), estimator.fanOut(of: branch.expansion)
-        )
-        // Beside a large expansion, a look-up costs nothing.
-        branch.isMemoised = options.costNoiseSeed.map { $0 % 3 > 0 } ?? (rowCount > 2 * nodeCount || fanOut > 8)
-        branch.children = branch.children.map { memoising($0, rowCount: min(rowCount, nodeCount) * fanOut) }
+        let hop = countedHop(branch.expansion, rowCount: rowCount)
+        branch.isMemoised = options.costModel.memoises(hop)
+        branch.children = branch.children.map { memoising($0, rowCount: min(rowCount, hop.nodeCount) * hop.fanOut) }
         return branch
+    }
+
+    private func countedHop(_ expansion: Step.Expansion, rowCount: Double) -> CountedHop {
+        CountedHop(
+            rowCount: rowCount, nodeCount: estimator.domainSize(of: expansion.from),
+            fanOut: estimator.fanOut(of: expansion))
     }
 }
 
@@ -143,13 +146,13 @@ extension Optimizer {
 
     /// Whether nodes with many neighbours come again and again, and a mask is not much longer than their lists.
     private func isWorthMasking(_ expansion: Step.Expansion, _ mask: Step.MatchCount.Mask, at index: Int) -> Bool {
-        if let seed = options.costNoiseSeed { return seed % 4 > 0 }
-        let (rows, fanOut) = (RowEstimate(context).after(steps[..<index].suffix(64)), estimator.fanOut(of: expansion))
-        return fanOut >= 4 && rows.count > 4 * estimator.domainSize(of: expansion.from)
-            && mask.neighbours.allSatisfy { node, direction, types in
-                let hop = Hop(types: types.map { context.references.names[$0].text }, direction: direction)
-                return estimator.fanOut(from: estimator.label(of: node), hop) <= 4 * fanOut
-            }
+        let rows = RowEstimate(context).after(steps[..<index].suffix(64))
+        let excludedCounts = mask.neighbours.map { node, direction, types in
+            let hop = Hop(types: types.map { context.references.names[$0].text }, direction: direction)
+            return estimator.fanOut(from: estimator.label(of: node), hop)
+        }
+        return options.costModel.masks(
+            countedHop(expansion, rowCount: rows.count), excludedCount: excludedCounts.max() ?? 0)
     }
 }
 

@@ -43,7 +43,7 @@ extension MatchPlanner {
         let rows = planner.rowEstimate
         var estimates = joinGraph(edges, rowCount: rows.count, samples: false)
         var greedy = estimates.greedy(fromVertex: start)
-        guard greedy.cost >= 30 * Double(planner.options.sampledRowCountMinimum),
+        guard greedy.cost >= estimates.prices.sampledNode * Double(planner.options.sampledRowCountMinimum),
             planner.context.allows(.joinReordering)
         else { return (greedy, nil) }
         estimates = joinGraph(edges, rowCount: rows.count, samples: true)
