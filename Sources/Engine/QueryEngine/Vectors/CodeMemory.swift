@@ -7,7 +7,8 @@ internal import Storage
 ///
 /// Other strings of nodes have no codes. Once there have been more rows than nodes, the id serves as the code. Labels and
 /// types have codes too, for `labels(n)` and `type(r)`. Integers that lie close together are their own codes, where the
-/// expression would go row by row.
+/// expression would go row by row. Dates and times have one code for each period that the expression tells apart
+/// (``TemporalGrain``): `date.truncate('month', p.made)` is computed once for each day.
 struct CodeMemory {
     /// What it needs once it is used.
     private final class Parts {
@@ -37,6 +38,7 @@ struct CodeMemory {
         case kinds(TransactionID)
         /// Code 0 stands for null, and code 1 for this integer.
         case integers(from: Int64)
+        case periods(Temporal.Sort)
     }
 
     /// With more nodes the answers would take too much memory.
@@ -52,6 +54,9 @@ struct CodeMemory {
     /// After a batch in which many rows had no code, it waits until `rowCount` reaches this.
     private var pauseEnd = 0
     private var hasMetOtherValues = false
+    /// Made for the first batch, and given up when a batch has no codes of periods.
+    private var temporals: TemporalProperty?
+    private var mayHavePeriods = true
 
     /// Replaces `numbers` by an answer for each row of the frame's batch.
     ///
@@ -138,6 +143,11 @@ struct CodeMemory {
             transaction.readCodes(key, of: ids, areNodes: areNodes, into: parts.codes)
             return parts
         }
+        if count == 0, mayHavePeriods, expression.goesRowByRow || expression.isProperty,
+            let parts = readPeriods(slot, key, expression.temporalGrain, frame)
+        {
+            return parts
+        }
         if count == 0, !hasMetOtherValues, expression.goesRowByRow,
             let parts = readIntegers(key, of: ids, areNodes: areNodes, frame)
         {
@@ -153,6 +163,16 @@ struct CodeMemory {
         }
         let parts = begin(.nodes(transaction.snapshotTransactionID), end, frame)
         parts.codes.produce(.integer, ids.count) { ids[$0] < end ? Int64(truncatingIfNeeded: ids[$0]) : -1 }
+        return parts
+    }
+
+    private mutating func readPeriods(_ slot: Slot, _ key: TokenID, _ grain: TemporalGrain, _ frame: Frame) -> Parts? {
+        let property = temporals ?? TemporalProperty()
+        mayHavePeriods = property.read(slot, key, frame) && property.hasCodes(grain)
+        temporals = mayHavePeriods ? property : nil
+        guard mayHavePeriods, let sort = property.sort else { return nil }
+        let parts = begin(.periods(sort), TemporalProperty.periodCountMaximum + 1, frame)
+        property.findCodes(grain, into: parts.codes)
         return parts
     }
 

@@ -28,7 +28,8 @@ extension ExpressionCompiler {
             }
         }
         guard readsNothingElse(expression), let found else { return nil }
-        return .ofProperty(slot, key: context.references.name(.propertyKey, found), evaluate)
+        return .ofProperty(
+            slot, key: context.references.name(.propertyKey, found), evaluate, TemporalGrain(of: expression))
     }
 
     func form(_ expression: Expression) -> VectorExpression? {
@@ -39,9 +40,9 @@ extension ExpressionCompiler {
         case .variable(let name): return scope.find(name).flatMap { column($0.slot) }
         case .property(let subject, let key, _):
             if let slot = entity(subject) { return .property(slot, key: context.references.name(.propertyKey, key)) }
-            guard context.dialect == .cypher9, subject.isVariable, case .column(let slot)? = form(subject) else {
-                return nil
-            }
+            guard context.dialect == .cypher9 else { return nil }
+            guard subject.isVariable else { return component(key, of: subject) }
+            guard case .column(let slot)? = form(subject) else { return nil }
             return .entry(slot, key: context.references.name(.propertyKey, key))
         case .hasLabels(let subject, let labels):
             guard let slot = entity(subject), slot.holding == .node, 1...8 ~= labels.count else { return nil }
@@ -156,6 +157,14 @@ extension ExpressionCompiler {
             if case .many = function.body { return nil }
             return .call(function.body, all)
         }
+    }
+
+    /// `n.born.year`, for the components that are numbers of the calendar, the clock or the epoch.
+    private func component(_ name: String, of subject: Expression) -> VectorExpression? {
+        guard let component = TemporalComponent.byLowercaseName[name.lowercased()], !component.isOfZone,
+            let property = form(subject), property.isProperty
+        else { return nil }
+        return .function(.component(component), nil, property)
     }
 
     /// What a function reads of a list that `split` makes with a constant delimiter; nil for other lists.

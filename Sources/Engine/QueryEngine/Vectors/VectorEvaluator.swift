@@ -12,6 +12,9 @@ struct VectorEvaluator {
     private var usedCount = 0
     /// The properties that have been read for this batch.
     private var properties: [(slot: Slot, key: Int, vector: Vector)] = []
+    /// The dates or times that were read last, and their property until other rows come.
+    private var temporals: TemporalProperty?
+    private var temporalsSource: (slot: Slot, key: Int)?
     /// The lists that IN has looked into.
     private var sets: [ListSet] = []
     /// The totals of the loops around the expression that is being computed.
@@ -27,6 +30,7 @@ struct VectorEvaluator {
         if usedCount == 0 { return }
         usedCount = 0
         properties.removeAll(keepingCapacity: true)
+        temporalsSource = nil
     }
 
     /// Forgets the execution, and frees unusual amounts of memory.
@@ -34,6 +38,7 @@ struct VectorEvaluator {
         if vectors.isEmpty { return }
         begin()
         if !sets.isEmpty { sets = [] }
+        temporals = nil
         textTests?.reset()
         if vectors.reduce(0, { $0 + $1.capacity }) > Self.keptCapacity { vectors = [] }
     }
@@ -54,6 +59,7 @@ struct VectorEvaluator {
     mutating func release(to mark: (vectorCount: Int, propertyCount: Int)) {
         usedCount = mark.vectorCount
         properties.removeLast(properties.count - mark.propertyCount)
+        temporalsSource = nil
     }
 
     /// - Parameter isWhole: whether it is no part of another expression. Operators try the codes of those themselves.
@@ -142,7 +148,7 @@ struct VectorEvaluator {
             return true
         case .ofKind, .reduced, .total: return false
         case .counted(let quantifier, let rounds): return count(quantifier, rounds, frame, into: result)
-        case .ofProperty(_, _, let evaluate):
+        case .ofProperty(_, _, let evaluate, _):
             result.begin(.null, count: frame.batch.rowCount)
             return result.cells.rows.allSatisfy { row in
                 (try? evaluate(frame, row)).map { result.set(row, $0) } ?? false
@@ -209,6 +215,8 @@ struct VectorEvaluator {
             guard let set = set(of: list, frame) else { return false }
             set.test(nodes: frame.batch.columns[slot.index].ids, into: result)
             return true
+        case .function(.component(let component), _, .property(let slot, let key)):
+            return temporals(slot, key, frame)?.compute(component, into: result) ?? false
         case .function(let function, let body, let a):
             return one(a) { x in result.apply(function, x, frame) || body.map { result.call($0, [x], frame) } ?? false }
         case .substring(let a, let start, let length):
@@ -230,6 +238,18 @@ struct VectorEvaluator {
             found.test(frame.batch.columns[join.node.index].ids, into: result)
             return true
         }
+    }
+
+    /// A property as dates or times; nil when it has other values. Its components share one reading.
+    private mutating func temporals(_ slot: Slot, _ key: Int, _ frame: Frame) -> TemporalProperty? {
+        if let temporalsSource, temporalsSource == (slot, key) { return temporals }
+        let property = temporals ?? TemporalProperty()
+        temporals = property
+        temporalsSource = nil
+        frame.hitCount &+= frame.batch.rowCount
+        guard property.read(slot, frame.token(key), frame) else { return nil }
+        temporalsSource = (slot, key)
+        return property
     }
 
     /// The value of a constant, or the one string or list that all rows of a column share; else nil.

@@ -21,7 +21,7 @@ indirect enum VectorExpression: Sendable {
     case ofKind(Slot)
     /// A whole expression that reads nothing but one property, and has no other form. It is computed for each row, unless a
     /// ``CodeMemory`` remembers it.
-    case ofProperty(Slot, key: Int, Evaluator)
+    case ofProperty(Slot, key: Int, Evaluator, TemporalGrain)
     /// The number of a node's relationships to nodes with these labels, without those that the row has used.
     case degree(Slot, connection: Int, labels: [Int], less: [UsedRelationship] = [])
     /// 1 where a relationship leads from the one node to the other, else 0.
@@ -75,6 +75,8 @@ indirect enum VectorExpression: Sendable {
         /// Their number, and whether a constant is one of them.
         case partCount(splitBy: Evaluator)
         case hasPart(Evaluator, splitBy: Evaluator)
+        /// A component of the dates or times in a property.
+        case component(TemporalComponent)
         /// Any other that makes a float of a number.
         case float(@Sendable (Double) -> Double)
 
@@ -117,6 +119,8 @@ indirect enum VectorExpression: Sendable {
         }
     }
 
+    var isProperty: Bool { if case .property = self { true } else { false } }
+
     /// Whether a part of it makes a value or a text for each row.
     var goesRowByRow: Bool {
         switch self {
@@ -135,7 +139,7 @@ indirect enum VectorExpression: Sendable {
         func readsNothingElse(_ expression: VectorExpression) -> Bool {
             switch expression {
             case .column, .entry, .label, .degree, .connected, .rowCount: false
-            case .property(let slot, let key), .ofProperty(let slot, let key, _): isOnly(slot, key)
+            case .property(let slot, let key), .ofProperty(let slot, let key, _, _): isOnly(slot, key)
             case .ofKind(let slot): isOnly(slot, nil)
             default: expression.allOperands(readsNothingElse)
             }

@@ -109,9 +109,16 @@ extension ColumnSet {
             }
         }
 
+        /// The ``Temporal/word`` of a date or time.
+        @inline(__always)
+        func temporalWord(at index: Int) -> Int64 { Int64(bitPattern: values[index] ^ (1 << 63)) }
+
+        func zone(at index: Int) -> StoredZone {
+            kind.hasZones ? StoredZone(bytes(from: Int(repeated[index]), to: blob.count)) : StoredZone()
+        }
+
         private func temporal(at index: Int) -> Value {
-            let zone = kind.hasZones ? StoredZone(bytes(from: Int(repeated[index]), to: blob.count)) : StoredZone()
-            let content = Temporal(kind, word: Int64(bitPattern: values[index] ^ (1 << 63)), zone: zone)
+            let content = Temporal(kind, word: temporalWord(at: index), zone: zone(at: index))
             // As for encoded values, only a fault of the writer makes it invalid.
             return TemporalValue(content).map(Value.temporal) ?? .list([])
         }

@@ -34,7 +34,7 @@ struct PropertyColumns: Sendable {
 
     private mutating func addReads(of expression: VectorExpression, _ context: PlanContext) -> Bool {
         switch expression {
-        case .property(let slot, let key), .entry(let slot, let key), .ofProperty(let slot, let key, _):
+        case .property(let slot, let key), .entry(let slot, let key), .ofProperty(let slot, let key, _, _):
             reads.append(Read(slot: slot, key: context.references.names[key].text))
             return true
         case .constant, .column, .compare, .arithmetic, .not, .and, .or, .xor, .isNull, .choice, .coalesce, .match,

@@ -54,7 +54,8 @@ enum TemporalComponents {
     }
 }
 
-private enum TemporalComponent: String, Sendable, CaseIterable {
+/// A component of a date or a time.
+enum TemporalComponent: String, Sendable, CaseIterable {
     case year, quarter, month, week, weekYear, day, ordinalDay, weekDay, dayOfWeek, dayOfQuarter, quarterDay
     case hour, minute, second, millisecond, microsecond, nanosecond
     case timezone, offset, offsetMinutes, offsetSeconds, epochSeconds, epochMillis
@@ -87,7 +88,22 @@ private enum TemporalComponent: String, Sendable, CaseIterable {
         }
     }
 
-    private func number(days: Int64) -> Int64 {
+    var isOfZone: Bool { [.timezone, .offset, .offsetMinutes, .offsetSeconds].contains(self) }
+
+    /// The longest periods in which it stays the same.
+    var grain: TemporalGrain {
+        switch self {
+        case .year, .quarter, .month, .week, .weekYear, .day, .ordinalDay, .weekDay, .dayOfWeek, .dayOfQuarter,
+            .quarterDay, .timezone, .offset, .offsetMinutes, .offsetSeconds:
+            .day
+        case .hour: .hour
+        case .minute: .minute
+        case .second, .millisecond, .microsecond, .nanosecond, .epochSeconds, .epochMillis: .exact
+        }
+    }
+
+    /// For a component of the calendar.
+    func number(days: Int64) -> Int64 {
         switch self {
         case .year: CalendarDate.date(days).year
         case .quarter: Calendar.quarter(days)
@@ -101,7 +117,8 @@ private enum TemporalComponent: String, Sendable, CaseIterable {
         }
     }
 
-    private func number(nanoseconds: Int64) -> Int64 {
+    /// For a component of the clock.
+    func number(nanoseconds: Int64) -> Int64 {
         switch self {
         case .hour: nanoseconds / 3_600_000_000_000
         case .minute: nanoseconds / 60_000_000_000 % 60

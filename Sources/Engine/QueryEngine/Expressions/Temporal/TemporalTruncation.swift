@@ -15,6 +15,15 @@ enum TemporalTruncation {
             case .hour, .minute, .second, .millisecond, .microsecond: false
             }
         }
+
+        /// The longest periods that truncation does not divide.
+        var grain: TemporalGrain {
+            switch self {
+            case .hour: .hour
+            case .minute: .minute
+            default: isDate ? .day : .exact
+            }
+        }
     }
 
     static func truncate(

@@ -95,7 +95,7 @@ private struct TallyReading {
     private mutating func add(_ vector: VectorExpression?, _ slots: Set<Slot>) -> Bool {
         switch vector {
         case nil, .rowCount: return slots.sorted { $0.index < $1.index }.allSatisfy { add($0) }
-        case .property(let slot, let key), .ofProperty(let slot, let key, _): return add(slot, key: key)
+        case .property(let slot, let key), .ofProperty(let slot, let key, _, _): return add(slot, key: key)
         case .column(let slot), .entry(let slot, _), .label(let slot, _), .ofKind(let slot): return add(slot)
         case .connected(let a, let b, _): return add(a) && add(b)
         case .degree(let node, _, _, let used):
