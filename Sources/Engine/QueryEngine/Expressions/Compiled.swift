@@ -39,6 +39,8 @@ struct Compiled: Sendable {
     var isRandom = false
     /// Whether the query writes the value out.
     var isLiteral = false
+    /// See ``Expression/isPropertyOfPath(in:)``.
+    var isPropertyOfPath = false
     /// Its parts, if it is a list or a map that the query writes out.
     var composite: Composite?
     /// The lists within it that an operator may find for a whole batch beforehand.

@@ -49,7 +49,9 @@ struct ExpressionCompiler {
             evaluate: evaluate, slots: slots, text: expression.text, shape: try shape(expression),
             vector: vector(expression)
                 ?? (isRandom || composite != nil ? nil : vector(ofOneProperty: expression, evaluate)),
-            isRandom: isRandom, isLiteral: isLiteral, composite: composite, lists: neededLists(expression),
+            isRandom: isRandom, isLiteral: isLiteral,
+            isPropertyOfPath: locals.isEmpty && expression.isPropertyOfPath(in: scope), composite: composite,
+            lists: neededLists(expression),
             source: expression, subqueries: recordedSubqueries)
     }
 

@@ -1,3 +1,4 @@
+internal import Cypher
 internal import GraphModel
 
 extension [Step] {
@@ -10,7 +11,9 @@ extension [Step] {
         for var step in reversed() {
             if case .path(let slot, _) = step, !live.contains(slot) { continue }
             if case .project(let items) = step {
-                let kept = items.filter { live.contains($0.slot) || $0.expression.mayFail }
+                let kept = items.filter {
+                    live.contains($0.slot) || $0.expression.mayFail && !$0.expression.isPropertyOfPath
+                }
                 if kept.isEmpty { continue }
                 step = .project(kept)
             } else if case .aggregate(let keys, var aggregates) = step {
@@ -52,6 +55,22 @@ extension Step.Aggregate {
     }
 
     fileprivate var mayFail: Bool { function != .count && function != .collect || argument?.mayFail == true }
+}
+
+extension Expression {
+    /// Whether it lists one property of the nodes or relationships of a path. That cannot fail. Such a list is often read
+    /// only by a condition, which has moved into the walk.
+    func isPropertyOfPath(in scope: Scope) -> Bool {
+        func type(_ part: Expression?) -> VariableType? {
+            if case .variable(let name)? = part?.kind { scope.find(name)?.type } else { nil }
+        }
+        guard let list = mappedProperty?.list else { return false }
+        switch list.kind {
+        case .function("nodes", _, let arguments), .function("relationships", _, let arguments):
+            return type(arguments.first) == .path
+        default: return type(list) == .relationships
+        }
+    }
 }
 
 extension Compiled {

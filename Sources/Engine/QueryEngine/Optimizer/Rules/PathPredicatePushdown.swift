@@ -59,7 +59,7 @@ extension Expression {
     }
 
     /// The parts of `[x IN list | x.key]`.
-    private var mappedProperty: (list: Expression, key: String)? {
+    var mappedProperty: (list: Expression, key: String)? {
         guard case .listComprehension(let variable, let list, nil, let result?) = kind,
             case .property(let subject, let key, _) = result.kind, case .variable(variable) = subject.kind
         else { return nil }
