@@ -37,6 +37,8 @@ JOIN_AT_HUBS = (
     "MATCH (hub:Hub)-[:LINK]->(a) WITH hub, a LIMIT 100000"
     " MATCH (hub)-[:LINK]->(b) WHERE id(b) % 3 = 0 RETURN count(DISTINCT b)"
 )
+# Walks from all nodes fill the lists of a shared walk. Those from leaves of hubs read recent changes, and bring checkpoints.
+WALK_TO_HUBS = "MATCH (n) WITH n SKIP 0 MATCH (n)<-[:LINK*0..]-(hub:Hub) RETURN sum(id(n) - id(hub))"
 # Each write returns what its rows are, and creates its mark in the same transaction.
 MARK = " WITH count(*) AS count CREATE (:Mark {id: $write, count: count}) RETURN count"
 
@@ -213,6 +215,7 @@ class Workload:
                 request.text += MARK
             yield kind.__name__, request, self.size("clients", WRITTEN_BYTES // max(1, request.weight))
         yield "join_at_hubs", Request(JOIN_AT_HUBS), 4
+        yield "walk_to_hubs", Request(WALK_TO_HUBS), 4
         # Last, when the documents are at their largest. The commit compares each text with the stored one.
         repetition = "MATCH (n:Doc) WITH n LIMIT 300 SET n.seen = $write, n.text = n.text"
         yield "repeat_documents", Request(repetition + MARK), 1

@@ -58,6 +58,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private var snapshot: TransactionID?
     /// Set when one path between two known nodes is enough.
     private let search: ShortestPathSearch?
+    private let ancestors: AncestorLists?
 
     init(_ frame: Frame, next: Operator, _ plan: VariableLengthExpandPlan) {
         self.plan = plan
@@ -65,6 +66,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         hopFilter = plan.expansion.hopTests.map { HopFilter($0, frame) }
         distances = DistancesToEnd(plan.expansion.direction)
         search = plan.expansion.wantsOnePath ? ShortestPathSearch(frame, plan.expansion.direction) : nil
+        ancestors = plan.expansion.sharedWalk.map { AncestorLists(plan.expansion, $0, frame) }
         var produced = [plan.expansion.relationship] + plan.hops.map(\.slot)
         // Even when the end node is already known, it is written here and not copied from the row. Both are the same.
         produced.append(plan.expansion.to)
@@ -74,6 +76,9 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         let types = frame.tokens(plan.types)
         self.types = types ?? []
+        if let ancestors, let types, try ancestors.add(batch.columns[plan.expansion.from.index].ids, types: types) {
+            return try emitEnds(ancestors, batch)
+        }
         maximum = plan.expansion.length?.maximum ?? .max
         if case .integer(let bound)? = try plan.expansion.lengthBound?.evaluate(frame, 0) {
             maximum = min(maximum, max(0, Int(bound)))
@@ -101,6 +106,16 @@ private final class VariableLengthExpandOperator: BatchingOperator {
             if search != nil, minimum == 0 { continue }
             if end != noID { distances.begin(to: end) }
             if try !walk(to: end, row, batch) { return false }
+        }
+        return true
+    }
+
+    private func emitEnds(_ ancestors: AncestorLists, _ batch: Batch) throws(GraphError) -> Bool {
+        for row in 0..<batch.rowCount {
+            let wantsMore = try ancestors.allEnds(row, includesStart: minimum == 0) { node throws(GraphError) in
+                try emit(node, noID, row, batch)
+            }
+            if !wantsMore { return false }
         }
         return true
     }
@@ -229,6 +244,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         }
         distances.reset()
         search?.reset()
+        ancestors?.reset()
         path = RelationshipTrail()
         used = RelationshipTrail()
         hopFilter?.reset()

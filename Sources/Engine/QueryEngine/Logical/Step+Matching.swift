@@ -114,6 +114,7 @@ extension Step {
         var tellsOnlyLength = false
         /// For a short variable length, columns for each relationship and the node behind it, in the order of the pattern.
         var hops: PathColumns?
+        var sharedWalk: SharedWalk?
     }
 
     /// Expansions one after the other, of which only the distinct nodes at the end are needed.

@@ -56,13 +56,14 @@ final class Optimizer {
             Pass(.distinctPushdown) { $0.steps = RowMerging.rewrite(inner: $0.steps, needed: []) }
         ])
 
-        /// For every plan, just before its operators are chosen. Earlier rules do not know the forms of the last three.
+        /// For every plan, just before its operators are chosen. Earlier rules do not know the forms of the last four.
         static let last = Stage(
             passes: simplification.passes + [
                 Pass(.columnWrites) { $0.fillCreationsAtOnce() },
                 Pass(.dependentJoin) { $0.joinDependently() },
                 Pass(.relationshipPruning) { $0.steps = $0.steps.withoutUnreadRelationships(needed: $0.needed) },
                 Pass(.latePathMaterialisation) { $0.steps = $0.steps.makingPathsLate(needed: $0.needed) },
+                Pass(.sharedWalk) { $0.shareWalks() },
             ])
 
         private static let simplification = Stage(passes: [

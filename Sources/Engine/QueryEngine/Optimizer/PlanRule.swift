@@ -78,6 +78,7 @@ package enum PlanRule: String, CaseIterable, Sendable {
     case dependentJoin
     case relationshipPruning
     case latePathMaterialisation
+    case sharedWalk
 
     // MARK: While operators are chosen
 
@@ -112,7 +113,7 @@ package enum PlanRule: String, CaseIterable, Sendable {
             .any
         case .nodeHashJoin, .filterThroughProjection, .distinctElimination, .relationshipScan, .expansionReversal,
             .labelCheckElimination, .factorisedCounting, .limitThroughOptional, .optionalProductElimination,
-            .eagerAggregation, .lateListMaterialisation, .dependentJoin:
+            .eagerAggregation, .lateListMaterialisation, .dependentJoin, .sharedWalk:
             .reading
         case .shortestPathSelection, .matchMerging, .outerJoinSimplification, .predicatePushdown,
             .predicateSimplification, .predicateInference, .pathPredicatePushdown, .entitySeek, .joinReordering,

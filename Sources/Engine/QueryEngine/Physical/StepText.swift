@@ -120,6 +120,7 @@ extension Step {
         case .expand(let expansion):
             return expansion.text + (expansion.hopTests?.text ?? "")
                 + (expansion.goesByStartNodes ? " by start nodes" : "")
+                + (expansion.sharedWalk == nil ? "" : " as SharedWalk")
         case .distinctWalk(let walk): return walk.text + (walk.hopTests?.text ?? "")
         case .endpoints(let ends):
             return "ProjectEndpoints #\(ends.relationship.index) to #\(ends.from.index), #\(ends.to.index)"
