@@ -61,6 +61,10 @@ struct RowFilter {
             return
         }
         if let slot = predicate.joinedSlot, frame.isJoinExact[slot] ?? false { return }
+        if let sideways = predicate.sideways {
+            if sideways.select(from: batch, frame, into: &selection) { batch.keep(selection, slots) }
+            return
+        }
         frame.batch = batch
         vectors.begin()
         if let truths = vectors.evaluate(predicate.vector, frame), truths.kind == .boolean {

@@ -112,6 +112,8 @@ struct CompiledPredicate: Sendable {
     var isRandom = false
     /// Set for an equality by which a hash join finds the nodes of this slot.
     var joinedSlot: Slot?
+    /// Set for a condition that is always true, but may drop rows that a later join would.
+    var sideways: SidewaysFilter?
     /// As for ``Compiled``.
     var lists: [ListSubquery] = []
     var subqueries: [PlanRecorder.Subquery] = []

@@ -56,7 +56,7 @@ final class Optimizer {
             Pass(.distinctPushdown) { $0.steps = RowMerging.rewrite(inner: $0.steps, needed: []) }
         ])
 
-        /// For every plan, just before its operators are chosen. Earlier rules do not know the forms of the last four.
+        /// For every plan, just before its operators are chosen. Earlier rules do not know the forms of the last five.
         static let last = Stage(
             passes: simplification.passes + [
                 Pass(.columnWrites) { $0.fillCreationsAtOnce() },
@@ -64,6 +64,7 @@ final class Optimizer {
                 Pass(.relationshipPruning) { $0.steps = $0.steps.withoutUnreadRelationships(needed: $0.needed) },
                 Pass(.latePathMaterialisation) { $0.steps = $0.steps.makingPathsLate(needed: $0.needed) },
                 Pass(.sharedWalk) { $0.shareWalks() },
+                Pass(.sidewaysFilter) { $0.addSidewaysFilters() },
             ])
 
         private static let simplification = Stage(passes: [

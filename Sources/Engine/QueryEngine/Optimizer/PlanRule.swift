@@ -79,6 +79,7 @@ package enum PlanRule: String, CaseIterable, Sendable {
     case relationshipPruning
     case latePathMaterialisation
     case sharedWalk
+    case sidewaysFilter
 
     // MARK: While operators are chosen
 
@@ -113,7 +114,7 @@ package enum PlanRule: String, CaseIterable, Sendable {
             .any
         case .nodeHashJoin, .filterThroughProjection, .distinctElimination, .relationshipScan, .expansionReversal,
             .labelCheckElimination, .factorisedCounting, .limitThroughOptional, .optionalProductElimination,
-            .eagerAggregation, .lateListMaterialisation, .dependentJoin, .sharedWalk:
+            .eagerAggregation, .lateListMaterialisation, .dependentJoin, .sharedWalk, .sidewaysFilter:
             .reading
         case .shortestPathSelection, .matchMerging, .outerJoinSimplification, .predicatePushdown,
             .predicateSimplification, .predicateInference, .pathPredicatePushdown, .entitySeek, .joinReordering,

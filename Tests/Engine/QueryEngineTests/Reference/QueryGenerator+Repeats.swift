@@ -33,6 +33,32 @@ extension QueryGenerator {
         ])
     }
 
+    /// Walks without a greatest length. The rarer types often form a forest.
+    mutating func walkUpwards() -> [String] {
+        let rows = pick(["MATCH (a)", "MATCH (a)--()", "MATCH (z) OPTIONAL MATCH (z)-[:T]->(a)"])
+        let hop = pick(["-[:U*]->", "<-[:U*0..]-", "-[:V*0..]->", "-[:U|V*]->", "<-[:T*]-"])
+        let tests = ["b.x > 0", "b.s IS NULL", "b.x <= a.x", "6 / (b.x + 1) > 2"].filter { _ in chance(25) }
+        let walk =
+            "(a)\(hop)(b\(pick(["", ":A"])))" + (tests.isEmpty ? "" : " WHERE " + tests.joined(separator: " AND "))
+        let results = pick([
+            ["MATCH " + walk, "RETURN a, b"], ["OPTIONAL MATCH " + walk, "RETURN a, sum(b.x) AS c"],
+            ["RETURN a, [\(walk) | b.x] AS c"], ["RETURN a, COUNT { \(walk) } AS c"],
+        ])
+        return [rows, "WITH * SKIP 0"] + results
+    }
+
+    mutating func joinBehindAnExpansion() -> [String] {
+        let rows = pick(["MATCH (a)--(k)", "MATCH (k), (a)", "MATCH (k) OPTIONAL MATCH (k)-[:T]-(a)"])
+        let pattern = "(b)\(pick(["-[:T]-", "<--", "-[:T*1..2]->"]))(a)\(pick(["-[:U]->", "<-[:U|V]-", "--"]))(c)"
+        let tests = ["c.x > 0", "c.x = k.x", "b:A", "6 / (b.x + 1) > 2"].filter { _ in chance(25) }
+        let match =
+            "MATCH \(pattern) USING JOIN ON a" + (tests.isEmpty ? "" : " WHERE " + tests.joined(separator: " AND "))
+        return [
+            rows, "WITH * SKIP 0", pick(["", "OPTIONAL "]) + match,
+            "RETURN " + pick(["k, a, b, c", "a, count(c) AS n"]),
+        ]
+    }
+
     mutating func pathConditionBehindWith() -> [String] {
         let match = pick([
             "MATCH p = (a)-[r*1..3]->(b)", "MATCH p = (a:A)-[r:T|U*0..3]-(b)", "MATCH p = (a)-->()-[r*..2]->(b)",

@@ -35,6 +35,7 @@ final class HelperPipeline {
         frame.begin(transaction, within: model)
         frame.rememberedValues = model.rememberedValues
         frame.findings.hashJoins = model.findings.hashJoins.mapValues(\.borrowed)
+        frame.findings.joinKeys = model.findings.joinKeys
         return frame
     }
 
