@@ -37,7 +37,7 @@ JOIN_AT_HUBS = (
     "MATCH (hub:Hub)-[:LINK]->(a) WITH hub, a LIMIT 100000"
     " MATCH (hub)-[:LINK]->(b) WHERE id(b) % 3 = 0 RETURN count(DISTINCT b)"
 )
-# Walks from all nodes fill the lists of a shared walk. Those from leaves of hubs read recent changes, and bring checkpoints.
+# Walks from all nodes fill the lists of a shared walk. They read recent changes, which counts towards a checkpoint.
 WALK_TO_HUBS = "MATCH (n) WITH n SKIP 0 MATCH (n)<-[:LINK*0..]-(hub:Hub) RETURN sum(id(n) - id(hub))"
 # Each write returns what its rows are, and creates its mark in the same transaction.
 MARK = " WITH count(*) AS count CREATE (:Mark {id: $write, count: count}) RETURN count"
