@@ -19,12 +19,14 @@ extension ClusterCommand {
         func validate() throws { if hold, undo { throw ValidationError("--hold and --undo exclude each other") } }
 
         func run() async throws {
-            if undo {
-                try await MaintenanceTool.undoDrain(member, cluster.client())
-            } else {
+            if !undo {
                 try await MaintenanceTool.drain(member, isHeld: hold, cluster.client())
+                print("member \(member) is drained")
+            } else if try await MaintenanceTool.undoDrain(member, cluster.client()) {
+                print("member \(member) serves again")
+            } else {
+                print("member \(member) is no longer drained, but does not serve yet: see martlet cluster status")
             }
-            print("member \(member) \(undo ? "serves again" : "is drained")")
         }
     }
 

@@ -34,7 +34,8 @@ package enum MaintenanceTool {
         }
     }
 
-    package static func undoDrain(_ id: Int64, _ client: AdminClient) async throws(GraphError) {
+    /// Returns whether the member serves. It does not if it is down, or has been busy for half a minute with something else.
+    package static func undoDrain(_ id: Int64, _ client: AdminClient) async throws(GraphError) -> Bool {
         let (member, views) = try await find(id, client)
         func isHeld(_ view: View) -> Bool {
             view.list("members").contains {
@@ -43,10 +44,11 @@ package enum MaintenanceTool {
         }
         if views.contains(where: isHeld) {
             try await record("hold-drain", #"{"id": \#(id), "held": false}"#, views, client)
-            if member.status == nil { return }
-            _ = await waitFor(member, client) { !isHeld($0) }
+            if member.status == nil { return false }
         }
         try await set("ha.drained", to: false, at: member, client)
+        // That it lists no held drain would prove nothing: a member that has just started lists no members at all.
+        return await waitFor(member, client) { $0.flag("readable") == true }
     }
 
     /// Returns warnings for the operator. Throws if writes may still be taken, or still be refused.

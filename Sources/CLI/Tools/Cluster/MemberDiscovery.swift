@@ -11,6 +11,9 @@ struct MemberDiscovery {
 
     let client: AdminClient
 
+    /// How long a member that has just started may take to learn of the others.
+    private static let startUpWait = Duration.seconds(3)
+
     /// The first of the user's addresses that responds, and its status.
     func seed() async throws(GraphError) -> (address: String, status: Value) {
         var problem = GraphError(.configuration, "--from names no member")
@@ -23,8 +26,20 @@ struct MemberDiscovery {
         throw GraphError(.network, "\(problem.message); name another member with --from")
     }
 
+    /// The same, once it has read the list of members. Without coordinators it never does, and then stands for itself.
+    private func informedSeed() async throws(GraphError) -> (address: String, status: Value) {
+        let deadline = ContinuousClock.now + Self.startUpWait
+        while true {
+            let (address, status) = try await seed()
+            let isMember = ClusterTool.member(status, "mode") == .string("HA")
+            let knowsNobody = ClusterTool.member(status, "members") == .list([])
+            guard isMember, knowsNobody, ContinuousClock.now < deadline else { return (address, status) }
+            try? await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
     func members() async throws(GraphError) -> [View] {
-        let (address, status) = try await seed()
+        let (address, status) = try await informedSeed()
         let origin = try AdminClient.origin(address)
         var members: [View] = []
         if case .list(let list)? = ClusterTool.member(status, "members") {
