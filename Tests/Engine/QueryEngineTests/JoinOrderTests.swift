@@ -127,7 +127,7 @@ import Testing
 
     @Test func explainShowsVariablesAndSubqueries() throws {
         let plan = try Graph().plan("MATCH (a:A) WITH a AS b RETURN [(b)-[r:T]->(a) | a.x + '#0'] AS l")
-        #expect(plan.contains("NodeByLabelScan a :A") && plan.contains("\n  Expand(All) a-[r:T]->a"), "\(plan)")
-        #expect(plan.contains("(a.x + '#0')] as l"), "\(plan)")
+        #expect(plan.contains("NodeByLabelScan a:A") && plan.contains("\n  Expand(All) (a)-[r:T]->(a)"), "\(plan)")
+        #expect(plan.contains("(a.x + '#0')] AS l"), "\(plan)")
     }
 }

@@ -1,4 +1,4 @@
-"""The page of Cypher's functions and procedures, from SHOW FUNCTIONS and SHOW PROCEDURES."""
+"""The pages of Cypher's functions, procedures and plan operators, from the lists that the program returns."""
 
 import itertools
 from collections.abc import Callable, Iterable
@@ -19,4 +19,18 @@ def page(query: Callable[[str], list[list[str]]]) -> str:
     for category, rows in itertools.groupby(functions, key=lambda row: row[2]):
         lines += _section(f"{category or 'Other'} functions", rows)
     lines += _section("Procedures", sorted(query("SHOW PROCEDURES YIELD signature, description")))
+    return "\n".join(lines)
+
+
+OPERATORS = """# Plan operators
+
+EXPLAIN and PROFILE show these operators. [Tuning](../using/tuning.md) says how to read a plan, and `CALL martlet.planOperators()`
+returns this list. `anon_4` in the details is a node, relationship or value to which the query gives no name."""
+
+
+def operators(query: Callable[[str], list[list[str]]]) -> str:
+    lines = [OPERATORS]
+    for category, rows in itertools.groupby(query("CALL martlet.planOperators()"), key=lambda row: row[0]):
+        lines += ["", f"## {category}", "", "| operator | what it does |", "| --- | --- |"]
+        lines += [f"| `{name}` | {escaped(description)} |" for _, name, description in rows]
     return "\n".join(lines)

@@ -40,6 +40,7 @@ def pages(path):
         # Metrics by route come with the first requests, these.
         made["metrics.md"] = server.metrics(connection.ask("/metrics")[1])
         made["functions.md"] = cypher.page(connection.rows)
+        made["operators.md"] = cypher.operators(connection.rows)
     return {name: _marked(text) for name, text in made.items()}
 
 

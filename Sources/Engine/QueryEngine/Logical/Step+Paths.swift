@@ -28,7 +28,7 @@ extension Step {
         var hopCount: Int { elements.count / 2 }
         var reads: Set<Slot> { steps.liveSlots(after: Set(elements))[0].subtracting([start]).union(isInto ? [to] : []) }
         var writes: Set<Slot> { Set([relationships] + groups.map(\.slot) + (isInto ? [] : [to])) }
-        var text: String { "{\(minimum),\(maximum == .max ? "" : String(maximum))} #\(to.index)" }
+        var text: String { "(…){\(minimum),\(maximum == .max ? "" : String(maximum))} \(to.inPattern)" }
     }
 
     /// Conditions on one hop of a walk, and the slots from which they read it.
@@ -44,7 +44,7 @@ extension Step {
         var slots: [Slot] { [from, relationship, to] + (previous.map { [$0] } ?? []) }
         /// What they read of the row beside the hop.
         var imports: Set<Slot> { Set(conditions.flatMap(\.slots)).subtracting(slots) }
-        var text: String { " where " + conditions.map(\.text).joined(separator: ", ") }
+        var text: String { whereText(conditions.map(\.text)) }
     }
 
     /// Finds all paths along one stretch.

@@ -15,6 +15,9 @@ public struct PlanDescription: Sendable, Equatable {
         public let hitCount: Int?
         /// The time spent in it, in nanoseconds, including the plans inside it.
         public let nanoseconds: UInt64?
+
+        /// What such an operator does, in one sentence.
+        public var summary: String { OperatorCatalog.summary(of: name) ?? "" }
     }
 
     /// In the order in which rows pass through them.
@@ -32,6 +35,7 @@ public struct PlanDescription: Sendable, Equatable {
     private static func operators(_ recorded: [PlanRecorder.Node], _ profile: Profile?) -> [Operator] {
         recorded.map { node in
             let name = node.text.prefix { $0 != " " }
+            invariant(OperatorCatalog.summary(of: String(name)) != nil, "the catalog lacks the operator \(name)")
             let entry = profile.flatMap { node.number < $0.entries.count ? $0.entries[node.number] : nil }
             // Of the plans of subqueries, a profile shows those that have run.
             let run = node.subqueries.filter {
@@ -81,7 +85,7 @@ public struct PlanDescription: Sendable, Equatable {
             operators.map { item in
                 var entries: [(key: String, value: Value)] = [
                     ("operator", .string(item.name)), ("details", .string(item.details)),
-                    ("estimatedRows", .float(item.estimatedRowCount)),
+                    ("description", .string(item.summary)), ("estimatedRows", .float(item.estimatedRowCount)),
                 ]
                 if let rows = item.rowCount { entries.append(("rows", .integer(Int64(rows)))) }
                 if let hits = item.hitCount { entries.append(("dbHits", .integer(Int64(hits)))) }

@@ -84,7 +84,8 @@ final class PlanRecorder {
         let pieces = text.split(separator: "#", omittingEmptySubsequences: false)
         return pieces.dropFirst().reduce(into: String(pieces[0])) { result, piece in
             let digits = piece.prefix(while: \.isNumber)
-            result += (Int(digits).flatMap { names[$0] } ?? "#\(digits)") + piece[digits.endIndex...]
+            let name = Int(digits).map { names[$0] ?? "anon_\($0)" } ?? "#"
+            result += name + piece[digits.endIndex...]
         }
     }
 }

@@ -98,30 +98,29 @@ extension Step {
     var text: String {
         switch self {
         case .allNodes(let slot): return "AllNodesScan #\(slot.index)"
-        case .nodesByLabel(let slot, let label): return "NodeByLabelScan #\(slot.index) :\(label)"
+        case .nodesByLabel(let slot, let label): return "NodeByLabelScan #\(slot.index):\(label)"
         case .nodesByID(let slot, let ids, _): return "NodeByIdSeek #\(slot.index) \(ids.text)"
         case .allRelationships(let slot): return "AllRelationshipsScan #\(slot.index)"
-        case .relationshipsByType(let slot, let type): return "RelationshipTypeScan #\(slot.index) :\(type)"
+        case .relationshipsByType(let slot, let type): return "RelationshipTypeScan #\(slot.index):\(type)"
         case .join(let join) where !join.probes.isEmpty:
             let probes = join.probes.map(\.text).joined(separator: " OR ")
-            return "SortedJoin #\(join.slot.index) \(join.label.map { ":\($0) " } ?? "")\(probes)"
+            return "SortedJoin \(join.nodeText) ON \(probes)"
         case .join(let join) where join.nodeKeys.isEmpty:
-            let tests = join.tests.map(\.text).joined(separator: ", ")
-            return "CartesianProduct #\(join.slot.index)\(join.label.map { " :\($0)" } ?? "") \(tests)"
+            return "CartesianProduct \(join.nodeText)\(whereText(join.tests.map(\.text)))"
         case .relationshipsByID(let slot, let ids, _): return "RelationshipByIdSeek #\(slot.index) \(ids.text)"
         case .indexSeek(let seek):
             let kind = seek.slot.holding == .node ? "NodeIndexSeek" : "RelationshipIndexSeek"
             let order = seek.order.map { $0 == .ascending ? " in order" : " in descending order" } ?? ""
-            return
-                "\(kind) #\(seek.slot.index) :\(seek.name)(\(seek.keys.joined(separator: ", "))) \(seek.test?.text ?? "")\(order)"
+            let index = "\(seek.name)(\(seek.keys.joined(separator: ", ")))"
+            return "\(kind) #\(seek.slot.index):\(index)\(whereText(seek.test.map { [$0.text] } ?? []))\(order)"
         case .join(let join):
-            let keys = zip(join.nodeKeys, join.rowKeys).map { "\($0.text) = \($1.text)" }.joined(separator: ", ")
-            return "ValueHashJoin #\(join.slot.index) \(join.label.map { ":\($0) " } ?? "")\(keys)"
+            let keys = zip(join.nodeKeys, join.rowKeys).map { "\($0.text) = \($1.text)" }.joined(separator: " AND ")
+            return "ValueHashJoin \(join.nodeText) ON \(keys)"
         case .expand(let expansion):
             return expansion.text + (expansion.hopTests?.text ?? "")
                 + (expansion.goesByStartNodes ? " by start nodes" : "")
                 + (expansion.sharedWalk == nil ? "" : " as SharedWalk")
-        case .distinctWalk(let walk): return walk.text + (walk.hopTests?.text ?? "")
+        case .distinctWalk(let walk): return walk.text
         case .endpoints(let ends):
             return "ProjectEndpoints #\(ends.relationship.index) to #\(ends.from.index), #\(ends.to.index)"
         case .entity(let from, let to): return "Convert #\(from.index) to #\(to.index)"
@@ -130,31 +129,31 @@ extension Step {
         case .path(let slot, _): return "ProjectPath #\(slot.index)"
         case .hashJoin(let join): return "NodeHashJoin\(join.wantsOneMatch ? "(Semi)" : "") #\(join.node.index)"
         case .dependentJoin(let join): return join.text
-        case .countMatches(let count): return "CountMatches \(count.isOptional ? "optional " : "")\(count.branch.text)"
+        case .countMatches(let count): return "CountMatches \(count.isOptional ? "OPTIONAL " : "")\(count.branch.text)"
         case .optional: return "Optional"
         case .apply: return "Apply"
         case .inTransactions(let call): return "TransactionApply" + (call.rowCount.map { " \($0.text) rows" } ?? "")
         case .union(let branches, _): return branches.count == 1 ? "Subquery" : "Union"
         case .merge: return "Merge"
         case .createUnique: return "CreateUnique"
-        case .forEach(let list, let element, _): return "Foreach #\(element.index) in \(list.text)"
+        case .forEach(let list, let element, _): return "Foreach #\(element.index) IN \(list.text)"
         case .call(let call): return "ProcedureCall \(call.procedure.name)"
         case .shortestPath(let step):
-            return "ShortestPath #\(step.from.index) to #\(step.to.index)"
-                + (step.tests.map { " where \($0.text)" } ?? "")
-        case .repetition(let step): return "Repeat(Trail) #\(step.from.index) \(step.stretch.text)"
+            return "ShortestPath \(step.from.inPattern)\(step.direction.arrow(typeText(step.types) + "*"))"
+                + step.to.inPattern + whereText(step.tests.map { [$0.text] } ?? [])
+        case .repetition(let step): return "Repeat(Trail) \(step.from.inPattern) \(step.stretch.text)"
         case .pathSelection(let step):
             return
-                "StatefulShortestPath \(step.count.text) \(step.countsGroups ? "groups" : "paths") #\(step.from.index) "
+                "StatefulShortestPath \(step.count.text) \(step.countsGroups ? "groups" : "paths") \(step.from.inPattern) "
                 + step.stretches.map(\.text).joined(separator: " ")
         case .schema: return "SchemaChange"
         case .accounts: return "UserChange"
         case .startIndex(let slot, let name, _, _): return "IndexStart #\(slot.index) \(name)"
-        case .unwind(let list, let slot): return "Unwind \(list.text) as #\(slot.index)"
+        case .unwind(let list, let slot): return "Unwind \(list.text) AS #\(slot.index)"
         case .unwindRange(let bounds, let slot):
-            return "UnwindRange \(bounds.map(\.text).joined(separator: ", ")) as #\(slot.index)"
+            return "UnwindRange \(bounds.map(\.text).joined(separator: ", ")) AS #\(slot.index)"
         case .project(let items):
-            return "Projection " + items.map { "\($0.expression.text) as #\($0.slot.index)" }.joined(separator: ", ")
+            return "Projection " + items.map { "\($0.expression.text) AS #\($0.slot.index)" }.joined(separator: ", ")
         case .aggregate(let keys, let aggregates):
             let by = keys.isEmpty ? "" : " by " + keys.map(\.expression.text).joined(separator: ", ")
             return "Aggregation " + aggregates.map(\.text).joined(separator: ", ") + by
@@ -165,7 +164,7 @@ extension Step {
             return Self.text(of: keys, skip, limit)
         case .sortEach(let step):
             return Self.text(of: step.keys, step.skip, step.limit) + " for each #\(step.row.index)"
-        case .numberRows(let slot): return "NumberRows as #\(slot.index)"
+        case .numberRows(let slot): return "NumberRows AS #\(slot.index)"
         case .firstOfEach(let slot): return "First for each #\(slot.index)"
         case .tally(let step): return "Tally at #\(step.node.index)"
         case .groupLeaders(let step): return "TopOfGroups \(step.count.text) by \(step.order.text)"
@@ -178,10 +177,10 @@ extension Step {
                     switch creation {
                     case .node(let slot, let labels, _): "(#\(slot.index)\(labels.map { ":\($0)" }.joined()))"
                     case .relationship(let slot, let type, let from, let to, _):
-                        "#\(from.index)-[#\(slot.index):\(type.text)]->#\(to.index)"
+                        "\(from.inPattern)-[#\(slot.index):\(type.text)]->\(to.inPattern)"
                     }
                 }.joined(separator: ", ")
-        case .update: return "Set"
+        case .update(let updates): return "Set " + updates.map(\.text).joined(separator: ", ")
         case .delete(let targets, let detach):
             return (detach ? "DetachDelete " : "Delete ") + targets.map(\.text).joined(separator: ", ")
         case .count(.nodes(let label), _): return "NodeCountFromStore" + (label.map { " :\($0)" } ?? "")
@@ -195,28 +194,59 @@ extension Step.Expansion {
         let kind = (length == nil ? "Expand" : "VarLengthExpand") + (isInto ? "(Into)" : "(All)")
         let range = length.map { "*\($0.minimum ?? 1)..\($0.maximum.map(String.init) ?? "")" } ?? ""
         let arrow = direction.arrow("#\(relationship.index)\(typeText(types))\(range)")
-        return "\(kind) #\(from.index)\(arrow)#\(to.index)"
+        return "\(kind) \(from.inPattern)\(arrow)\(to.inPattern)"
     }
+}
+
+extension Step.Join {
+    fileprivate var nodeText: String { "#\(slot.index)" + (label.map { ":\($0)" } ?? "") }
 }
 
 extension Step.MatchCount.Branch {
     fileprivate var text: String {
-        let conditions = filters.map(\.text) + (mask?.texts ?? [])
-        let own =
-            "#\(expansion.from.index)\(expansion.direction.arrow(typeText(expansion.types)))#\(expansion.to.index)"
-        return ([own + conditions.map { "{\($0)}" }.joined()] + children.map(\.text)).joined(separator: ", ")
+        let patterns = branches.map(\.expansion).map { hop in
+            hop.from.inPattern + hop.direction.arrow(typeText(hop.types)) + hop.to.inPattern
+        }
+        let conditions = branches.flatMap { $0.filters.map(\.text) + ($0.mask?.texts ?? []) }
+        return patterns.joined(separator: ", ") + whereText(conditions)
     }
+
+    /// This one and all below it.
+    private var branches: [Self] { [self] + children.flatMap(\.branches) }
 }
 
 extension Step.DistinctWalk {
     fileprivate var text: String {
-        let hops = hops.map { hop in
-            hop.direction.arrow(typeText(hop.types)) + hop.filters.map { "{\($0.text)}" }.joined()
-        }
+        let arrows = hops.map { $0.direction.arrow(typeText($0.types)) }.joined(separator: "()")
         let reach = reach.map { $0 == .max ? " any distance" : " up to distance \($0)" } ?? ""
-        return "DistinctWalk #\(from.index)\(hops.joined(separator: "()"))#\(to.index)\(reach)"
-            + (distance.map { ", distance as #\($0.index)" } ?? "")
+        let conditions = hops.flatMap(\.filters) + (hopTests?.conditions ?? [])
+        return "DistinctWalk \(from.inPattern)\(arrows)\(to.inPattern)\(reach)"
+            + (distance.map { ", distance AS #\($0.index)" } ?? "") + whereText(conditions.map(\.text))
     }
+}
+
+extension Step.Update {
+    fileprivate var text: String {
+        switch self {
+        case .property(let target, let key, let value): "\(target.text).\(key) = \(value.text)"
+        case .properties(let target, let all):
+            all.map { "\(target.text).\($0.key) = \($0.value.text)" }.joined(separator: ", ")
+        case .removeProperty(let target, let key): "REMOVE \(target.text).\(key)"
+        case .all(let target, let map, let adds): "\(target.text) \(adds ? "+=" : "=") \(map.text)"
+        case .labels(let target, let labels, let isRemoval): Self.text(of: target, labels, isRemoval)
+        case .dynamicLabels(let target, let labels, let computed, let isRemoval):
+            Self.text(of: target, labels + computed.map { "$(\($0.text))" }, isRemoval)
+        }
+    }
+
+    private static func text(of target: Compiled, _ labels: [String], _ isRemoval: Bool) -> String {
+        (isRemoval ? "REMOVE " : "") + target.text + labels.map { ":\($0)" }.joined()
+    }
+}
+
+extension Slot {
+    /// A node as a pattern has it. ``PlanRecorder`` puts the name of the variable in place of the number.
+    var inPattern: String { "(#\(index))" }
 }
 
 extension Direction {
@@ -230,3 +260,7 @@ extension Direction {
 }
 
 private func typeText(_ names: [String]) -> String { names.isEmpty ? "" : ":" + names.joined(separator: "|") }
+
+func whereText(_ conditions: [String]) -> String {
+    conditions.isEmpty ? "" : " WHERE " + conditions.joined(separator: " AND ")
+}
