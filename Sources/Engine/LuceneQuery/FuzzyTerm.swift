@@ -1,3 +1,5 @@
+internal import GraphModel
+
 /// A term of a query that also finds similar terms: `value~0.8` by similarity, `value~1` by a number of edits.
 public struct FuzzyTerm: Sendable {
     static let defaultSimilarity = 0.5
@@ -47,23 +49,14 @@ public struct FuzzyTerm: Sendable {
     private static func distance<Failure>(
         _ a: [Unicode.Scalar], _ b: [Unicode.Scalar], atMost limit: Int, check: () throws(Failure) -> Void
     ) throws(Failure) -> Int? {
-        if abs(a.count - b.count) > limit { return nil }
-        var row = Array(0...b.count)
         let cellsBetweenChecks = 1 << 20
-        let rowsBetweenChecks = max(1, cellsBetweenChecks / row.count)
-        for (i, x) in a.enumerated() {
-            if (i + 1).isMultiple(of: rowsBetweenChecks) { try check() }
-            var diagonal = row[0]
-            row[0] = i + 1
-            var least = row[0]
-            for (j, y) in b.enumerated() {
-                let above = row[j + 1]
-                row[j + 1] = x == y ? diagonal : 1 + min(diagonal, above, row[j])
-                diagonal = above
-                least = min(least, row[j + 1])
-            }
-            if least > limit { return nil }
+        var uncheckedCellCount = 0
+        let distance = try levenshteinDistance(a, b, limit: limit) { cellCount throws(Failure) in
+            uncheckedCellCount += cellCount
+            guard uncheckedCellCount >= cellsBetweenChecks else { return }
+            uncheckedCellCount = 0
+            try check()
         }
-        return row[b.count] <= limit ? row[b.count] : nil
+        return distance <= limit ? distance : nil
     }
 }

@@ -96,7 +96,7 @@ final class PhraseScorer: Scorer {
             guard choose(words[word].repetition, for: word) else { return false }
             heap.append((start(of: word), word))
         }
-        for place in (0..<heap.count / 2).reversed() { siftDown(from: place) }
+        for place in (0..<heap.count / 2).reversed() { heap.siftDown(from: place, by: <) }
         return true
     }
 
@@ -124,18 +124,8 @@ final class PhraseScorer: Scorer {
     private func leftmostWord() -> HeapEntry {
         while case let current = start(of: heap[0].word), current != heap[0].start {
             heap[0].start = current
-            siftDown(from: 0)
+            heap.siftDown(from: 0, by: <)
         }
         return heap[0]
-    }
-
-    private func siftDown(from first: Int) {
-        var place = first
-        while case var child = 2 * place + 1, child < heap.count {
-            if child + 1 < heap.count, heap[child + 1] < heap[child] { child += 1 }
-            guard heap[child] < heap[place] else { return }
-            heap.swapAt(place, child)
-            place = child
-        }
     }
 }

@@ -1,3 +1,5 @@
+internal import GraphModel
+
 /// A binary heap. It returns the item with the lowest value first, and among equal values the one that was pushed
 /// first.
 struct MinimumHeap: Sendable {
@@ -21,28 +23,14 @@ struct MinimumHeap: Sendable {
     mutating func push(_ value: Double, _ item: Int) {
         pushCount += 1
         entries.append(Entry(value: value, order: pushCount, item: item))
-        var place = entries.count - 1
-        while place > 0 {
-            let parent = (place - 1) / 2
-            guard entries[place].isBefore(entries[parent]) else { return }
-            entries.swapAt(place, parent)
-            place = parent
-        }
+        entries.siftUp(from: entries.count - 1) { $0.isBefore($1) }
     }
 
     mutating func pop() -> (value: Double, item: Int)? {
         guard let first = entries.first, let last = entries.popLast() else { return nil }
-        if entries.isEmpty { return (first.value, first.item) }
-        entries[0] = last
-        var place = 0
-        while true {
-            var smallest = place
-            for child in 2 * place + 1...2 * place + 2 where child < entries.count {
-                if entries[child].isBefore(entries[smallest]) { smallest = child }
-            }
-            if smallest == place { break }
-            entries.swapAt(place, smallest)
-            place = smallest
+        if !entries.isEmpty {
+            entries[0] = last
+            entries.siftDown(from: 0) { $0.isBefore($1) }
         }
         return (first.value, first.item)
     }

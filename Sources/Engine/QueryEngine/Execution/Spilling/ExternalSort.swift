@@ -122,13 +122,7 @@ final class ExternalSort {
                 heap.swapAt(0, heap.count - 1)
                 heap.removeLast()
             }
-            var (parent, child) = (0, 1)
-            while child < heap.count {
-                if child + 1 < heap.count, isBefore(heap[child + 1], heap[child]) { child += 1 }
-                if isBefore(heap[parent], heap[child]) { break }
-                heap.swapAt(parent, child)
-                (parent, child) = (child, 2 * child + 1)
-            }
+            heap.siftDown(from: 0, by: isBefore)
         }
     }
 
