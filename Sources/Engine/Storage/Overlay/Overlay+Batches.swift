@@ -18,6 +18,8 @@ extension Overlay {
             var count = 0
             func visitGroup() {
                 visit(UnsafeBufferPointer(rebasing: rows[..<count]), of: ids) { entry in
+                    invariant(
+                        entry.pointee.maskCoversLists(isIncoming: isIncoming), "a changed type is missing in the mask")
                     guard entry.pointee.hasChanged(types, isIncoming: isIncoming) else { return false }
                     entry.pointee.withDelta(isIncoming: isIncoming) { $0.prefetch() }
                     return true

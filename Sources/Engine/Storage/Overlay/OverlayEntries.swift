@@ -16,6 +16,19 @@ struct NodeEntry: ~Copyable {
         types.meets(isIncoming ? incomingTypes.value : outgoingTypes.value)
     }
 
+    /// Whether the mask of a direction has the types of the newest entries in its lists. The writer marks a type before it
+    /// publishes an entry, and this reads in the opposite order.
+    func maskCoversLists(isIncoming: Bool) -> Bool {
+        withDelta(isIncoming: isIncoming) { delta in
+            let added = delta.added.elements
+            let removed = delta.removed.elements
+            var types: [TokenID] = []
+            if added.count > 0 { types.append(added[added.count - 1].pointee.type) }
+            if removed.count > 0 { types.append(removed[removed.count - 1].pointee.type) }
+            return types.allSatisfy { hasChanged(TypeMask([$0]), isIncoming: isIncoming) }
+        }
+    }
+
     @inline(__always)
     func version(at transactionID: UInt64) -> EntityVersion? {
         EntityVersion(address: newestVersion.load(ordering: .acquiring))?.visible(at: transactionID)

@@ -30,6 +30,7 @@ package final class TemporalVector {
     package func read(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, in transaction: Transaction)
         -> Bool
     {
+        defer { invariant(zoneNumbers.count + 1 == offsets.count, "each zone has an offset, and UTC the first") }
         words.begin(.integer, count: ids.count)
         sort = nil
         kind = nil
@@ -99,6 +100,7 @@ package final class TemporalVector {
             guard let number = number(of: column.pointee.zone(at: index)) else { return nil }
             recentZones[place] = (address, number)
         }
+        invariant(recentZones[place].number < offsets.count, "the number of a zone is an index of its offset")
         return recentZones[place].number
     }
 
