@@ -85,7 +85,8 @@ extension JoinGraph {
     /// The cost of counting the matches of all other edges without making their rows; nil unless these are countable trees.
     func countingCost(after order: JoinOrder) -> Double? {
         guard allEdges & ~order.matched & ~countable == 0 else { return nil }
-        var (state, cost) = (order, 0.0)
+        var state = order
+        var cost = 0.0
         var inputs = Array(repeating: order.rowCount, count: vertices.count)
         while let edge = edges.first(where: { $0.bit & state.matched == 0 && ends(of: $0) & state.matched != 0 }) {
             let isForward = vertices[edge.from.vertex].bit & state.matched != 0
@@ -112,7 +113,8 @@ extension JoinGraph {
         _ elements: Elements, by move: JoinOrder.Move, to order: JoinOrder, cost: Double,
         testedCount: Double = .infinity
     ) -> JoinOrder {
-        var (next, cost) = (order, cost)
+        var next = order
+        var cost = cost
         let new = elements & ~order.matched
         next.matched |= new
         next.moves.append(move)
