@@ -106,7 +106,7 @@ spec:
             - name: MARTLET_HA_SERVER_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
             - name: MARTLET_HA_PROTOCOL_VERSION
-              value: "5"
+              value: "6"
             # Routing tables name the address that the driver has used. Remove this if all drivers reach the pods.
             - name: MARTLET_DBMS_ROUTING_DEFAULT_ROUTER
               value: SERVER

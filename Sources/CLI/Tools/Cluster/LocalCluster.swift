@@ -1,6 +1,7 @@
 package import FileSystem
 package import GraphModel
 internal import HTTPClient
+internal import Replication
 
 /// A whole cluster on this machine, for trying things and for tests: a directory with a configuration, a store and a log
 /// per member, each member a process of its own, HAProxy in front when it is installed.
@@ -147,7 +148,7 @@ package struct LocalCluster: Sendable {
         }
         // All members run this program, so they may use its newest formats, as a single server does.
         if !options.settings.contains(where: { $0.0 == "ha.protocol_version" }) {
-            lines.append("ha.protocol_version=5")
+            lines.append("ha.protocol_version=\(ReplicationMessage.protocolVersion)")
         }
         for (key, value) in options.settings { lines.append("\(key)=\(value)") }
         return lines.joined(separator: "\n") + "\n"
