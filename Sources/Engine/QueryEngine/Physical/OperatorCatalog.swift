@@ -59,11 +59,13 @@ enum OperatorCatalog {
     private static let joins = Group(
         title: "Joining",
         operators: [
-            "NodeHashJoin": "Matches a part of the pattern once, keeps it in a table, and joins it with the rows at a node.",
+            "NodeHashJoin":
+                "Matches a part of the pattern once, keeps it in a table, and joins it with the rows at a node.",
             "NodeHashJoin(Semi)": "Keeps the rows whose node is in a table that it has built once.",
             "SidewaysFilter": "Drops rows early that a later hash join would drop.",
             "ValueHashJoin": "Pairs each row with the nodes that have equal values, through a table of those nodes.",
-            "SortedJoin": "Pairs each row with the nodes whose values are in a range or a list, through a sorted table.",
+            "SortedJoin":
+                "Pairs each row with the nodes whose values are in a range or a list, through a sorted table.",
             "CartesianProduct": "Pairs each row with each of some nodes. No relationship or equality connects them.",
             "DependentJoin": "Runs the plan under it once for each distinct node, if nodes come again and again.",
             "DependentJoin(Semi)": "Tests once for each distinct node whether the plan under it has a match.",
