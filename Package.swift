@@ -197,7 +197,8 @@ var targets: [Target] = [
             "QueryEngine", "Replication", "Database", "Transport", "HTTPClient", "BoltClient", "Transfer", "Neo4jStore",
         ], exclude: ["DESIGN.md"]),
     module(
-        "CLI/Shell", ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CMartlet"],
+        "CLI/Shell",
+        ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "Transport", "BoltClient", "CMartlet", "CWebAdmin"],
         exclude: ["DESIGN.md"]),
     module(
         "CLI/MartletCommand",

@@ -105,5 +105,5 @@ def test_indexes(people):
 
 def test_variables_and_help(people):
     assert {"A=b c", "CURRENT_DIR=n1", "WORKING_DIR=n0"} <= set(people("export A='b c' && cd 1 && env"))
-    names = [line.split()[0] for line in people(":help")[:-1]]
+    names = [line.split()[0] for line in people(":help")[1:]]
     assert "trav" in names and all(people(f"man {name}")[0].startswith(name) for name in names)

@@ -4,6 +4,7 @@ import csv
 import io
 import json
 import random
+import re
 
 import pytest
 
@@ -39,6 +40,27 @@ def test_formats(shell):
     assert "Nodes created: 1" in shell(":format verbose\ncreate n = {a: 1};")
     assert "AllNodesScan" in "".join(shell("PROFILE MATCH (n) RETURN n"))
     assert len(shell(":format verbose\nUNWIND range(1, 30000) AS i RETURN i")) == 30006
+
+
+def cells(lines):
+    return [[cell.strip() for cell in line.strip("|").split("|")] for line in lines if line.startswith("|")]
+
+
+def test_a_plan_has_estimates_and_a_profile_rows_and_times(shell):
+    shell("UNWIND range(1, 12) AS i CREATE (:A {i: i})-[:R]->(:B)")
+    query = "MATCH (a:A)-[:R]->(b) USING SCAN a:A RETURN b"
+    head, scan, expand, *_ = cells(shell("EXPLAIN " + query))
+    assert (head, scan) == (["Operator", "Details", "Estimated"], ["NodeByLabelScan", "a:A", "12"])
+    assert re.fullmatch(r"\(a\)-\[anon_\d+:R\]->\(b\)", expand[1])
+    head, scan, *_ = cells(shell("PROFILE " + query))
+    assert head == ["Operator", "Details", "Estimated", "Rows", "DbHits", "ms"]
+    assert scan[2:4] == ["12", "12"] and re.fullmatch(r"\d+\.\d\d", scan[5])
+
+
+def test_the_sample_graph_loads_once(shell):
+    loaded = shell(":sample")
+    assert shell(":sample") == loaded
+    assert shell("RETURN COUNT { () } AS nodes, COUNT { ()-->() } AS relationships") == loaded
 
 
 def test_a_script_stops_at_its_first_error_unless_told_otherwise(shell):

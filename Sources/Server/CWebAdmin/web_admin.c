@@ -3,6 +3,9 @@
 // The files of `page/`, as they are. The build notices when one of them changes. A new file needs its lines here.
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
+static const unsigned char sample_graph_cypher[] = {
+#embed "page/sample/graph.cypher"
+};
 static const unsigned char app_js[] = {
 #embed "page/app.js"
 };
@@ -201,6 +204,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("overview/chart.js", overview_chart_js),
     FILE_AT("overview/figures.js", overview_figures_js),
     FILE_AT("overview/overview.js", overview_overview_js),
+    FILE_AT("sample/graph.cypher", sample_graph_cypher),
     FILE_AT("server.js", server_js),
     FILE_AT("status.js", status_js),
     FILE_AT("style/base.css", style_base_css),

@@ -18,7 +18,7 @@ struct Command: Sendable {
         self.options = options.map { ($0, $1) }
     }
 
-    static let all = walking + editing + [index] + ofSession + ofServer
+    static let all = [sample] + ofSession + ofServer + walking + editing + [index]
 
     private static let aliases = ["man": "help", "quit": "exit", "params": "param"]
     private static let scriptCommands = ["eval", "gsh", "jsh"]

@@ -76,8 +76,9 @@ extension Command {
         Command("help", "[COMMAND]", "List the commands, or describe one. Also man.") { session, words in
             let console = session.console
             guard let command = try words[0].map(named) else {
+                console.print("Type Cypher, and end it with a semicolon. These commands may begin with a colon:")
                 for command in all { console.print(command.name.padded(to: 13) + command.summary) }
-                return console.print("A command may begin with a colon. All else is Cypher, and ends with a semicolon.")
+                return
             }
             console.print(command.usage)
             console.print(command.summary)

@@ -71,8 +71,7 @@ final class ResultPrinter {
         }
         if summary[field: "plan"].isNull { table?.end() }
         guard format == .verbose || format == .plain else { return }
-        printPlan(summary[field: "plan"], ["Details"])
-        printPlan(summary[field: "profile"], ["Details", "Rows", "DbHits"])
+        PlanTable(summary)?.print(to: console, options)
         guard format == .verbose else { return }
         if table != nil { console.print(rowCount == 1 ? "1 row" : "\(rowCount) rows") }
         for (name, count) in summary[field: "stats"].entries where count.integer > 0 {
@@ -80,20 +79,5 @@ final class ResultPrinter {
                 "\(name.prefix(1).uppercased())\(name.dropFirst().replacing("-", with: " ")): \(count.integer)")
         }
         console.print("\((monotonicNanoseconds() - start) / 1_000_000) ms")
-
-    }
-
-    /// In the order in which rows pass the operators; inner plans are indented.
-    private func printPlan(_ plan: Value, _ facts: [String]) {
-        if plan.isNull { return }
-        var table = Table(["Operator"] + facts, console, options)
-        func add(_ step: Value, _ indent: String) {
-            let inputs = step[field: "children"].elements
-            if let before = inputs.first { add(before, indent) }
-            table.add([indent + step[field: "operatorType"].string] + facts.map { step[field: "args"][field: $0].bare })
-            for inner in inputs.dropFirst() { add(inner, indent + "  ") }
-        }
-        add(plan, "")
-        table.end()
     }
 }
