@@ -72,7 +72,7 @@ package final class BoltLink {
         guard let chosen, versions.contains(chosen) else {
             let reason = received.withLock { $0.end }.map { " (\($0))" } ?? ""
             throw ClientError(
-                "the server does not answer in Bolt \(acceptsVersion4 ? "4.4 or 5" : "5")\(reason): check the port, and whether it needs TLS"
+                "the server does not answer in Bolt \(acceptsVersion4 ? "4.4 or 5" : "5")\(reason): check the port, and whether it needs TLS. A proxy closes connections while it has no member to offer"
             )
         }
         usesUTC = chosen == Self.version5
