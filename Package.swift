@@ -32,12 +32,16 @@ let alignedJumpsInC = [CSetting.unsafeFlags(["-mbranches-within-32B-boundaries"]
 let (alignedJumps, alignedJumpsInC) = ([SwiftSetting](), [CSetting]())
 #endif
 
+// Backtraces and profiles need functions and lines. Describing types and variables as well takes a sixth of the compiler's
+// time. The option goes to the front end because SwiftPM puts its own -g behind ours.
+let lineTablesOnly = SwiftSetting.unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
+
 let swiftSettings: [SwiftSetting] =
     [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
-    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks] + alignedJumps)
+    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks, lineTablesOnly] + alignedJumps)
 
 // The program is one file that travels: the Swift runtime is linked into it. The last four are what Foundation's archives need
 // of each other, which modules that are compiled against the shared libraries do not say. A test
@@ -60,10 +64,14 @@ func dependency(_ name: String) -> Target.Dependency {
 
 func name(of path: String) -> String { path.split(separator: "/").suffix(1).joined() }
 
+/// No benchmark spends its time in these. Optimized for size, they compile a quarter faster.
+let coldModules: Set = ["EtcdCoordination", "Gremlin", "MartletCommand", "S3", "Shell"]
+let forSize = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
+
 func module(_ path: String, in root: String = "Sources", _ imports: [String], exclude: [String] = []) -> Target {
     .target(
         name: name(of: path), dependencies: imports.map(dependency), path: "\(root)/\(path)", exclude: exclude,
-        swiftSettings: swiftSettings)
+        swiftSettings: swiftSettings + (coldModules.contains(name(of: path)) ? [forSize] : []))
 }
 
 func systemLibrary(_ name: String, apt: String) -> Target {
