@@ -33,7 +33,7 @@ public struct Clause: Sendable {
         case filter
         /// LET, as the items of a `.with`. Each sees those before it.
         case `let`
-        /// ORDER BY, SKIP or LIMIT on their own, as a `.with`.
+        /// A `.with` that the text does not have: ORDER BY, SKIP or LIMIT on their own, or the grouping of GROUP BY.
         case ordering
         /// NEXT, as a `.with`. It passes on the result of the clauses before it.
         case next
@@ -91,6 +91,15 @@ public struct SetItem: Sendable {
     public let offset: Int
     /// Whether a SET of its own stands before it, where MERGE has several for one case.
     package var beginsClause = false
+
+    /// The parts of `f(x)[key] = value`. `Kind` is public and has no case for it, so it is a `.property` whose value is a
+    /// map with that entry.
+    package var computedEntry: (entity: Expression, entry: Expression)? {
+        guard case .property(let entity, _, let entry) = kind,
+            case .function(Intrinsic.mapEntry.rawValue, _, _) = entry.kind
+        else { return nil }
+        return (entity, entry)
+    }
 }
 
 /// The columns of a RETURN or WITH, with their order and the part of the rows that is wanted.
@@ -118,6 +127,8 @@ public struct Projection: Sendable {
     public let limit: Expression?
     /// Whether the columns of `*` come in the order of YIELD. Those of another RETURN in openCypher are sorted by name.
     package var keepsYieldOrder = false
+    /// Whether the clause before it is the grouping of its own GROUP BY.
+    package var followsGrouping = false
 
     public init(
         isDistinct: Bool, includesAll: Bool, items: [Item], order: [Order], skip: Expression?, limit: Expression?

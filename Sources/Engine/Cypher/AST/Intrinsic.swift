@@ -8,6 +8,8 @@ package enum Intrinsic: String {
     case mapEntry = "map entry"
     /// `text IS NORMALIZED`, with the name of the form.
     case isNormalized = "is normalized"
+    /// Whether no node occurs twice in a path. Among the conditions of a pattern it has no argument, and means that path.
+    case isAcyclic = "is acyclic"
 
     // The nodes of ``SharedOperand``. No plan has them.
     case comparisonChain = "comparison chain"

@@ -72,7 +72,7 @@ extension PatternPart {
                     repeated: try own.repeated?.mapping(names: rename, map)))
         }
         (part.text, part.selector, part.matchNumber) = (text, selector, matchNumber)
-        part.allowsRepeats = allowsRepeats
+        part.mode = mode
         part.conditions = try conditions.map(map)
         return part
     }

@@ -24,8 +24,7 @@ public struct PatternPart: Sendable {
     /// Where the planner has joined several MATCH clauses, the one that it comes from, counted from 0. Only the
     /// relationships of one clause must differ.
     package var matchNumber = 0
-    /// Whether its match mode is REPEATABLE ELEMENTS.
-    package var allowsRepeats = false
+    package var mode = PathMode.trail
 
     public init(
         pathVariable: String?, shortest: Shortest, nodes: [PatternNode], relationships: [PatternRelationship],
@@ -58,6 +57,18 @@ public struct PatternPart: Sendable {
         let own = nodes.map(\.variable) + relationships.map(\.variable) + [pathVariable]
         return relationships.reduce(into: Set(own.compactMap { $0 })) { $0.formUnion($1.repeated?.names ?? []) }
     }
+}
+
+/// What may occur twice in a path. With another mode than `trail`, each variable length is a repeated pattern.
+package enum PathMode: String, CaseIterable, Sendable {
+    /// Nodes and relationships may. This is the match mode REPEATABLE ELEMENTS.
+    case walk = "Walk"
+    /// Only nodes may.
+    case trail = "Trail"
+    /// Nothing may. The path also has ``Intrinsic/isAcyclic`` among its conditions.
+    case acyclic = "Acyclic"
+
+    var keyword: String { rawValue.uppercased() }
 }
 
 /// Chooses among the paths that have the same first and last node: `SHORTEST 3`, `ALL SHORTEST`, `ANY`.
@@ -107,6 +118,13 @@ public struct PatternRelationship: Sendable {
     /// The expression that gives the type of a relationship to be created; nil when the text names it.
     public var dynamicType: Expression? {
         if case .dynamic(let type, needsAll: true)? = typeExpression { type } else { nil }
+    }
+
+    /// The same with another variable, or none.
+    package func with(variable: String?) -> PatternRelationship {
+        PatternRelationship(
+            variable: variable, types: types, typeExpression: typeExpression, direction: direction,
+            isOptional: isOptional, length: length, properties: properties, offset: offset, repeated: repeated)
     }
 
     /// The same with other types.

@@ -34,10 +34,10 @@ extension Parser {
             return [clause(.unwind(list, variable: try name("a name for each element")))]
         case .with:
             position += 1
-            return try [clause(.with(try projection(needsAliases: true)))] + filter()
+            return try projectingClauses(isReturn: false, offset)
         case .return:
             position += 1
-            return [clause(.return(try projection(needsAliases: false)))]
+            return try projectingClauses(isReturn: true, offset)
         case .call: return try callClause(offset)
         case .load: return [clause(.call(try loadCSV()))]
         default: break
@@ -59,7 +59,7 @@ extension Parser {
                 : "MATCH, WITH, UNWIND, CREATE, MERGE, SET, REMOVE, DELETE, FOREACH, CALL or RETURN")
     }
 
-    /// Parses FINISH, ORDER BY, SKIP, LIMIT, FILTER or LET; nil when another clause comes next.
+    /// Parses FINISH, ORDER BY, SKIP, LIMIT, FILTER, FOR or LET; nil when another clause comes next.
     private mutating func shortClause(_ offset: Int) throws(GraphError) -> Clause? {
         switch current.keyword {
         case .finish:
@@ -72,6 +72,10 @@ extension Parser {
             position += 1
             _ = accept(.where)
             return Clause(kind: .filter(try expression()), offset: offset, form: .filter)
+        case _ where acceptWord("FOR"):
+            let variable = try name("a name for each element")
+            try expect(.in)
+            return Clause(kind: .unwind(try expression(), variable: variable), offset: offset)
         case .none where acceptWord("LET"):
             let definitions = try list { parser throws(GraphError) in
                 let name = try parser.name("a variable")
@@ -248,19 +252,28 @@ extension Parser {
         if case .property(let entity, let key, _) = target.kind {
             return SetItem(kind: .property(entity, key: key, value: try value()), offset: offset)
         }
-        guard case .subscripted(let entity, let key) = target.kind, case .variable(let name) = entity.kind else {
+        guard case .subscripted(let entity, let key) = target.kind else {
             throw fail(
                 isRemoval
                     ? "expected a property or a label to remove" : "expected a property, a variable or a label to set",
                 at: offset)
         }
-        let entry = Intrinsic.mapEntry.call(key, try value())
-        return SetItem(kind: .all(variable: name, map: try bounded(entry, at: offset), adds: true), offset: offset)
+        let entry = try bounded(Intrinsic.mapEntry.call(key, try value()), at: offset)
+        guard case .variable(let name) = entity.kind else {
+            return SetItem(kind: .property(entity, key: "", value: entry), offset: offset)
+        }
+        return SetItem(kind: .all(variable: name, map: entry, adds: true), offset: offset)
     }
 
     // MARK: WITH, RETURN
 
     mutating func projection(needsAliases: Bool) throws(GraphError) -> Projection {
+        let columns = try columns(needsAliases: needsAliases)
+        return try ordered(isDistinct: columns.isDistinct, includesAll: columns.includesAll, items: columns.items)
+    }
+
+    /// Parses what stands between WITH or RETURN and the order.
+    mutating func columns(needsAliases: Bool) throws(GraphError) -> Projection {
         let isDistinct = acceptPrefix(.distinct)
         if isCypher25, !isDistinct, !isNext(.openParenthesis, 1) { _ = acceptPrefix(.all) }
         var includesAll = false
@@ -279,7 +292,8 @@ extension Parser {
             else { continue }
             items[index] = .init(expression: item.expression, name: name, hasAlias: false)
         }
-        return try ordered(isDistinct: isDistinct, includesAll: includesAll, items: items)
+        return Projection(
+            isDistinct: isDistinct, includesAll: includesAll, items: items, order: [], skip: nil, limit: nil)
     }
 
     /// Parses ORDER BY, SKIP and LIMIT behind the columns.

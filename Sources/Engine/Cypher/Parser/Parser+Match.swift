@@ -5,15 +5,7 @@ extension Parser {
     mutating func matchPatterns() throws(GraphError) -> [PatternPart] {
         guard dialect == .cypher9 else { return try patterns() }
         let allowsRepeats = try matchMode()
-        var parts = try patterns()
-        for index in parts.indices where allowsRepeats {
-            guard parts[index].selector == nil, parts[index].relationships.allSatisfy({ $0.length == nil }) else {
-                throw fail(
-                    "REPEATABLE ELEMENTS takes patterns of a fixed length: write the relationships out",
-                    at: parts[index].offset)
-            }
-            parts[index].allowsRepeats = true
-        }
+        let parts = try list { parser throws(GraphError) in try parser.patternPart(allowsRepeats: allowsRepeats) }
         while isNext(.using) {
             let offset = current.start
             let (kind, variables) = try hint()

@@ -5,7 +5,8 @@ extension Parser {
         try list { parser throws(GraphError) in try parser.patternPart() }
     }
 
-    mutating func patternPart() throws(GraphError) -> PatternPart {
+    /// - Parameter allowsRepeats: whether the match mode is REPEATABLE ELEMENTS.
+    mutating func patternPart(allowsRepeats: Bool = false) throws(GraphError) -> PatternPart {
         let offset = current.start
         var pathVariable: String?
         if isName(), isNext(.equal, 1) {
@@ -25,8 +26,8 @@ extension Parser {
             pathVariable = try name("a path's name")
             position += 2
         }
-        if isShortest() { return try shortest(pathVariable, offset) }
-        let selector = try pathSelector()
+        if isShortest() { return try applyModes(to: try shortest(pathVariable, offset), nil, allowsRepeats) }
+        let (selector, mode) = try pathPrefix()
         var part =
             isNext(.openParenthesis) && parenthesisHoldsPath() && !beginsRepetition()
             ? try parenthesizedPath(pathVariable, offset) : try chain(pathVariable, offset)
@@ -34,7 +35,7 @@ extension Parser {
             throw fail("a path has either a selector or shortestPath(), not both", at: offset)
         }
         part.selector = selector
-        return part
+        return try applyModes(to: part, mode, allowsRepeats)
     }
 
     /// A whole path in parentheses: `(a-->b)`, `(p = (a)-->(b) WHERE …)`.

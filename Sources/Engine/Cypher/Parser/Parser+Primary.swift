@@ -117,6 +117,7 @@ extension Parser {
             return Expression(.countAll, at: offset)
         }
         if function == "trim", dialect == .cypher9 { return try trim(offset) }
+        if let expanded = try shorthand(function, offset) { return expanded }
         let isDistinct = acceptPrefix(.distinct)
         if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = acceptPrefix(.all) }
         var arguments: [Expression] = []
@@ -124,6 +125,9 @@ extension Parser {
             arguments = try list { parser throws(GraphError) in try parser.expression() }
         }
         try expect(.closeParenthesis)
+        if let aggregate = try collectingAggregate(function, isDistinct: isDistinct, arguments, offset) {
+            return aggregate
+        }
         // The form is written without quotes: `normalize(text, NFD)`.
         if function == "normalize", arguments.count == 2, case .variable(let form) = arguments[1].kind,
             Self.normalForms.contains(form.uppercased())

@@ -39,11 +39,7 @@ extension Parser {
                 variable: single.variable, types: single.types, direction: single.direction, isOptional: false,
                 length: length, properties: single.properties, offset: single.offset)
         }
-        var part = PatternPart(
-            pathVariable: nil, shortest: .none, nodes: [.unnamed(at: single.offset), .unnamed(at: offset)],
-            relationships: [single], offset: single.offset)
-        part.conditions = conditions
-        return .repeating(part, length, at: offset)
+        return .repeating(single, where: conditions, length, at: offset)
     }
 
     /// `+`, `*`, `{2}`, `{1,3}`, `{1,}` or `{,3}`.
@@ -62,29 +58,35 @@ extension Parser {
         return .init(minimum: minimum ?? 0, maximum: maximum)
     }
 
-    /// Parses what stands before a path; nil for nothing and for ALL. ANY may choose any paths, and takes the shortest.
-    mutating func pathSelector() throws(GraphError) -> PathSelector? {
-        guard dialect == .cypher9, isNext(.word) else { return nil }
+    /// Parses what stands before a path: a selector with a path mode within it, as in `SHORTEST 2 ACYCLIC PATHS`, or one of them.
+    ///
+    /// - Returns: no selector for nothing and for ALL. ANY may choose any paths, and takes the shortest.
+    mutating func pathPrefix() throws(GraphError) -> (selector: PathSelector?, mode: PathMode?) {
+        guard dialect == .cypher9, isNext(.word) else { return (nil, nil) }
         let one = Expression(.literal(.integer(1)), at: current.start)
         if accept(.all) {
-            let isShortest = acceptWord("SHORTEST")
-            acceptPaths()
-            return isShortest ? PathSelector(count: one, countsGroups: true) : nil
+            let selector = acceptWord("SHORTEST") ? PathSelector(count: one, countsGroups: true) : nil
+            return (selector, pathModeAndNoun())
         }
         if accept(.any) {
             let count = acceptWord("SHORTEST") ? nil : try pathCount()
-            acceptPaths()
-            return PathSelector(count: count ?? one, countsGroups: false)
+            return (PathSelector(count: count ?? one, countsGroups: false), pathModeAndNoun())
         }
-        guard acceptWord("SHORTEST") else { return nil }
+        guard acceptWord("SHORTEST") else { return (nil, isPathModeNext ? pathModeAndNoun() : nil) }
         let count = try pathCount()
-        acceptPaths()
+        let mode = pathModeAndNoun()
         let countsGroups = acceptWord("GROUPS") || acceptWord("GROUP")
         guard count != nil || countsGroups else { throw expected("the number of paths, as in SHORTEST 1") }
-        return PathSelector(count: count ?? one, countsGroups: countsGroups)
+        return (PathSelector(count: count ?? one, countsGroups: countsGroups), mode)
     }
 
-    private mutating func acceptPaths() { _ = acceptWord("PATHS") || acceptWord("PATH") }
+    private var isPathModeNext: Bool { PathMode.allCases.contains { isWord($0.keyword) } }
+
+    private mutating func pathModeAndNoun() -> PathMode? {
+        let mode = PathMode.allCases.first { acceptWord($0.keyword) }
+        _ = acceptWord("PATHS") || acceptWord("PATH")
+        return mode
+    }
 
     private mutating func pathCount() throws(GraphError) -> Expression? {
         guard isNext(.integer) || isNext(.dollar) else { return nil }
@@ -116,6 +118,19 @@ extension PatternNode {
 }
 
 extension PatternRelationship {
+    /// One relationship as a repeated pattern.
+    ///
+    /// - Parameter offset: that of no node or relationship of the pattern.
+    static func repeating(_ single: Self, where conditions: [Expression], _ length: VariableLength, at offset: Int)
+        -> Self
+    {
+        var part = PatternPart(
+            pathVariable: nil, shortest: .none, nodes: [.unnamed(at: single.offset), .unnamed(at: offset)],
+            relationships: [single], offset: single.offset)
+        part.conditions = conditions
+        return .repeating(part, length, at: offset)
+    }
+
     fileprivate static func repeating(_ part: PatternPart, _ length: VariableLength, at offset: Int) -> Self {
         PatternRelationship(
             variable: nil, types: [], direction: .both, isOptional: false, length: length, properties: nil,

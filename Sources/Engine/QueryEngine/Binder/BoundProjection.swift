@@ -13,6 +13,8 @@ struct BoundProjection {
     init(
         _ written: Projection, isReturn: Bool, _ outer: ExpressionBinder, imports: Binder.Names, renames: Bool = false
     ) throws(GraphError) {
+        var outer = outer
+        if written.followsGrouping { outer.isBehindGrouping = true }
         let context = outer.context
         var columns = written.includesAll ? written.starColumns(outer.names, without: isReturn ? imports : [:]) : [:]
         // An item replaces the variable of its name in `*`.

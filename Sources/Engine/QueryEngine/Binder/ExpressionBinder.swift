@@ -11,13 +11,16 @@ struct ExpressionBinder {
     var aggregatedNames: Binder.Names?
     /// Replaces the message for an undefined name.
     var undefinedMessage: String?
+    /// Whether a GROUP BY has left only its keys in scope.
+    var isBehindGrouping = false
 
     /// A variable of such a name hides the constant.
     private static let constants: [String: Double] = ["INF": .infinity, "INFINITY": .infinity, "NAN": .nan]
 
     func resolve(_ name: String, at offset: Int) throws(GraphError) -> String {
         if let symbol = names[CodeUnitKey(name)] { return symbol }
-        throw context.fail(undefinedMessage ?? context.undefinedMessage(name), at: offset)
+        let remedy = isBehindGrouping ? ", or no key of GROUP BY: add it there, or aggregate it" : ""
+        throw context.fail(undefinedMessage ?? context.undefinedMessage(name) + remedy, at: offset)
     }
 
     func bind(_ expression: Expression) throws(GraphError) -> Expression {

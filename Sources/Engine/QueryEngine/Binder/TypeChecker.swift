@@ -53,7 +53,9 @@ struct TypeChecker {
     func requireCondition(_ expression: Expression, _ rule: String = "WHERE takes a condition") throws(GraphError) {
         // As a condition, any pattern asks whether there is a path.
         if case .pattern = expression.kind { return }
-        try require(expression, .boolean, rule)
+        // As in Neo4j, a list asks whether it has elements. One that is written out is more likely a slip.
+        if case .list = expression.kind { return try require(expression, .boolean, rule) }
+        try require(expression, [.boolean, .list], rule)
     }
 
     private func requireElements(_ list: Expression) throws(GraphError) {
@@ -110,6 +112,6 @@ struct TypeChecker {
 extension PlanContext {
     /// - Parameter name: in lower case.
     func function(named name: String) -> Function? {
-        Function.find(name, dialect) ?? options.extensions.functions[name]
+        options.extensions.functions[name] ?? Function.find(name, dialect)
     }
 }

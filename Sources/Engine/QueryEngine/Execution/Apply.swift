@@ -82,7 +82,7 @@ private final class ForEachOperator: Operator {
         batch.columns[column].values = ContiguousArray(repeating: .null, count: batch.rowCount)
         for row in 0..<batch.rowCount {
             frame.batch = batch
-            guard let elements = try ExpressionCompiler.elements(try plan.list(frame, row)) else { continue }
+            guard let elements = ExpressionCompiler.elements(try plan.list(frame, row)) else { continue }
             for element in elements {
                 batch.columns[column].values[row] = element
                 try frame.run(plan.subplan, row, of: batch) { _ throws(GraphError) in true }

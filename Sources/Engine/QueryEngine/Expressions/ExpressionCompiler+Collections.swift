@@ -12,7 +12,7 @@ extension ExpressionCompiler {
         let test = try predicate.map { own throws(GraphError) in try loopCondition(own, over: list) }
         let map = try result.map { own throws(GraphError) in try loopValue(own, over: list) }
         return { frame, row throws(GraphError) in
-            guard var elements = try Self.elements(try source(frame, row)) else { return .null }
+            guard var elements = Self.elements(try source(frame, row)) else { return .null }
             if let test {
                 var kept: [Value] = []
                 kept.reserveCapacity(min(elements.count, 1024))
@@ -36,14 +36,13 @@ extension ExpressionCompiler {
         }
     }
 
-    /// The elements that a comprehension goes through; nil for null.
-    static func elements(_ value: Value) throws(GraphError) -> [Value]? {
+    /// The elements that a comprehension goes through; nil for null. As in Neo4j, a single value counts as a list of it.
+    static func elements(_ value: Value) -> [Value]? {
         switch value {
         case .null: return nil
         case .list(let list): return list.elements
         case .path(let path): return path.elements
-        case let other:
-            throw GraphError(.typeError, "a list is expected after IN, not a value of type \(other.kindName)")
+        default: return [value]
         }
     }
 
@@ -57,7 +56,7 @@ extension ExpressionCompiler {
         defer { unbind() }
         let test = try loopCondition(predicate, over: list)
         return { frame, row throws(GraphError) in
-            guard let elements = try Self.elements(try source(frame, row)) else { return .unknown }
+            guard let elements = Self.elements(try source(frame, row)) else { return .unknown }
             if elements.count > 32, let truth = try? search?(frame, row) { return quantifier == .any ? truth : !truth }
             var (hitCount, hasUnknown) = (0, false)
             try test.forEachTruth(of: elements, frame, row) { _, truth in
@@ -85,7 +84,7 @@ extension ExpressionCompiler {
             let summands = try parts.map { own throws(GraphError) in try loopValue(own, over: list, boundCount: 2) }
             return { frame, row throws(GraphError) in
                 var sum = GrowingSum(try initial(frame, row))
-                guard let elements = try Self.elements(try source(frame, row)) else { return .null }
+                guard let elements = Self.elements(try source(frame, row)) else { return .null }
                 if summands.count == 1 {
                     try summands[0].forEachValue(of: elements, frame, row) { value throws(GraphError) in
                         try sum.add(value, frame)
@@ -103,7 +102,7 @@ extension ExpressionCompiler {
         let step = try evaluator(result)
         return { frame, row throws(GraphError) in
             let start = try initial(frame, row)
-            guard let elements = try Self.elements(try source(frame, row)) else { return .null }
+            guard let elements = Self.elements(try source(frame, row)) else { return .null }
             frame.locals[total] = start
             for element in elements {
                 try frame.step()

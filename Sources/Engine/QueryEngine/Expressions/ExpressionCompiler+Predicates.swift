@@ -45,6 +45,7 @@ extension ExpressionCompiler {
             switch try value(frame, row) {
             case .boolean(let flag): return Truth(flag)
             case .null: return .unknown
+            case .list(let list): return Truth(!list.elements.isEmpty)
             case let other:
                 throw GraphError(.typeError, "expected true or false, not a value of type \(other.kindName)")
             }

@@ -44,6 +44,6 @@ extension SetItem {
         else {
             return false
         }
-        return target.isSame(as: other)
+        return computedEntry == nil && first.computedEntry == nil && target.isSame(as: other)
     }
 }

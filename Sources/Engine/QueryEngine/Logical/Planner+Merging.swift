@@ -6,8 +6,9 @@ extension Planner {
     // MARK: MERGE
 
     /// Plans MERGE: steps that search for the pattern, and the creations for when they find nothing.
-    func merge(_ part: PatternPart, _ onCreate: [SetItem], _ onMatch: [SetItem]) throws(GraphError) {
-        try checkMerged(part)
+    func merge(_ written: PatternPart, _ onCreate: [SetItem], _ onMatch: [SetItem]) throws(GraphError) {
+        try checkMerged(written)
+        let part = try written.inliningOwnProperties()
         let before = scope
         let inner = Planner(context, scope: scope)
         try inner.match([part], nil, isOptional: false, part.offset)
@@ -236,5 +237,31 @@ extension PatternGraph {
     static func hiddenName(of node: PatternNode) -> String { "  node at \(node.offset)" }
     static func hiddenName(of relationship: PatternRelationship) -> String {
         "  relationship at \(relationship.offset)"
+    }
+}
+
+extension PatternPart {
+    /// Puts the value that the pattern gives a property in the place of each read of it: `(a {v: $x})-[:R]->(b {v: a.v})` becomes
+    /// `(a {v: $x})-[:R]->(b {v: $x})`. The two are equal in whatever MERGE finds or creates.
+    ///
+    /// A value that may differ each time is not copied. Its read is then refused, like that of a key which the pattern lacks.
+    fileprivate func inliningOwnProperties() throws(GraphError) -> PatternPart {
+        let ownNames = names
+        guard expressions.contains(where: { !$0.variables.isDisjoint(with: ownNames) }) else { return self }
+        func givenValue(_ key: String, of name: String) -> Expression? {
+            let maps = nodes.map { ($0.variable, $0.properties) } + relationships.map { ($0.variable, $0.properties) }
+            for case (let variable?, let map?) in maps where codeUnitsEqual(variable, name) {
+                guard case .map(let entries) = map.kind else { continue }
+                return entries.last { codeUnitsEqual($0.key, key) }?.value
+            }
+            return nil
+        }
+        func inlined(_ expression: Expression) throws(GraphError) -> Expression {
+            guard case .property(let subject, let key, _) = expression.kind, case .variable(let name) = subject.kind,
+                let value = givenValue(key, of: name), value.first(where: \.looksAroundOrIsRandom) == nil
+            else { return try expression.mappingChildren(inlined) }
+            return value
+        }
+        return try mapping(names: { $0 }, inlined)
     }
 }

@@ -131,6 +131,10 @@ extension Planner {
     func updates(_ items: [SetItem], isRemoval: Bool) throws(GraphError) -> [Step.Update] {
         var updates: [Step.Update] = []
         for item in items {
+            if let (entity, entry) = item.computedEntry {
+                updates.append(.all(try compile(entity), map: try compile(entry), adds: true))
+                continue
+            }
             switch item.kind {
             case .property(let target, let key, let value):
                 let target = try compile(target)

@@ -53,6 +53,8 @@ extension Step {
         let stretch: Stretch
         /// Relationships of the same MATCH, or lists of them, that must not be used again.
         let unique: [Slot]
+        /// `acyclic` only prunes: a condition tests the whole path, which may have several stretches.
+        let mode: PathMode
         /// Set only where it becomes a variable length, which fills these: see ``Expansion/hops``.
         var hops: PathColumns?
     }

@@ -141,7 +141,7 @@ extension Step {
         case .shortestPath(let step):
             return "ShortestPath \(step.from.inPattern)\(step.direction.arrow(typeText(step.types) + "*"))"
                 + step.to.inPattern + whereText(step.tests.map { [$0.text] } ?? [])
-        case .repetition(let step): return "Repeat(Trail) \(step.from.inPattern) \(step.stretch.text)"
+        case .repetition(let step): return "Repeat(\(step.mode.rawValue)) \(step.from.inPattern) \(step.stretch.text)"
         case .pathSelection(let step):
             return
                 "StatefulShortestPath \(step.count.text) \(step.countsGroups ? "groups" : "paths") \(step.from.inPattern) "

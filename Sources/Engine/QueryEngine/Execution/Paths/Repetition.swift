@@ -1,10 +1,12 @@
+internal import Cypher
 internal import GraphModel
 
-/// Follows a repeated pattern from a node, depth first. No relationship occurs twice in a path.
+/// Follows a repeated pattern from a node, depth first. The mode says what must not occur twice in a path.
 struct RepetitionPlan: OperatorPlan {
     let from: Slot
     let stretch: StretchPlan
     let unique: [Slot]
+    let mode: PathMode
     let carried: [Slot]
     let produced: [Slot]
 
@@ -35,6 +37,7 @@ private final class RepetitionOperator: BatchingOperator {
         defer { matcher.forget(from: 0) }
         var trail = RelationshipTrail()
         for slot in plan.unique { trail.append(contentsOf: slot, row, batch) }
+        var visited: Set<UInt64> = plan.mode == .acyclic ? [node] : []
         var path: [Int] = []
         // For each node on the path, the matches from there that have not been tried.
         var untried: [Range<Int>] = []
@@ -44,18 +47,34 @@ private final class RepetitionOperator: BatchingOperator {
             while untried.count > path.count {
                 try frame.step()
                 if let match = untried[path.count].popFirst() {
-                    if matcher.overlaps(match, trail) { continue }
-                    matcher.add(match, to: &trail)
+                    guard enter(match, &trail, &visited) else { continue }
                     path.append(match)
                     node = matcher.end(of: match)
                 } else {
-                    guard path.popLast() != nil else { return true }
+                    guard let last = path.popLast() else { return true }
                     untried.removeLast()
-                    matcher.removeLastMatch(from: &trail)
+                    leave(last, &trail, &visited)
                     matcher.forget(from: untried[path.count].upperBound)
                 }
             }
         }
+    }
+
+    /// Records a match as the next part of the path. Returns false, and records nothing, if the mode forbids it.
+    ///
+    /// - Parameter visited: for an acyclic path, the nodes between its matches so far.
+    private func enter(_ match: Int, _ trail: inout RelationshipTrail, _ visited: inout Set<UInt64>) -> Bool {
+        if plan.mode == .walk { return true }
+        if matcher.overlaps(match, trail) { return false }
+        if plan.mode == .acyclic, !visited.insert(matcher.end(of: match)).inserted { return false }
+        matcher.add(match, to: &trail)
+        return true
+    }
+
+    private func leave(_ match: Int, _ trail: inout RelationshipTrail, _ visited: inout Set<UInt64>) {
+        if plan.mode == .walk { return }
+        if plan.mode == .acyclic { visited.remove(matcher.end(of: match)) }
+        matcher.removeLastMatch(from: &trail)
     }
 
     private func emit(_ path: [Int], _ end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {

@@ -133,7 +133,7 @@ extension Function {
     static let list: [Function] = [
         graphFunctions, listFunctions, scalarFunctions, numberFunctions, trigonometricFunctions, stringFunctions,
         positionFunctions(.codePoint), conversionFunctions, temporalFunctions, durationFunctions, spatialFunctions,
-        loadingFunctions, userFunctions, collectionFunctions, vectorFunctions, vectorTypeFunctions,
+        loadingFunctions, userFunctions, collectionFunctions, vectorFunctions, vectorTypeFunctions, [format],
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.

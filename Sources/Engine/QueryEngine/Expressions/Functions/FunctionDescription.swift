@@ -46,6 +46,15 @@ public struct FunctionDescription: Sendable, Equatable {
                 name: "exists", category: "Predicate", signature: "exists(input :: ANY) :: BOOLEAN",
                 summary: "Whether a pattern has a match."),
             FunctionDescription(
+                name: "property_exists", category: "Predicate",
+                signature: "property_exists(entity :: NODE | RELATIONSHIP, key :: ANY) :: BOOLEAN",
+                summary: "Whether a node or relationship has a property. The key is written without quotes."),
+            FunctionDescription(
+                name: "allReduce", category: "Predicate",
+                signature:
+                    "allReduce(accumulator :: ANY, list :: LIST, expression :: ANY, predicate :: BOOLEAN) :: BOOLEAN",
+                summary: "Whether a condition holds after each step of folding a list."),
+            FunctionDescription(
                 name: "reduce", category: "List",
                 signature: "reduce(accumulator :: ANY, list :: LIST, expression :: ANY) :: ANY",
                 summary: "Folds a list into one value."),

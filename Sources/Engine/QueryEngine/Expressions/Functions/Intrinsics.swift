@@ -30,6 +30,13 @@ extension Function {
                 return .boolean(codeUnitsEqual(text.text, Normalizer.normalize(text.text, form)))
             }),
         Function(
+            Intrinsic.isAcyclic.rawValue, .predicate, ["path?": .path], .boolean, "",
+            .values { frame, values throws(GraphError) in
+                guard case .path(let path)? = values.first else { return .null }
+                try frame.step(path.nodes.count)
+                return .boolean(Set(path.nodes).count == path.nodes.count)
+            }),
+        Function(
             Intrinsic.mapEntry.rawValue, .list, ["key": .any, "value": .any], .map, "",
             .two { frame, key, value throws(GraphError) in
                 guard case .string(let name) = key else {

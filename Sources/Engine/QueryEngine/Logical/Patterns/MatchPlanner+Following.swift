@@ -14,7 +14,8 @@ extension MatchPlanner {
             let near = bound.contains(edge.from) ? edge.from : edge.to
             let stretch = try stretch(edge, repeating: part, isReversed: near != edge.from)
             var repetition = Step.Repetition(
-                from: graph.vertices[near].slot, stretch: stretch, unique: uniqueness(index, near).map(\.slot))
+                from: graph.vertices[near].slot, stretch: stretch, unique: uniqueness(index, near).map(\.slot),
+                mode: edge.mode)
             if repetition.isOfOneRelationship, planner.context.allows(.repetitionSimplification) {
                 repetition.hops = makeHopColumns(index)
             }

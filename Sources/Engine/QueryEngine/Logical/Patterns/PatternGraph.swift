@@ -23,6 +23,7 @@ struct PatternGraph {
         var groups: [Variable] = []
         /// The `matchNumber` of its part; a number of its own if it may equal any other relationship.
         var matchNumber = 0
+        var mode = PathMode.trail
 
         /// The vertices at which a single relationship starts and ends; nil when the pattern does not tell.
         var ends: (start: Int, end: Int)? {
@@ -55,6 +56,28 @@ struct PatternGraph {
         for edge in edges { names.formUnion([edge.name] + edge.groups.map(\.name)) }
         return names
     }
+
+    /// With REPEATABLE ELEMENTS a variable may stand for two relationships of the pattern. The second then loses its name,
+    /// and a condition says that it equals the first.
+    fileprivate mutating func separateRepeat(of written: PatternRelationship) -> PatternRelationship {
+        guard let name = written.variable, written.length == nil,
+            edges.contains(where: { codeUnitsEqual($0.name, name) && $0.pattern.length == nil })
+        else { return written }
+        let unnamed = written.with(variable: nil)
+        let first = Expression(.variable(name), at: written.offset)
+        let second = Expression(.variable(Self.hiddenName(of: unnamed)), at: written.offset)
+        conditions.append(Expression(.compare(.equal, first, second), at: written.offset))
+        return unnamed
+    }
+}
+
+extension Expression {
+    /// Gives the condition of ACYCLIC the path that it is about. Others stay as they are.
+    fileprivate func applied(toPath name: String?) -> Expression {
+        guard let name, case .function(Intrinsic.isAcyclic.rawValue, _, _) = kind else { return self }
+        let path = Expression(.variable(name), at: offset)
+        return Expression(.function(Intrinsic.isAcyclic.rawValue, distinct: false, [path]), at: offset)
+    }
 }
 
 extension Planner {
@@ -71,17 +94,20 @@ extension Planner {
             var vertices: [Int] = []
             for node in part.nodes { vertices.append(try vertex(node, outer, &graph)) }
             var edges: [Int] = []
-            for (index, relationship) in part.relationships.enumerated() {
+            for (index, written) in part.relationships.enumerated() {
+                let relationship = part.mode == .walk ? graph.separateRepeat(of: written) : written
                 edges.append(graph.edges.count)
                 try edge(relationship, from: vertices[index], to: vertices[index + 1], part.shortest, outer, &graph)
                 graph.edges[graph.edges.count - 1].matchNumber =
-                    part.allowsRepeats ? -graph.edges.count : part.matchNumber
+                    part.mode == .walk ? -graph.edges.count : part.matchNumber
+                graph.edges[graph.edges.count - 1].mode = part.mode
             }
-            graph.conditions += part.conditions.flatMap(\.conjuncts)
-            guard let name = part.pathVariable else { continue }
+            let pathName = part.pathVariable ?? (part.mode == .acyclic ? "  acyclic path at \(part.offset)" : nil)
+            graph.conditions += part.conditions.flatMap(\.conjuncts).map { $0.applied(toPath: pathName) }
+            guard let name = pathName else { continue }
             guard scope.find(name) == nil else { throw fail("`\(name)` is declared already", at: part.offset) }
             let slot = context.slot(.value)
-            scope.add(Variable(name: name, slot: slot, type: .path))
+            scope.add(Variable(name: name, slot: slot, type: .path, isHidden: part.pathVariable == nil))
             graph.paths.append(.init(name: name, slot: slot, vertices: vertices, edges: edges))
         }
         // Null is no node. Where a relationship is followed, that drops the row.

@@ -18,6 +18,7 @@ extension Step.Repetition {
     var isOfOneRelationship: Bool { asVariableLength(needed: []) != nil }
 
     fileprivate func asVariableLength(needed: Set<Slot>) -> [Step]? {
+        guard mode == .trail else { return nil }
         var (expansions, conditions) = ([Step.Expansion](), [CompiledPredicate]())
         for step in stretch.steps {
             switch step {

@@ -84,7 +84,7 @@ extension PatternRelationship {
 }
 
 extension Expression {
-    fileprivate var looksAroundOrIsRandom: Bool { first { $0.looksAround || $0.isRandom } != nil }
+    var looksAroundOrIsRandom: Bool { first { $0.looksAround || $0.isRandom } != nil }
 
     /// Whether it compares a stored value of this variable with another value.
     fileprivate func isEquality(of name: String) -> Bool {

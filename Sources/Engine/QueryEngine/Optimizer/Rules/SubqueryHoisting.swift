@@ -11,7 +11,9 @@ extension Planner {
         guard case .set(let items) = clause.kind else { return nil }
         var assignments: [(target: Expression, key: String, value: Expression)] = []
         for item in items {
-            guard case .property(let target, let key, let value) = item.kind else { return nil }
+            guard case .property(let target, let key, let value) = item.kind, item.computedEntry == nil else {
+                return nil
+            }
             assignments.append((target, key, value))
         }
         let keys = Set(assignments.map(\.key))
