@@ -63,6 +63,10 @@ private final class SchemaChangeOperator: Operator {
         case .drop(let name, let ifExists, let isConstraint):
             let name = try resolve(name)
             guard let rule = frame.transaction.schemaRule(named: name), (rule.kind == .index) != isConstraint else {
+                if !isConstraint, LookupIndex.listed(in: frame).contains(where: { $0.name == name }) {
+                    frame.warn("The index `\(name)` stays: labels and types are always indexed.")
+                    return true
+                }
                 if ifExists { return true }
                 throw GraphError(
                     isConstraint ? .constraintDropFailed : .indexDropFailed,

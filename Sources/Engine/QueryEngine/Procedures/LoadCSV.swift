@@ -20,7 +20,8 @@ extension Procedure {
             let name = String(address.prefix { $0 != "?" })
             var records = try CSVRecords(
                 try frame.open(address), name: name,
-                separator: try arguments.string(2).unicodeScalars.first ?? ",")
+                separator: try arguments.string(2).unicodeScalars.first ?? ",",
+                hasBackslashEscapes: frame.operations?.csvHasBackslashEscapes ?? false)
             var header: CSVHeader?
             let file = Value.string(name)
             while let (line, fields) = try records.next() {

@@ -14,6 +14,10 @@ package struct ServerOperations: Sendable {
     package var routingTable: (@Sendable (_ address: String?, _ zone: String?) -> RoutingTable?)?
     /// `host:port` of this server's HTTPS.
     package var httpsAddress: String?
+    /// Whether SHOW INDEXES has rows for the two LOOKUP indexes of a new Neo4j database.
+    package var listsLookupIndexes = false
+    /// Whether `\"` and `\\` are escapes in the quoted fields of LOAD CSV.
+    package var csvHasBackslashEscapes = false
 
     package init() {}
 }
@@ -76,5 +80,5 @@ extension Procedure {
 }
 
 extension Frame {
-    fileprivate var operations: ServerOperations? { (control.surroundings as? any OperatedSurroundings)?.operations }
+    var operations: ServerOperations? { (control.surroundings as? any OperatedSurroundings)?.operations }
 }

@@ -18,7 +18,7 @@ extension TableCommand {
             guard kinds.contains(words) else { return nil }
             return { $0["type"].map { Converting.text($0) == words } ?? false }
         },
-        rows: { frame, _ in indexRows(frame) })
+        rows: { frame, _ in LookupIndex.listed(in: frame).map(\.row) + indexRows(frame) })
 
     static let showConstraints = TableCommand(
         "CONSTRAINTS", singular: "CONSTRAINT",

@@ -15,6 +15,8 @@ package struct CSVRecords {
     /// A separator of several bytes. The tokenizer sees ``substitute`` in its place, which UTF-8 does not have.
     private let longSeparator: [UInt8]?
     private static let substitute: UInt8 = 0xFF
+    /// nil where a backslash is an ordinary character.
+    private var escapes: BackslashEscapes?
     private var row = 0
     private var isAtEnd = false
     private static let blockByteCount = 64 << 10
@@ -22,11 +24,14 @@ package struct CSVRecords {
 
     /// - Parameter name: what messages call the document.
     /// - Throws: what ``next()`` throws.
-    package init(_ bytes: @escaping DocumentBytes, name: String, separator: Unicode.Scalar) throws(GraphError) {
+    package init(
+        _ bytes: @escaping DocumentBytes, name: String, separator: Unicode.Scalar, hasBackslashEscapes: Bool = false
+    ) throws(GraphError) {
         let quote = UInt8(ascii: "\"")
         self.name = name
         longSeparator = separator.isASCII ? nil : Array(separator.utf8)
         tokenizer = CSVTokenizer(separator: separator.isASCII ? UInt8(ascii: separator) : Self.substitute, quote: quote)
+        escapes = hasBackslashEscapes ? BackslashEscapes(separator: tokenizer.separator) : nil
         text = try ImportText(
             try ImportSource(bytes, name: name, blockByteCount: Self.blockByteCount), name: name, encoding: nil,
             quote: quote)
@@ -64,11 +69,14 @@ package struct CSVRecords {
     }
 
     private mutating func append(_ bytes: ArraySlice<UInt8>) {
-        guard let longSeparator else { return rest += bytes }
+        if longSeparator == nil, escapes == nil { return rest += bytes }
         for byte in bytes {
+            if escapes?.takes(byte, appendingTo: &rest) == true { continue }
             // The document's own invalid byte stays invalid.
             rest.append(min(byte, Self.substitute - 1))
-            if byte == longSeparator.last, rest.suffix(longSeparator.count).elementsEqual(longSeparator) {
+            if let longSeparator, byte == longSeparator.last,
+                rest.suffix(longSeparator.count).elementsEqual(longSeparator)
+            {
                 rest.removeLast(longSeparator.count)
                 rest.append(Self.substitute)
             }

@@ -271,22 +271,7 @@ public struct Configuration: Sendable {
         warnings.append("\(source): unknown key \(key) is ignored\(hint)")
     }
 
-    /// Levenshtein distance.
-    static func distance(_ a: String, _ b: String) -> Int {
-        let x = Array(a)
-        let y = Array(b)
-        var row = Array(0...y.count)
-        for i in 0..<x.count {
-            var previous = row[0]
-            row[0] = i + 1
-            for j in 0..<y.count {
-                let substituted = previous + (x[i] == y[j] ? 0 : 1)
-                previous = row[j + 1]
-                row[j + 1] = min(substituted, row[j] + 1, row[j + 1] + 1)
-            }
-        }
-        return row[y.count]
-    }
+    static func distance(_ a: String, _ b: String) -> Int { levenshteinDistance(Array(a), Array(b)) { _ in } }
 
     /// Where the log of a process in the background goes: in the manual's home directory to `data/log`, else beside the data.
     package var logDirectory: String {

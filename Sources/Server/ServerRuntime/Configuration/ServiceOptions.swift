@@ -19,6 +19,8 @@ extension Database.Options {
         transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
         commitsBatchesSeparately = configuration.value(Settings.separateBatches)
+        operations.listsLookupIndexes = configuration.value(Settings.lookupIndexes)
+        operations.csvHasBackslashEscapes = configuration.value(Settings.csvBackslashEscapes)
         importDirectory = configuration.path(Settings.importDirectory)
         download = CSVDownloads(allowed: configuration.value(Settings.csvSources) ?? []).open
         settings = configuration.descriptions

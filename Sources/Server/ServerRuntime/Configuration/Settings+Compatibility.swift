@@ -22,6 +22,14 @@ extension Settings {
         "martlet.query_api.http_statuses", default: "specific", allowed: "specific or neo4j",
         "With neo4j the Query API gives 400 to client errors and transient errors, in place of 403, 409, 503 and others",
         parse: { HTTPStatuses(rawValue: $0.lowercased()) })
+    static let lookupIndexes = Setting<Bool>(
+        "martlet.schema.list_lookup_indexes", default: "false", allowed: "true or false",
+        "Whether SHOW INDEXES has the two LOOKUP rows of a new Neo4j database; labels and types are indexed in any case",
+        parse: Parse.boolean)
+    static let csvBackslashEscapes = Setting<Bool>(
+        "dbms.import.csv.legacy_quote_escaping", default: "false", allowed: "true or false",
+        "Whether a backslash escapes a quote or a backslash in a quoted field of LOAD CSV, as it does by default in Neo4j",
+        parse: Parse.boolean)
 }
 
 extension Configuration {
