@@ -39,9 +39,21 @@ import Testing
         #expect(code { try other.query("CALL app.make()") } == .procedureNotFound)
     }
 
-    @Test(arguments: [("plain", []), ("apoc.version", []), ("app.f", ["extra"])])
+    @Test(arguments: [("plain", []), ("coll.sort", []), ("app.f", ["extra"])])
     func wrongDefinitionsAreRefused(_ name: String, _ parameters: [String]) {
         #expect(code { try open { $0.addFunction(name, parameters: parameters) { _ in 1 } } } == .argumentError)
+    }
+
+    @Test func aProgramKeepsItsOwnPartsOfAPOC() throws {
+        let db = try open {
+            $0.addFunction("apoc.text.random", parameters: []) { _ in "own" }
+            $0.addProcedure("apoc.nodes.delete", yields: ["node"], writes: true, needs: .write) {
+                [[.node(try $0.transaction.createNode("N").id)]]
+            }
+        }
+        defer { db.close() }
+        #expect(try db.query("CALL apoc.nodes.delete() YIELD node RETURN apoc.text.random()").single() == "own")
+        #expect(try db.query("SHOW FUNCTIONS YIELD name WHERE name = 'apoc.text.random' RETURN count(*)").single() == 1)
     }
 
     @Test func aStreamWaitsForItsReader() async throws {

@@ -76,14 +76,12 @@ extension Planner {
     }
 }
 
-extension Clause {
-    var commitsBatches: Bool {
-        if case .call(let call) = kind { Procedure.find(call.name)?.commitsBatches ?? false } else { false }
+extension PlanContext {
+    func commitsBatches(_ clause: Clause) -> Bool {
+        guard case .call(let call) = clause.kind else { return false }
+        return options.extensions.procedure(named: call.name)?.commitsBatches ?? false
     }
 
-}
-
-extension PlanContext {
     /// Whether a clause changes the graph, by itself or through a procedure.
     func writes(_ clause: Clause) -> Bool {
         switch clause.kind {

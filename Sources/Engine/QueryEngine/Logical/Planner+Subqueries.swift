@@ -57,8 +57,8 @@ extension Planner {
             return nil
         }
         var count = 1
-        if case .call(let call) = first.kind, first.commitsBatches,
-            clauses.allSatisfy({ !context.writes($0) || $0.commitsBatches })
+        if case .call(let call) = first.kind, context.commitsBatches(first),
+            clauses.allSatisfy({ !context.writes($0) || context.commitsBatches($0) })
         {
             context.commitsParts = true
             // In an open transaction, earlier clauses would see what the batches write.

@@ -2,6 +2,8 @@ package import GraphModel
 package import ProcedureAPI
 
 /// The procedures and functions that a program adds to one engine. Their names have a namespace.
+///
+/// One with a name of APOC replaces the built-in one. So a program that has filled a gap still starts when a release closes it.
 package final class ExtensionCatalog: Sendable {
     package static let empty = ExtensionCatalog()
 
@@ -23,23 +25,28 @@ package final class ExtensionCatalog: Sendable {
             guard name.contains(".") else {
                 throw GraphError(.argumentError, "`\(name)` needs a namespace, as in app.\(name)")
             }
-            guard builtIn(name.lowercased()) == nil, table.updateValue(entry, forKey: name.lowercased()) == nil else {
+            let isFree = builtIn(name.lowercased()) == nil || name.lowercased().hasPrefix("apoc.")
+            guard isFree, table.updateValue(entry, forKey: name.lowercased()) == nil else {
                 throw GraphError(.argumentError, "`\(name)` is defined already: choose another name")
             }
         }
         return table
     }
 
-    func procedure(named name: String) -> Procedure? { Procedure.find(name) ?? procedures[name.lowercased()] }
+    func procedure(named name: String) -> Procedure? { procedures[name.lowercased()] ?? Procedure.find(name) }
 
     /// With the built-in ones.
-    var allProcedures: [Procedure] { (Procedure.all + procedures.values).sorted { $0.name < $1.name } }
+    var allProcedures: [Procedure] {
+        let builtIn = Procedure.all.filter { procedures[$0.name.lowercased()] == nil }
+        return (builtIn + procedures.values).sorted { $0.name < $1.name }
+    }
 
     var allFunctions: [FunctionDescription] {
         let own = functions.values.map {
             FunctionDescription(name: $0.name, category: "", signature: $0.signature, summary: $0.summary)
         }
-        return (FunctionDescription.all + own).sorted { $0.name.lowercased() < $1.name.lowercased() }
+        let builtIn = FunctionDescription.all.filter { functions[$0.name.lowercased()] == nil }
+        return (builtIn + own).sorted { $0.name.lowercased() < $1.name.lowercased() }
     }
 }
 
