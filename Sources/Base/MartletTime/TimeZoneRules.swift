@@ -300,3 +300,13 @@ struct RecurringTimeZoneRule: Sendable {
         }
     }
 }
+
+extension TimeZoneRules {
+    /// The offset of a zone at a local time; nil for an unknown zone. A time that comes twice is the first of both.
+    @Sendable package static func offset(in zone: String, atLocal seconds: Int64) -> Int32? {
+        guard let rules = find(zone) else { return nil }
+        // A day before, the clocks had not changed yet.
+        let before = rules.offset(at: seconds - 86400)
+        return rules.offset(at: seconds - Int64(before))
+    }
+}

@@ -65,12 +65,7 @@ package struct SourceFiles: Sendable {
             }
             options.format.numberFormat = format
         }
-        options.format.zoneOffset = { zone, local in
-            guard let rules = TimeZoneRules.find(zone) else { return nil }
-            // A day before, the clocks had not changed yet: a time that comes twice is the first of both.
-            let before = rules.offset(at: local - 86400)
-            return rules.offset(at: local - Int64(before))
-        }
+        options.format.zoneOffset = TimeZoneRules.offset(in:atLocal:)
         return options
     }
 
