@@ -125,12 +125,12 @@ var targets: [Target] = [
         exclude: ["DESIGN.md"]),
     module("Engine/Cypher", ["GraphModel"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
-    module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher"]),
+    module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher", "Traversal"]),
     module(
         "Engine/APOC",
         [
             "GraphModel", "FileSystem", "JSON", "Cryptography", "MartletText", "MartletTime", "Storage", "Cypher",
-            "ProcedureAPI",
+            "Traversal", "ProcedureAPI",
         ]),
     module(
         "Engine/QueryEngine",

@@ -2,6 +2,7 @@ package import Cypher
 package import Security
 package import GraphModel
 package import Storage
+package import Traversal
 
 /// What a procedure or function can do within the statement that calls it. It has that statement's privileges, time limit and
 /// memory budget.
@@ -10,6 +11,8 @@ package protocol ProcedureContext: Interruptible {
     var transaction: Transaction { get }
     /// The changes of the statement so far, by Neo4j's names such as `nodesCreated`.
     var changeCounts: [(name: String, count: Int)] { get }
+    /// Holds one traversal to the statement's limits.
+    var traversalControl: TraversalControl { get }
 
     /// Counts steps of a loop, and now and then checks whether the statement must end.
     func step(_ count: Int) throws(GraphError)
@@ -38,6 +41,8 @@ package protocol ProcedureContext: Interruptible {
         _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
         take: (MapValue) throws(GraphError) -> Void)
         throws(GraphError)
+    /// The names of a statement's columns. It is not run.
+    func columns(of statement: ComposedStatement) throws(GraphError) -> [String]
     /// Runs `body` in a transaction of its own; after a conflict it runs again. Where the statement has a write transaction,
     /// `body` runs in that one, and its error is thrown because its changes cannot be undone alone.
     ///

@@ -64,6 +64,13 @@ package struct ProcedureDefinition<Context>: Sendable {
         self.body = body
     }
 
+    /// The same procedure, as one that calls ``ProcedureContext/commitBatch(_:)``.
+    package var committingBatches: Self {
+        var procedure = self
+        procedure.commitsBatches = true
+        return procedure
+    }
+
     package var isWrite: Bool { mode == .write || mode == .schema }
 
     package var argumentCounts: ClosedRange<Int> { parameters.count { $0.byDefault == nil }...parameters.count }

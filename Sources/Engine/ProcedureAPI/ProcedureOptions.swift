@@ -71,6 +71,15 @@ package struct ProcedureOptions {
         return text.text
     }
 
+    /// A string of one character.
+    package mutating func character(_ key: String) throws(GraphError) -> Unicode.Scalar? {
+        guard let text = try string(key) else { return nil }
+        guard text.unicodeScalars.count == 1 else {
+            throw invalid(key, "is one character, not \(Self.shown(.string(text)))")
+        }
+        return text.unicodeScalars.first
+    }
+
     /// A single string stands for a list of it.
     package mutating func strings(_ key: String) throws(GraphError) -> [String]? {
         guard let value = value(key) else { return nil }

@@ -57,6 +57,14 @@ enum DateFunctions {
             let time = try DateFormat(arguments.string(1)).parse(arguments.string(0), in: .utc)
             return .string(try DateFormat(arguments.string(2)).text(of: time))
         },
+        UserFunction(
+            "apoc.date.field", [.integer("time"), .string("unit", "d"), .string("timezone", "UTC")], .integer,
+            "A field of a time in milliseconds: ms, s, m, h, d for the day of the month, w for that of the week, month or year."
+        ) { _, arguments throws(GraphError) in
+            let pattern = try DatePattern(letter(ofField: arguments.string(1)), .simple(currentYear: 1970))
+            let time = try instant(milliseconds: arguments.integer(0), in: zone(arguments[2]))
+            return Int64(try pattern.format(time)).map(Value.integer) ?? .null
+        },
         UserFunction("apoc.date.currentTimestamp", [], .integer, traits: .volatile, "The milliseconds of this moment.")
         { _, _ in .integer(wallClockMilliseconds()) },
         formatting(
@@ -90,6 +98,23 @@ enum DateFunctions {
         name.scalarText.isEmpty ? .utc : try Zone(javaID: name.scalarText)
     }
 
+    /// In the notation of `SimpleDateFormat`.
+    private static func letter(ofField field: String) throws(GraphError) -> String {
+        switch field.lowercased() {
+        case "ms", "milli", "millis", "milliseconds": return "S"
+        case "s", "second", "seconds": return "s"
+        case "m", "minute", "minutes": return "m"
+        case "h", "hour", "hours": return "H"
+        case "d", "day", "days": return "d"
+        case "w", "weekday", "weekdays": return "u"
+        case "month", "months": return "M"
+        case "year", "years": return "y"
+        default:
+            throw GraphError(
+                .argumentError, "'\(field)' is no field of a time: there are ms, s, m, h, d, w, month and year")
+        }
+    }
+
     /// In nanoseconds. Null means milliseconds.
     private static func length(ofUnit arguments: Arguments, _ index: Int) throws(GraphError) -> Int128 {
         let unit = arguments[index].isNull ? "ms" : try arguments.string(index)
@@ -119,7 +144,11 @@ enum DateFunctions {
         guard let milliseconds = Int64(exactly: try nanoseconds(arguments, 0) / 1_000_000) else {
             throw Calendar.outOfRange
         }
-        return zone.dateTime(
+        return instant(milliseconds: milliseconds, in: zone)
+    }
+
+    private static func instant(milliseconds: Int64, in zone: Zone) -> Temporal {
+        zone.dateTime(
             seconds: milliseconds.flooredQuotient(1000),
             nanoseconds: Int32(milliseconds.flooredRemainder(1000)) * 1_000_000)
     }

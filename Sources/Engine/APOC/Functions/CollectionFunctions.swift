@@ -3,7 +3,35 @@ internal import ProcedureAPI
 
 /// `apoc.coll.*`. Where APOC returns a set in any order, these keep the order of the input.
 enum CollectionFunctions {
-    static let all = sets + searches + shapes + numbers
+    static let all = sets + searches + shapes + numbers + [isEqualCollection, sumLongs]
+
+    private static let isEqualCollection = UserFunction(
+        "apoc.coll.isEqualCollection", [.list("coll"), .list("values")], .boolean, traits: .takesNull,
+        "Whether two lists have the same elements equally often, in any order."
+    ) { context, arguments throws(GraphError) in
+        if arguments[0].isNull || arguments[1].isNull { return .boolean(arguments[0].isNull && arguments[1].isNull) }
+        let first = try SortFunctions.sorted(arguments.list(0), context, by: Value.ascending)
+        let second = try SortFunctions.sorted(arguments.list(1), context, by: Value.ascending)
+        return .boolean(first.elementsEqual(second) { $0.order($1, by: .codePoint) == 0 })
+    }
+
+    private static let sumLongs = UserFunction(
+        "apoc.coll.sumLongs", [.list("coll")], .integer, "The sum of the whole parts of some numbers."
+    ) { _, arguments throws(GraphError) in
+        var sum: Int128 = 0
+        for element in try arguments.list(0) {
+            let whole =
+                if case .integer(let number) = element { number } else {
+                    element.asDouble.flatMap { Int64(exactly: $0.rounded(.towardZero)) }
+                }
+            guard let whole else { throw arguments.wrong(0, "a list of numbers in the range of integers", element) }
+            sum += Int128(whole)
+        }
+        guard let result = Int64(exactly: sum) else {
+            throw arguments.invalid("the sum is too large for an integer: use apoc.coll.sum")
+        }
+        return .integer(result)
+    }
 
     private static let toSet =
         UserFunction("apoc.coll.toSet", [.list("coll")], .list, "A list without its repetitions.") {
@@ -89,10 +117,6 @@ enum CollectionFunctions {
     ]
 
     private static let shapes: [UserFunction] = [
-        UserFunction("apoc.coll.sort", [.list("coll")], .list, traits: .takesNull, "A list in ascending order.") {
-            context, arguments throws(GraphError) in .list(try sorted(arguments.list(0), context, by: Value.ascending))
-        },
-        sorting("sortMaps"), sorting("sortNodes"),
         UserFunction(
             "apoc.coll.shuffle", [.list("coll")], .list, traits: [.volatile, .takesNull], "A list in random order."
         ) { context, arguments throws(GraphError) in .list(try shuffled(arguments.list(0), context)) },
@@ -160,7 +184,13 @@ enum CollectionFunctions {
         UserProcedure(
             "apoc.coll.partition", [.list("coll"), .integer("batchSize")], gives: ["value": .list],
             "A list cut into lists of a size."
-        ) { context, arguments throws(GraphError) in try partition(arguments, context).asList.map { [$0] } }
+        ) { context, arguments throws(GraphError) in try partition(arguments, context).asList.map { [$0] } },
+        UserProcedure(
+            "apoc.coll.split", [.list("coll"), .any("value")], gives: ["value": .list],
+            "The parts of a list between the occurrences of a value. Empty ones are left out."
+        ) { _, arguments throws(GraphError) in
+            try arguments.list(0).split(separator: arguments[1]).map { [.list(Array($0))] }
+        },
     ]
 
     private typealias Combination = @Sendable (ListSets, [Value], [Value]) throws(GraphError) -> [Value]
@@ -195,41 +225,6 @@ enum CollectionFunctions {
         UserFunction("apoc.coll.\(name)", [.list("coll")], .float, summary) { _, arguments throws(GraphError) in
             let numbers = try arguments.numbers(0)
             return numbers.isEmpty ? .null : .float(body(numbers.reduce(0, +), Double(numbers.count)))
-        }
-    }
-
-    private static func sorting(_ name: String) -> UserFunction {
-        UserFunction(
-            "apoc.coll.\(name)", [.list("coll"), .string("prop")], .list, traits: [.takesNull, .readsEntities],
-            "A list in descending order of a key; ascending with `^` before it."
-        ) { context, arguments throws(GraphError) in
-            let written = try arguments.string(1)
-            let isAscending = written.unicodeScalars.first == "^"
-            let key = String(scalars: written.unicodeScalars.dropFirst(isAscending ? 1 : 0))
-            var meter = context.makeMeter()
-            let keyed = try arguments.list(0).map { element throws(GraphError) in
-                let value = MapValue(try context.properties(of: element))[key] ?? .null
-                try meter.add(value.byteCount + ValueFootprint.element)
-                return (key: value, element: element)
-            }
-            // Unlike in ORDER BY, null is the least value.
-            func isLess(_ a: Value, _ b: Value) -> Bool { !b.isNull && (a.isNull || a.order(b) < 0) }
-            let ordered = try sorted(keyed, context) { isAscending ? isLess($0.key, $1.key) : isLess($1.key, $0.key) }
-            return .list(ordered.map(\.element))
-        }
-    }
-
-    /// The query may end between two comparisons.
-    private static func sorted<Element>(
-        _ list: [Element], _ context: any ProcedureContext, by isLess: (Element, Element) -> Bool
-    ) throws(GraphError) -> [Element] {
-        do {
-            return try list.sorted { a, b in
-                try context.step(1)
-                return isLess(a, b)
-            }
-        } catch {
-            throw error as? GraphError ?? GraphError(.executionLimit, "\(error)")
         }
     }
 

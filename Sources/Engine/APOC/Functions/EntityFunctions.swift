@@ -4,7 +4,22 @@ internal import Storage
 
 /// Functions of nodes, relationships and paths, and of their schema.
 enum EntityFunctions {
-    static let all = entities + schema
+    static let all = entities + parts + schema
+
+    /// APOC has these for its virtual entities. Cypher's own functions give the same.
+    private static let parts: [UserFunction] = [
+        UserFunction("apoc.node.id", [.node("node")], .integer, "The id of a node.") {
+            _, arguments throws(GraphError) in
+            .integer(Int64(truncatingIfNeeded: try arguments.node(0).rawValue))
+        },
+        UserFunction("apoc.node.labels", [.node("node")], .strings, traits: .readsEntities, "The labels of a node.") {
+            context, arguments throws(GraphError) in .strings(context.labels(of: try arguments.node(0)))
+        },
+        ofRelationship("id", .integer, "id") { record, _ in .integer(Int64(truncatingIfNeeded: record.id.rawValue)) },
+        ofRelationship("type", .string, "type") { record, context in .string(context.type(of: record)) },
+        ofRelationship("startNode", .node, "start node") { record, _ in .node(record.start) },
+        ofRelationship("endNode", .node, "end node") { record, _ in .node(record.end) },
+    ]
 
     private static let entities: [UserFunction] = [
         UserFunction(
@@ -71,6 +86,10 @@ enum EntityFunctions {
             "apoc.meta.cypher.type", [.any("value")], .string, traits: .takesNull, "The name of a value's type."
         ) { _, arguments throws(GraphError) in typeName(arguments[0]) },
         UserFunction(
+            "apoc.meta.type", [.any("value")], .string, traits: .takesNull,
+            "The name of a value's type; LIST for all lists, as in APOC 4."
+        ) { _, arguments in .string(GraphSample.typeName(arguments[0])) },
+        UserFunction(
             "apoc.meta.cypher.isType", [.any("value"), .string("type")], .boolean, traits: .takesNull,
             "Whether a value has the type of this name."
         ) { _, arguments throws(GraphError) in
@@ -85,6 +104,17 @@ enum EntityFunctions {
         hasRule(.node, "index"), hasRule(.node, "constraint"), hasRule(.relationship, "index"),
         hasRule(.relationship, "constraint"),
     ]
+
+    private static func ofRelationship(
+        _ name: String, _ result: SignatureType, _ noun: String,
+        _ part: @escaping @Sendable (RelationshipRecord, any ProcedureContext) -> Value
+    ) -> UserFunction {
+        UserFunction(
+            "apoc.rel.\(name)", [.relationship("rel")], result, traits: .readsEntities, "The \(noun) of a relationship."
+        ) {
+            context, arguments throws(GraphError) in part(try context.record(arguments.relationship(0)), context)
+        }
+    }
 
     private static func degree(_ suffix: String, _ direction: Direction) -> UserFunction {
         UserFunction(

@@ -49,6 +49,12 @@ enum MapFunctions {
             map, arguments throws(GraphError) in
             .merged(try map.entries + pairs(arguments.list(1)))
         },
+        ofMap(
+            "setLists", [.strings("keys"), .list("values")], takesNull: true,
+            "A map with further keys and their values."
+        ) {
+            map, arguments throws(GraphError) in .merged(try map.entries + arguments.entries(keys: 1))
+        },
         removing("removeKey", .string("key"), "A map without a key; `recursive` includes inner maps."),
         removing("removeKeys", .strings("keys"), "A map without some keys; `recursive` includes inner maps."),
         ofMap(
@@ -86,6 +92,16 @@ enum MapFunctions {
             .merged(
                 try arguments.strings(1).enumerated().map { index, key throws(GraphError) in
                     (key, try value(key, of: map, or: arguments.list(2).dropFirst(index).first ?? .null, arguments))
+                })
+        },
+        ofMap(
+            "mget", [.strings("keys"), .list("values", .list([])), .boolean("fail", true)], result: .list,
+            "The values of some keys, with defaults."
+        ) { map, arguments throws(GraphError) in
+            let defaults = try arguments.list(2)
+            return .list(
+                try arguments.strings(1).enumerated().map { index, key throws(GraphError) in
+                    try value(key, of: map, or: defaults.dropFirst(index).first ?? .null, arguments)
                 })
         },
         ofMap(

@@ -4,7 +4,7 @@ internal import ProcedureAPI
 
 /// `apoc.text.*` without regular expressions.
 enum TextFunctions {
-    static let all = composing + (cases + distances).map { $0.adding(.splitsStrings) } + encodings
+    static let all = composing + cases.map { $0.adding(.splitsStrings) } + encodings + [random]
 
     private static let composing: [UserFunction] = [
         UserFunction(
@@ -94,21 +94,24 @@ enum TextFunctions {
         },
     ]
 
-    private static let distance = comparing("distance", .integer, "The Levenshtein distance of two strings.") {
-        distance, _ in .count(distance)
+    private static let random = UserFunction(
+        "apoc.text.random", [.integer("length"), .string("valid", "A-Za-z0-9")], .string,
+        traits: [.volatile, .takesShortStrings],
+        "A random string of some characters, or of the ranges A-Z, a-z and 0-9."
+    ) { context, arguments throws(GraphError) in
+        let ranges = ["A-Z": "ABCDEFGHIJKLMNOPQRSTUVWXYZ", "a-z": "abcdefghijklmnopqrstuvwxyz", "0-9": "0123456789"]
+        let alphabet = Array(
+            ranges.reduce(try arguments.string(1)) { $0.replacing($1.key, with: $1.value) }.unicodeScalars)
+        if alphabet.isEmpty { throw arguments.invalid("`valid` has no characters") }
+        let length = try arguments.count(0)
+        try context.requireRoom(forValueOf: length)
+        var text = ""
+        for _ in 0..<length {
+            try context.step(1)
+            text.unicodeScalars.append(alphabet[.random(in: alphabet.indices)])
+        }
+        return .string(text)
     }
-
-    private static let distances: [UserFunction] = [
-        distance, distance.named("apoc.text.levenshteinDistance"),
-        comparing("levenshteinSimilarity", .float, "The Levenshtein distance as a similarity from 0 to 1.") {
-            distance, lengths in
-            let longest = max(lengths.0, lengths.1, 1)
-            return .float(Double(longest - distance) / Double(longest))
-        },
-        comparing("fuzzyMatch", .boolean, "Whether two strings differ by a typing error at most.") {
-            distance, lengths in .boolean(distance <= (lengths.0 < 3 ? 0 : lengths.0 < 5 ? 1 : 2))
-        },
-    ]
 
     private static func mapping(_ name: String, _ summary: String, _ body: @escaping @Sendable (String) -> String)
         -> UserFunction
@@ -169,29 +172,6 @@ enum TextFunctions {
         }
         try context.requireRoom(forValueOf: count * text.utf8.count)
         return count
-    }
-
-    /// Wagner–Fischer with one row: after round i, `row[j]` is the distance of the prefixes of lengths i and j.
-    private static func comparing(
-        _ name: String, _ result: SignatureType, _ summary: String,
-        _ body: @escaping @Sendable (Int, (Int, Int)) -> Value
-    ) -> UserFunction {
-        UserFunction("apoc.text.\(name)", [.string("text1"), .string("text2")], result, summary) {
-            context, arguments throws(GraphError) in
-            if arguments[1].isNull { return .null }
-            let (a, b) = (Array(try arguments.string(0).utf16), Array(try arguments.string(1).utf16))
-            var row = Array(0...b.count)
-            for i in a.indices {
-                try context.step(b.count)
-                var diagonal = exchange(&row[0], with: i + 1)
-                for j in b.indices {
-                    (diagonal, row[j + 1]) = (
-                        row[j + 1], min(min(row[j], row[j + 1]) + 1, a[i] == b[j] ? diagonal : diagonal + 1)
-                    )
-                }
-            }
-            return body(row[b.count], (a.count, b.count))
-        }
     }
 
     private static func clean(_ text: String) -> String {

@@ -104,6 +104,32 @@ struct DecimalPattern {
         return surrounded(text(digits, symbols), isNegative: number.sign == .minus)
     }
 
+    /// The number at the beginning of a text, as digits that `Double` can read; nil if there is none.
+    func parse(_ text: String, _ symbols: NumberSymbols) -> String? {
+        // The longer affixes come first: those of a negative number usually begin with the others.
+        for (affixes, sign) in [(negative, "-"), (positive, "")] where text.hasPrefix(affixes.prefix) {
+            var rest = text.dropFirst(affixes.prefix.count)
+            let whole = rest.prefix { $0.isASCII && $0.isNumber || groupSize > 0 && String($0) == symbols.grouping }
+            rest = rest[whole.endIndex...]
+            var fraction = rest.prefix(0)
+            if rest.hasPrefix(symbols.decimal) {
+                fraction = rest.dropFirst().prefix { $0.isASCII && $0.isNumber }
+                rest = rest[fraction.endIndex...]
+            }
+            var power = 0
+            if rest.first == "E", case let digits = rest.dropFirst().prefix(while: { $0 == "-" || $0.isNumber }),
+                let given = Int16(digits)
+            {
+                power = Int(given)
+                rest = rest[digits.endIndex...]
+            }
+            let wholeDigits = whole.filter(\.isNumber)
+            guard !(wholeDigits.isEmpty && fraction.isEmpty), rest.hasPrefix(affixes.suffix) else { continue }
+            return "\(sign)0\(wholeDigits).\(fraction)0e\(power - scalePower)"
+        }
+        return nil
+    }
+
     private func surrounded(_ digits: String, isNegative: Bool) -> String {
         let affixes = isNegative ? negative : positive
         return affixes.prefix + digits + affixes.suffix

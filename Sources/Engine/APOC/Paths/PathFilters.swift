@@ -9,12 +9,18 @@ struct RelationshipFilter {
 
     init(_ text: String, _ context: any ProcedureContext, _ direction: Direction = .both) {
         self.context = context
-        choices = (text.isEmpty ? [""] : text.parts(separatedBy: "|")).compactMap { choice in
-            let scalars = choice.unicodeScalars
-            let direction = scalars.contains("<") ? .incoming : scalars.contains(">") ? .outgoing : direction
-            let name = String(scalars.filter { $0 != "<" && $0 != ">" }).bareName
-            return name.isEmpty
+        choices = Self.choices(in: text, direction).compactMap { direction, name in
+            name.isEmpty
                 ? (direction, []) : context.transaction.token(.relationshipType, name).map { (direction, [$0]) }
+        }
+    }
+
+    /// An empty type stands for all.
+    static func choices(in text: String, _ byDefault: Direction = .both) -> [(direction: Direction, type: String)] {
+        (text.isEmpty ? [""] : text.parts(separatedBy: "|")).map { choice in
+            let scalars = choice.unicodeScalars
+            let direction = scalars.contains("<") ? .incoming : scalars.contains(">") ? .outgoing : byDefault
+            return (direction, String(scalars.filter { $0 != "<" && $0 != ">" }).bareName)
         }
     }
 

@@ -2,11 +2,13 @@ internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
 
-/// `apoc.convert.toTree`: paths as nested maps.
+/// `apoc.convert.toTree`: paths as nested maps. `apoc.paths.toJsonTree` is its newer name.
 enum TreeProcedures {
-    static let all = [
+    static let all = [procedure("apoc.convert.toTree"), procedure("apoc.paths.toJsonTree")]
+
+    private static func procedure(_ name: String) -> UserProcedure {
         UserProcedure(
-            "apoc.convert.toTree", [.list("paths"), .boolean("lowerCaseRels", true), .config], gives: ["value": .map],
+            name, [.list("paths"), .boolean("lowerCaseRels", true), .config], gives: ["value": .map],
             "For each start node of some paths, a map of it with the nodes that follow, by the types that lead there."
         ) { context, arguments throws(GraphError) in
             var paths = try arguments.list(0).filter { !$0.isNull }.map { element throws(GraphError) in
@@ -22,7 +24,7 @@ enum TreeProcedures {
             for path in paths { try forest.add(path) }
             return try forest.trees(at: starts).map { [$0] }
         }
-    ]
+    }
 }
 
 /// The trees that paths form. A node has a branch for each relationship by which a path reaches it. A path that begins

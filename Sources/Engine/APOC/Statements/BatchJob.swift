@@ -1,9 +1,10 @@
+internal import Cypher
 internal import FileSystem
 internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
 
-/// One call of `apoc.periodic.iterate`.
+/// One call of `apoc.periodic.iterate`, or of a procedure that works in the same way.
 struct BatchJob {
     private struct Tally {
         var committed = 0
@@ -41,11 +42,18 @@ struct BatchJob {
     private var errors: [String: Int] = [:]
     private var failedRows: [MapEntry] = []
 
-    init(_ action: String, _ context: any ProcedureContext, _ options: inout ProcedureOptions) throws(GraphError) {
+    /// - Parameter given: the parameters of both statements; nil to take them from the option `params`.
+    init(
+        _ action: String, given: [String: Value]? = nil, _ context: any ProcedureContext,
+        _ options: inout ProcedureOptions
+    ) throws(GraphError) {
         self.context = context
         actionText = action
         earlierCounts = context.changeCounts
-        parameters = MapValue(try context.properties(of: options.value("params") ?? .null)).parameters
+        parameters =
+            if let given { given } else {
+                MapValue(try context.properties(of: options.value("params") ?? .null)).parameters
+            }
         batchSize = try options.integer("batchSize") ?? Self.defaultBatchSize
         guard batchSize > 0 else { throw options.invalid("batchSize", "must be 1 or more, not \(batchSize)") }
         let iteratesList = try options.boolean("iterateList") ?? true
@@ -57,7 +65,7 @@ struct BatchJob {
         options.accept("planner", ifEqualTo: .string("DEFAULT"))
     }
 
-    mutating func run(over source: String) throws(GraphError) {
+    mutating func run(over source: ComposedStatement) throws(GraphError) {
         var rows: [MapValue] = []
         let context = context
         // Within one transaction the source would see the changes of the batches, so it has to end first.
@@ -103,20 +111,33 @@ struct BatchJob {
         operations.failed += rows.count
     }
 
-    /// The row of the procedure.
-    var summary: [Value] {
+    /// The columns that all such procedures have first.
+    static let outcomeFields = Field.list([
+        "batches": .integer, "total": .integer, "timeTaken": .integer, "committedOperations": .integer,
+        "failedOperations": .integer, "failedBatches": .integer, "retries": .integer, "errorMessages": .map,
+        "batch": .map, "operations": .map,
+    ])
+
+    /// The values of ``outcomeFields``.
+    var outcome: [Value] {
         let messages = Value.map(MapValue(errors.sorted(by: <).map { ($0, .count($1)) }))
-        var changes: [MapEntry] = []
-        for (now, earlier) in zip(context.changeCounts, earlierCounts) where !Self.schemaCounts.contains(now.name) {
-            changes.append((now.name, .count(now.count - earlier.count)))
-        }
         let counts = [
             batches.total, operations.total, PeriodicProcedures.seconds(since: start), operations.committed,
             operations.failed, batches.failed, retryCount,
         ]
-        return counts.map(Value.count) + [
-            messages, batches.value(messages), operations.value(messages), .boolean(false),
-            .map(MapValue(failedRows)), .map(MapValue(changes)),
-        ]
+        return counts.map(Value.count) + [messages, batches.value(messages), operations.value(messages)]
+    }
+
+    /// The row of `apoc.periodic.iterate`.
+    var summary: [Value] {
+        let changes = context.changes(since: earlierCounts).filter { !Self.schemaCounts.contains($0.key) }
+        return outcome + [.boolean(false), .map(MapValue(failedRows)), .map(MapValue(changes))]
+    }
+}
+
+extension ProcedureContext {
+    /// What the statement has changed since it had these ``changeCounts``.
+    func changes(since earlier: [(name: String, count: Int)]) -> [MapEntry] {
+        zip(changeCounts, earlier).map { now, before in (now.name, .count(now.count - before.count)) }
     }
 }

@@ -12,6 +12,17 @@ enum CypherProcedures {
         + conditional("", .read) + conditional("do.", .write)
 
     static let functions = [
+        firstValue, firstColumn,
+        UserFunction(
+            "apoc.cypher.runFirstColumn", statement + [.boolean("expectMultipleValues", true)], .any,
+            traits: [.searchesGraph, .volatile],
+            "The first column that a statement returns, or its first value, as in APOC 4."
+        ) { context, arguments throws(GraphError) in
+            try (arguments.boolean(2) ? firstColumn : firstValue).body(context, arguments)
+        },
+    ]
+
+    private static let firstValue =
         UserFunction(
             "apoc.cypher.runFirstColumnSingle", statement, .any, traits: [.searchesGraph, .volatile],
             "The first value that a statement returns."
@@ -23,15 +34,16 @@ enum CypherProcedures {
                 return false
             }
             return first
-        },
+        }
+
+    private static let firstColumn =
         UserFunction(
             "apoc.cypher.runFirstColumnMany", statement, .list, traits: [.searchesGraph, .volatile],
             "The first column that a statement returns."
         ) { context, arguments throws(GraphError) in
             let call = try Call(arguments.string(0), arguments.map(1))
             return .list(try context.values(of: call.statement, call.parameters, mayWrite: false))
-        },
-    ]
+        }
 
     /// A statement, and a map whose entries are both its parameters and its first variables.
     private struct Call {

@@ -5,30 +5,23 @@ internal import ProcedureAPI
 
 /// `apoc.periodic.*`: work in batches, each a transaction. They run one after the other, whatever `parallel` says.
 enum PeriodicProcedures {
-    static let all = [iterate, commit].map { procedure in
-        var procedure = procedure
-        procedure.commitsBatches = true
-        return procedure
-    }
+    static let all = [iterate.committingBatches, commit.committingBatches]
 
     private static let iterate =
         UserProcedure(
             "apoc.periodic.iterate", [.string("cypherIterate"), .string("cypherAction"), .map("config")],
-            gives: [
-                "batches": .integer, "total": .integer, "timeTaken": .integer, "committedOperations": .integer,
-                "failedOperations": .integer, "failedBatches": .integer, "retries": .integer, "errorMessages": .map,
-                "batch": .map, "operations": .map, "wasTerminated": .boolean, "failedParams": .map,
-                "updateStatistics": .map,
-            ], mode: .write,
-            "Runs the second statement for batches of the first one's rows. Errors of batches are in the result."
-        ) { context, arguments throws(GraphError) in
-            let action = try arguments.string(1)
-            var job = try arguments.options(2, context) { options throws(GraphError) in
-                try BatchJob(action, context, &options)
-            }
-            try job.run(over: arguments.string(0))
-            return [job.summary]
-        }
+            BatchJob.outcomeFields
+                + Field.list(["wasTerminated": .boolean, "failedParams": .map, "updateStatistics": .map]),
+            .write,
+            "Runs the second statement for batches of the first one's rows. Errors of batches are in the result.",
+            .rows { context, arguments throws(GraphError) in
+                let action = try arguments.string(1)
+                var job = try arguments.options(2, context) { options throws(GraphError) in
+                    try BatchJob(action, context, &options)
+                }
+                try job.run(over: .written(arguments.string(0)))
+                return [job.summary]
+            })
 
     private static let commit =
         UserProcedure(

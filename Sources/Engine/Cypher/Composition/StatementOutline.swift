@@ -15,6 +15,15 @@ package struct StatementOutline {
         if case .query(let body) = try ComposedStatement.parse(continuation: text).statement { add(body) }
     }
 
+    /// The statements of a script, without their semicolons. Throws `.syntaxError` for a string or comment without an end.
+    package static func statements(in script: String) throws(GraphError) -> [String] {
+        let source = Array(script.utf8)
+        let statements = try Lexer.tokens(source).split { $0.kind == .semicolon || $0.kind == .end }
+        return statements.map {
+            String(decoding: source[$0[$0.startIndex].start..<$0[$0.endIndex - 1].end], as: UTF8.self)
+        }
+    }
+
     private mutating func add(_ body: QueryBody) {
         for clause in body.branches.joined() { add(clause) }
     }

@@ -1,8 +1,10 @@
+internal import Cypher
 internal import Security
 internal import FileSystem
 internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
+internal import Traversal
 
 extension Frame: ProcedureContext {
     func check() throws(GraphError) { try checkControl() }
@@ -13,6 +15,10 @@ extension Frame: ProcedureContext {
     func warn(_ description: String) { statistics.warn(description) }
 
     var changeCounts: [(name: String, count: Int)] { statistics.counts }
+
+    var traversalControl: TraversalControl {
+        TraversalControl(byteCountMaximum: control.byteCountMaximum, in: transaction.memory, check: control.check)
+    }
 
     func sleep(milliseconds: Int) throws(GraphError) {
         let start = monotonicNanoseconds()
@@ -26,6 +32,10 @@ extension Frame: ProcedureContext {
     func createNode(labels: [String], properties: [MapEntry]) throws(GraphError) -> NodeID {
         NodeID(
             try create(.node(Slot(index: 0, holding: .node), labels: labels, properties: .none), properties, batch, 0))
+    }
+
+    func columns(of statement: ComposedStatement) throws(GraphError) -> [String] {
+        try innerStatements.plan(statement, over: transaction, running, extensions).columns
     }
 
     func commitBatch(_ body: (any ProcedureContext) throws(GraphError) -> Void) throws(GraphError) -> GraphError? {

@@ -25,9 +25,7 @@ extension Procedure {
                 types.dropFirst().reduce(first) { $0.adding($1, direction) }, cost: .property(try arguments.string(2)))
             let found = try search.findSinglePath(
                 from: try arguments.node(0), to: try arguments.node(1), in: frame.transaction,
-                control: TraversalControl(
-                    byteCountMaximum: frame.control.byteCountMaximum, in: frame.transaction.memory,
-                    check: frame.control.check))
+                control: frame.traversalControl)
             return found.map { [[.path($0.path), .float($0.weight)]] } ?? []
         }
     ]

@@ -137,7 +137,7 @@ extension Function {
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.
-    static let all: [String: Function] = table(list + intrinsics)
+    static let all: [String: Function] = table(list + intrinsics + userAggregates)
 
     private static func table(_ functions: [Function]) -> [String: Function] {
         var result: [String: Function] = [:]

@@ -29,7 +29,7 @@ public struct FunctionDescription: Sendable, Equatable {
 
     /// All functions by name, including aggregates and those with a syntax of their own.
     public static let all: [FunctionDescription] =
-        (aggregates + special
+        (aggregates + special + Function.userAggregateDescriptions
         + Function.list.map {
             FunctionDescription(
                 name: $0.name, category: $0.category.rawValue, signature: $0.signature, summary: $0.summary)

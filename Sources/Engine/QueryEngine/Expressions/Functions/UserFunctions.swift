@@ -7,6 +7,23 @@ internal import GraphModel
 extension Function {
     static let userFunctions = APOCLibrary.functions.map { Function($0, .added) }
 
+    /// The parser calls them with the collected arguments and with their number.
+    static let userAggregates = APOCLibrary.aggregates.map { aggregate in
+        Function(
+            aggregate.name, .added, ["rows": .list, "argumentCount": .integer], TypeSet(aggregate.result), "",
+            .two { frame, rows, count throws(GraphError) in
+                guard case .list(let list) = rows, case .integer(let count) = count else { return .null }
+                return try frame.limited(aggregate.result(of: list.elements, argumentCount: Int(count), frame))
+            })
+    }
+
+    static let userAggregateDescriptions = APOCLibrary.aggregates.map { aggregate in
+        let parameters = aggregate.parameters.map(\.text).joined(separator: ", ")
+        return FunctionDescription(
+            name: aggregate.name, category: "Aggregating",
+            signature: "\(aggregate.name)(\(parameters)) :: \(aggregate.result.rawValue)", summary: aggregate.summary)
+    }
+
     private static let userTraits = Dictionary(APOCLibrary.functions.map { ($0.name.lowercased(), $0.traits) }) {
         a, _ in a
     }
