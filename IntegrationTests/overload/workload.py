@@ -151,6 +151,8 @@ class Workload:
                 "UNWIND [1, 2] AS j RETURN max(size(t))",
                 "CALL (t) { CALL apoc.cypher.run('RETURN $t + 1 AS u', {t: t}) YIELD value RETURN value } RETURN count(*)",
                 "WHERE t ENDS WITH '7' RETURN count(t)",
+                "RETURN size(apoc.agg.maxItems(t, size(t)).items)",
+                "RETURN count(*) GROUP BY t LIMIT 1",
             ]
         )
         text = "UNWIND range(1, $rows) AS i WITH $text + toString(i) AS t " + ending
@@ -178,6 +180,9 @@ class Workload:
                 "MATCH (n:Doc) RETURN n.text ORDER BY n.text DESC LIMIT 3",
                 "MATCH (n:Doc) WITH n LIMIT $rows RETURN properties(n)",
                 "MATCH (hub:Hub) RETURN hub, [p = (hub)-->() | p] LIMIT 3",
+                "CALL apoc.export.json.all(null, {}) YIELD data RETURN size(data)",
+                "CALL apoc.export.csv.query('MATCH (n:Doc) RETURN n', null, {batchSize: $rows}) YIELD data RETURN data LIMIT 3",
+                "MATCH p = ACYCLIC (:Hub)--{1,3}() RETURN p LIMIT $rows",
             ]
         )
         return Request(text, {"rows": self.size("rows")})

@@ -7,7 +7,7 @@ internal import Storage
 ///
 /// Relationships find their nodes by a uniqueness constraint. Nodes without one get a label and a property for that,
 /// which the last statements remove.
-struct CypherExport {
+struct CypherExport: GraphExport {
     private static let importLabel = "`UNIQUE IMPORT LABEL`"
     private static let importKey = "`UNIQUE IMPORT ID`"
 
@@ -17,7 +17,8 @@ struct CypherExport {
     private let verb: String
     private let begin: String
     private let commit: String
-    let batchSize: Int
+    private let batchSize: Int
+    private let hasOnlySchema: Bool
     private let unwindBatchSize: Int
     /// The properties by which nodes of a label are found.
     private var identities: [CodeUnitKey: [String]] = [:]
@@ -27,7 +28,13 @@ struct CypherExport {
     private enum Optimization: String, CaseIterable { case unwindBatch = "UNWIND_BATCH" }
 
     /// Throws `.argumentError` for options that mean another form of the statements.
-    init(_ graph: ExportedGraph, _ options: inout ProcedureOptions) throws(GraphError) {
+    ///
+    /// - Parameter batchSize: the number of entities in a transaction.
+    init(_ graph: ExportedGraph, _ options: inout ProcedureOptions, batchSize: Int, hasOnlySchema: Bool)
+        throws(GraphError)
+    {
+        self.batchSize = batchSize
+        self.hasOnlySchema = hasOnlySchema
         self.graph = graph
         verb = try options.choice("cypherFormat") == Form.updateAll ? "MERGE" : "CREATE"
         switch try options.choice("format") ?? Shell.cypherShell {
@@ -35,7 +42,6 @@ struct CypherExport {
         case .neo4jShell: (begin, commit) = ("BEGIN\n", "COMMIT\n")
         case .plain: (begin, commit) = ("", "")
         }
-        batchSize = try options.exportBatchSize()
         unwindBatchSize = try options.inner("useOptimizations") { inner throws(GraphError) in
             let _: Optimization? = try inner.choice("type")
             return max(1, try inner.integer("unwindBatchSize") ?? 20)
@@ -51,44 +57,44 @@ struct CypherExport {
     }
 
     private var constraints: [Constraint] {
-        Constraint.all(in: graph.transaction).filter { isInGraph($0.rule) }
+        Constraint.all(in: graph.transaction).filter { graph.includes($0.rule) }
     }
 
-    private func isInGraph(_ rule: SchemaRule) -> Bool {
-        rule.entity == .node
-            ? graph.nodes.contains { graph.transaction.hasLabel(rule.token, $0) }
-            : graph.relationships.contains { $0.type == rule.token }
+    func write(_ graph: ExportedGraph, to output: ExportOutput) throws(GraphError) {
+        if hasOnlySchema { return writeSchema(hasStrangers: false, to: output) }
+        var strangerCount = 0
+        try graph.forEachNode { if identity(of: $0).label == nil { strangerCount += 1 } }
+        writeSchema(hasStrangers: strangerCount > 0, to: output)
+        try graph.forEachRun(ofNodes: { nodes throws(GraphError) in
+            try writeBatches(grouped(nodes) { nodeGroup($0) }, to: output) { row(of: $0, output) }
+        })
+        try graph.forEachRun(ofRelationships: { relationships throws(GraphError) in
+            try writeBatches(grouped(relationships) { relationshipGroup($0) }, to: output) { row(of: $0, output) }
+        })
+        writeCleanUp(strangerCount, to: output)
     }
 
-    func write(
-        to progress: inout ExportProgress, flush: (inout ExportProgress, _ isLast: Bool) throws(GraphError) -> Void
-    ) throws(GraphError) {
-        let strangers = graph.nodes.count { identity(of: $0).label == nil }
-        writeSchema(hasStrangers: strangers > 0, to: &progress)
-        try writeBatches(grouped(graph.nodes) { nodeGroup($0) }, to: &progress, flush) { node, progress in
-            let (label, properties) = identity(of: node)
-            let all = graph.properties(of: node)
-            let others = all.filter { property in !properties.contains { codeUnitsEqual($0.key, property.key) } }
-            progress.nodeCount += 1
-            progress.propertyCount += Int64(all.count)
-            return "{\(keys(properties, node, isStranger: label == nil)), properties:\(writer.map(others))}"
-        }
-        try writeBatches(grouped(graph.relationships) { relationshipGroup($0) }, to: &progress, flush) {
-            relationship, progress in
-            let properties = graph.properties(of: relationship)
-            progress.relationshipCount += 1
-            progress.propertyCount += Int64(properties.count)
-            return
-                "{start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}, properties:\(writer.map(properties))}"
-        }
-        writeCleanUp(strangers, to: &progress)
-        try flush(&progress, true)
+    private func row(of node: NodeID, _ output: ExportOutput) -> String {
+        let (label, properties) = identity(of: node)
+        let all = graph.properties(of: node)
+        let others = all.filter { property in !properties.contains { codeUnitsEqual($0.key, property.key) } }
+        output.nodeCount += 1
+        output.propertyCount += all.count
+        return "{\(keys(properties, node, isStranger: label == nil)), properties:\(writer.map(others))}"
+    }
+
+    private func row(of relationship: RelationshipRecord, _ output: ExportOutput) -> String {
+        let properties = graph.properties(of: relationship)
+        output.relationshipCount += 1
+        output.propertyCount += properties.count
+        let ends = "start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}"
+        return "{\(ends), properties:\(writer.map(properties))}"
     }
 
     // MARK: The schema
 
-    private func writeSchema(hasStrangers: Bool, to progress: inout ExportProgress) {
-        let indexes = graph.transaction.schemaRules.filter { $0.kind == .index && isInGraph($0) }
+    private func writeSchema(hasStrangers: Bool, to output: ExportOutput) {
+        let indexes = graph.transaction.schemaRules.filter { $0.kind == .index && graph.includes($0) }
         var statements = indexes.map { statement($0, requires: nil) }
         for constraint in constraints {
             let requirement: CypherWriter.Requirement =
@@ -105,7 +111,7 @@ struct CypherExport {
             )
         }
         if statements.isEmpty { return }
-        progress.write(begin + statements.map { $0 + "\n" }.joined() + commit + "CALL db.awaitIndexes(300);\n")
+        output.write(begin + statements.map { $0 + "\n" }.joined() + commit + "CALL db.awaitIndexes(300);\n")
     }
 
     private func statement(_ rule: SchemaRule, requires requirement: CypherWriter.Requirement?) -> String {
@@ -117,14 +123,14 @@ struct CypherExport {
             + ";"
     }
 
-    private func writeCleanUp(_ strangers: Int, to progress: inout ExportProgress) {
+    private func writeCleanUp(_ strangers: Int, to output: ExportOutput) {
         if strangers == 0 { return }
         for _ in stride(from: 0, to: strangers, by: batchSize) {
-            progress.write(
+            output.write(
                 "\(begin)MATCH (n:\(Self.importLabel))  WITH n LIMIT \(batchSize) REMOVE n:\(Self.importLabel) REMOVE n.\(Self.importKey);\n\(commit)"
             )
         }
-        progress.write("\(begin)DROP CONSTRAINT UNIQUE_IMPORT_NAME;\n\(commit)")
+        output.write("\(begin)DROP CONSTRAINT UNIQUE_IMPORT_NAME;\n\(commit)")
     }
 
     // MARK: Nodes and relationships
@@ -151,26 +157,24 @@ struct CypherExport {
     }
 
     private func writeBatches<Element>(
-        _ groups: [Group<Element>], to progress: inout ExportProgress,
-        _ flush: (inout ExportProgress, _ isLast: Bool) throws(GraphError) -> Void,
-        _ row: (Element, inout ExportProgress) -> String
+        _ groups: [Group<Element>], to output: ExportOutput, _ row: (Element) -> String
     ) throws(GraphError) {
         var count = 0
         for group in groups {
-            for start in stride(from: 0, to: group.elements.count, by: unwindBatchSize) where progress.isWanted {
+            for start in stride(from: 0, to: group.elements.count, by: unwindBatchSize) {
                 let elements = group.elements[start...].prefix(unwindBatchSize)
-                if count == 0 { progress.write(begin) }
-                let rows = elements.map { row($0, &progress) }.joined(separator: ", ")
-                progress.write("UNWIND [\(rows)] AS row\n\(group.ending)\n")
+                if count == 0 { output.write(begin) }
+                let rows = elements.map(row).joined(separator: ", ")
+                output.write("UNWIND [\(rows)] AS row\n\(group.ending)\n")
                 count += elements.count
                 if count >= batchSize {
-                    progress.write(commit)
+                    output.write(commit)
                     count = 0
                 }
-                try flush(&progress, false)
+                try output.endItem()
             }
         }
-        if count > 0 { progress.write(commit) }
+        if count > 0 { output.write(commit) }
     }
 
     /// The label by which a node is found, and its properties for that; without a label the number of the node is one.

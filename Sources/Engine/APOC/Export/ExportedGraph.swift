@@ -1,121 +1,122 @@
-internal import ProcedureAPI
+internal import Cypher
 internal import GraphModel
+internal import ProcedureAPI
 internal import Storage
 
-/// The nodes and relationships of a statement's result, each once, in the order of their ids.
+/// The nodes and relationships of an export, each once.
+///
+/// The whole database is read anew for each pass, a run of entities at a time, so it may be larger than the memory.
 struct ExportedGraph {
-    let transaction: Transaction
-    private(set) var nodes: [NodeID] = []
-    private(set) var relationships: [RelationshipRecord] = []
-
-    /// - Parameter query: must not write.
-    init(_ query: String, _ context: any ProcedureContext) throws(GraphError) {
-        transaction = context.transaction
-        var found: (nodes: Set<NodeID>, relationships: Set<RelationshipID>) = ([], [])
-        try context.run(query, [:], mayWrite: true) { row throws(GraphError) in
-            let before = found.nodes.count + found.relationships.count
-            for (_, value) in row.entries { Self.add(value, to: &found) }
-            try context.hold((found.nodes.count + found.relationships.count - before) * 32)
-        }
-        nodes = found.nodes.sorted()
-        relationships = found.relationships.sorted().compactMap { [transaction] in transaction.relationship($0) }
-        context.release((found.nodes.count + found.relationships.count) * 32)
+    private enum Extent {
+        case database
+        case listed(nodes: [NodeID], relationships: [RelationshipRecord])
     }
 
-    private static func add(_ value: Value, to found: inout (nodes: Set<NodeID>, relationships: Set<RelationshipID>)) {
-        switch value {
-        case .node(let id): found.nodes.insert(id)
-        case .relationship(let id): found.relationships.insert(id)
-        case .path(let path):
-            found.nodes.formUnion(path.nodes)
-            found.relationships.formUnion(path.relationships)
-        case .list(let list): for element in list.elements { add(element, to: &found) }
-        default: break
+    let transaction: Transaction
+    /// What the column `source` says.
+    let source: String
+    private let extent: Extent
+    private let context: any ProcedureContext
+
+    private static let runLength = 65_536
+
+    init(databaseOf context: any ProcedureContext) {
+        transaction = context.transaction
+        source = "database: nodes(\(transaction.nodeCount())), rels(\(transaction.relationshipCount()))"
+        extent = .database
+        self.context = context
+    }
+
+    /// - Parameter origin: the first word of ``source``.
+    init(_ origin: String, nodes: [NodeID], relationships: [RelationshipID], _ context: any ProcedureContext) {
+        let records = relationships.compactMap { context.transaction.relationship($0) }
+        transaction = context.transaction
+        source = "\(origin): nodes(\(nodes.count)), rels(\(records.count))"
+        extent = .listed(nodes: nodes, relationships: records)
+        self.context = context
+    }
+
+    /// What a statement returns, in the order of the ids.
+    init(resultOf statement: String, _ parameters: [String: Value], _ context: any ProcedureContext) throws(GraphError)
+    {
+        var found = EntitySet(searchesMaps: false)
+        var heldByteCount = 0
+        defer { context.release(heldByteCount) }
+        try context.run(statement, parameters, mayWrite: true) { row throws(GraphError) in
+            for (_, value) in row.entries { found.add(value) }
+            try context.hold(found.byteCount - exchange(&heldByteCount, with: found.byteCount))
         }
+        self.init("statement", nodes: found.nodes.sorted(), relationships: found.relationships.sorted(), context)
+    }
+
+    /// Listed nodes are a single run.
+    func forEachRun(ofNodes body: ([NodeID]) throws(GraphError) -> Void) throws(GraphError) {
+        if case .listed(let nodes, _) = extent { return try body(nodes) }
+        try scan({ transaction.scanNodes(label: nil, cursor: &$0, limit: Self.runLength, into: &$1) }) {
+            ids throws(GraphError) in
+            try body(ids.map { NodeID($0) })
+        }
+    }
+
+    func forEachRun(ofRelationships body: ([RelationshipRecord]) throws(GraphError) -> Void) throws(GraphError) {
+        if case .listed(_, let relationships) = extent { return try body(relationships) }
+        try scan({ transaction.scanRelationships(type: nil, cursor: &$0, limit: Self.runLength, into: &$1) }) {
+            ids throws(GraphError) in
+            try body(ids.compactMap { transaction.relationship(RelationshipID($0)) })
+        }
+    }
+
+    func forEachNode(_ body: (NodeID) throws(GraphError) -> Void) throws(GraphError) {
+        try forEachRun(ofNodes: { nodes throws(GraphError) in
+            for node in nodes {
+                try context.step(1)
+                try body(node)
+            }
+        })
+    }
+
+    func forEachRelationship(_ body: (RelationshipRecord) throws(GraphError) -> Void) throws(GraphError) {
+        try forEachRun(ofRelationships: { relationships throws(GraphError) in
+            for relationship in relationships {
+                try context.step(1)
+                try body(relationship)
+            }
+        })
+    }
+
+    /// Whether an index or constraint belongs to the export.
+    func includes(_ rule: SchemaRule) -> Bool {
+        guard case .listed(let nodes, let relationships) = extent else { return true }
+        return rule.entity == .node
+            ? nodes.contains { transaction.hasLabel(rule.token, $0) } : relationships.contains { $0.type == rule.token }
     }
 
     /// In alphabetical order.
-    func labels(of node: NodeID) -> [String] {
-        transaction.labels(of: node).map { transaction.name(.label, $0) }.sorted { codeUnitOrder($0, $1) < 0 }
-    }
+    func labels(of node: NodeID) -> [String] { context.labels(of: node).sorted { codeUnitOrder($0, $1) < 0 } }
 
-    func properties(of node: NodeID) -> [(key: String, value: Value)] {
+    func properties(of node: NodeID) -> [MapEntry] {
         transaction.properties(ofNode: node).map { (transaction.name(.propertyKey, $0.key), $0.value) }
     }
 
-    func properties(of relationship: RelationshipRecord) -> [(key: String, value: Value)] {
+    func properties(of relationship: RelationshipRecord) -> [MapEntry] {
         transaction.properties(ofRelationship: relationship.id).map {
             (transaction.name(.propertyKey, $0.key), $0.value)
         }
     }
 
-    func type(of relationship: RelationshipRecord) -> String {
-        transaction.name(.relationshipType, relationship.type)
-    }
-}
+    func type(of relationship: RelationshipRecord) -> String { context.type(of: relationship) }
 
-/// Text that leaves in pieces, with what was written so far.
-struct ExportProgress {
-    let format: String
-    let batchSize: Int64
-    let start: UInt64
-    private let source: String
-    private let emit: ([Value]) throws(GraphError) -> Bool
-    /// Whether somebody still wants the rest.
-    private(set) var isWanted = true
-    private var text = ""
-    private var batchCount: Int64 = 0
-    var nodeCount: Int64 = 0
-    var relationshipCount: Int64 = 0
-    var propertyCount: Int64 = 0
-
-    private static let pieceByteCount = 256 << 10
-
-    init(
-        _ format: String, _ graph: ExportedGraph, batchSize: Int64, start: UInt64,
-        emit: @escaping ([Value]) throws(GraphError) -> Bool
-    ) {
-        self.format = format
-        self.batchSize = batchSize
-        self.start = start
-        self.emit = emit
-        source = "statement: nodes(\(graph.nodes.count)), rels(\(graph.relationships.count))"
-    }
-
-    mutating func write(_ text: String) { self.text += text }
-
-    /// Lets what was written leave, once it is long enough.
-    ///
-    /// - Parameter row: the values of a row with a piece of the text.
-    mutating func flush(
-        isLast: Bool = false, _ row: (ExportProgress, _ source: Value, _ text: Value) -> [Value]
+    private func scan(
+        _ next: (_ cursor: inout UInt64, _ ids: inout ContiguousArray<UInt64>) -> Bool,
+        _ body: (ContiguousArray<UInt64>) throws(GraphError) -> Void
     ) throws(GraphError) {
-        guard isLast || text.utf8.count >= Self.pieceByteCount else { return }
-        batchCount += 1
-        let piece = text
-        text = ""
-        isWanted = try emit(row(self, .string(source), .string(piece)))
-    }
-
-    var batches: Value { .integer(batchCount) }
-    var rows: Value { .integer(nodeCount + relationshipCount) }
-}
-
-extension ProcedureOptions {
-    /// Reads the options that all exports have, and returns the number of entities in a transaction.
-    mutating func exportBatchSize() throws(GraphError) -> Int {
-        for key in ["stream", "streamStatements", "writeNodeProperties"] { accept(key, ifEqualTo: .boolean(true)) }
-        return max(1, try integer("batchSize") ?? 20_000)
-    }
-}
-
-extension Arguments {
-    /// Throws for a file in the second argument: exports only give their text as rows.
-    func requireNoFile() throws(GraphError) {
-        if case .string(let file) = self[1], !file.text.isEmpty {
-            throw GraphError(
-                .argumentError,
-                "\(name) writes no files: pass null for the file, and {stream: true}, and take the text from the rows")
+        var cursor: UInt64 = 0
+        var hasMore = true
+        while hasMore {
+            try context.check()
+            var ids = ContiguousArray<UInt64>()
+            hasMore = next(&cursor, &ids)
+            try body(ids)
         }
     }
 }

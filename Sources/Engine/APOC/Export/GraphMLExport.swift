@@ -4,7 +4,7 @@ internal import GraphModel
 internal import Storage
 
 /// Writes a graph as GraphML, as APOC does: clients compare the text.
-struct GraphMLExport {
+struct GraphMLExport: GraphExport {
     private enum Format: String { case plain, gephi, tinkerpop }
 
     private let graph: ExportedGraph
@@ -24,52 +24,49 @@ struct GraphMLExport {
         captions = try options.strings("caption") ?? ["name", "title", "label", "id"]
     }
 
-    func write(
-        to progress: inout ExportProgress, flush: (inout ExportProgress, _ isLast: Bool) throws(GraphError) -> Void
-    ) throws(GraphError) {
-        progress.write(xml.prologue)
-        writeKeys(to: &progress)
-        progress.write(xml.graphStart)
-        for node in graph.nodes where progress.isWanted {
-            write(node, to: &progress)
-            try flush(&progress, false)
+    func write(_ graph: ExportedGraph, to output: ExportOutput) throws(GraphError) {
+        output.write(xml.prologue)
+        try writeKeys(to: output)
+        output.write(xml.graphStart)
+        try graph.forEachNode { node throws(GraphError) in
+            write(node, to: output)
+            try output.endItem()
         }
-        for relationship in graph.relationships where progress.isWanted {
-            write(relationship, to: &progress)
-            try flush(&progress, false)
+        try graph.forEachRelationship { relationship throws(GraphError) in
+            write(relationship, to: output)
+            try output.endItem()
         }
-        progress.write(xml.epilogue)
-        try flush(&progress, true)
+        output.write(xml.epilogue)
     }
 
     // MARK: Keys
 
-    private func writeKeys(to progress: inout ExportProgress) {
+    private func writeKeys(to output: ExportOutput) throws(GraphError) {
         var keys = AttributeKeys()
-        for node in graph.nodes {
+        try graph.forEachNode { node in
             if !graph.transaction.labels(of: node).isEmpty { keys.add(format == .tinkerpop ? "labelV" : "labels") }
             for (key, value) in graph.properties(of: node) { keys.add(key, value) }
         }
         if format == .gephi { keys.add("TYPE") }
-        write(keys, for: "node", to: &progress)
+        write(keys, for: "node", to: output)
         keys.removeAll()
-        for relationship in graph.relationships {
+        try graph.forEachRelationship { relationship in
             keys.add(format == .tinkerpop ? "labelE" : "label")
             for (key, value) in graph.properties(of: relationship) { keys.add(key, value) }
         }
         if format == .gephi { keys.add("TYPE") }
-        write(keys, for: "edge", to: &progress)
+        write(keys, for: "edge", to: output)
     }
 
-    private func write(_ keys: AttributeKeys, for element: String, to progress: inout ExportProgress) {
+    private func write(_ keys: AttributeKeys, for element: String, to output: ExportOutput) {
         for (key, type) in keys.ordered {
-            progress.write(xml.key(key, for: element, type: usesTypes ? type.name : nil, isList: type.isList))
+            output.write(xml.key(key, for: element, type: usesTypes ? type.name : nil, isList: type.isList))
         }
     }
 
     // MARK: Elements
 
-    private func write(_ node: NodeID, to progress: inout ExportProgress) {
+    private func write(_ node: NodeID, to output: ExportOutput) {
         let labels = graph.labels(of: node)
         let properties = graph.properties(of: node)
         let joined = labels.map { ":\($0)" }.joined()
@@ -83,22 +80,22 @@ struct GraphMLExport {
             }
         }
         data += properties.map { ($0.key, Self.text($0.value)) }
-        progress.write(xml.node(node, labels: hasAttribute ? joined : nil, data: data))
-        progress.nodeCount += 1
-        progress.propertyCount += Int64(properties.count)
+        output.write(xml.node(node, labels: hasAttribute ? joined : nil, data: data))
+        output.nodeCount += 1
+        output.propertyCount += properties.count
     }
 
-    private func write(_ relationship: RelationshipRecord, to progress: inout ExportProgress) {
+    private func write(_ relationship: RelationshipRecord, to output: ExportOutput) {
         let type = graph.type(of: relationship)
         let properties = graph.properties(of: relationship)
         var data = [(format == .tinkerpop ? "labelE" : "label", type)]
         if format == .gephi { data.append(("TYPE", type)) }
         data += properties.map { ($0.key, Self.text($0.value)) }
         let label = format == .tinkerpop ? nil : type
-        progress.write(
+        output.write(
             xml.edge(relationship.id, from: relationship.start, to: relationship.end, label: label, data: data))
-        progress.relationshipCount += 1
-        progress.propertyCount += Int64(properties.count)
+        output.relationshipCount += 1
+        output.propertyCount += properties.count
     }
 
     /// The first property that has one of the names, exactly, in other letter case, or as a part; then any; then the id.

@@ -12,10 +12,8 @@ enum JSONFunctions {
         UserFunction(
             "apoc.convert.toJson", [.any("value")], .string, traits: [.takesNull, .readsEntities], "A value as JSON."
         ) { context, arguments throws(GraphError) in
-            var json = JSONWriter(.compact)
             var meter = context.makeMeter()
-            json.plainValue(try plain(arguments[0], context, &meter))
-            return .string(json.text)
+            return .string(text(ofPlain: try plain(arguments[0], context, &meter)))
         },
         UserFunction(
             "apoc.convert.toMap", [.any("map")], .map, traits: .readsEntities,
@@ -36,18 +34,16 @@ enum JSONFunctions {
                 let address = try arguments.string(0)
                 let path = try JSONPath(arguments)
                 let failsOnError = try arguments.options(2, context) { options throws(GraphError) in
-                    // The first bytes of the document show whether it is compressed.
-                    for name in ["NONE", "GZIP"] { options.accept("compression", ifEqualTo: .string(name)) }
+                    options.acceptCompression()
                     return try options.boolean("failOnError") ?? true
                 }
-                // The query of an address often holds a signature.
-                let name = String(address.unicodeScalars.prefix { $0 != "?" })
-                let read: DocumentBytes
-                do throws(GraphError) { read = try unpacked(context.open(url(of: address)), name: name) } catch {
+                let source: Document
+                do throws(GraphError) { source = try Document(at: address, context) } catch {
                     if failsOnError { throw error }
                     return
                 }
-                var document = JSONSequence(read: read, name: name, splitsArray: path.isRoot, context: context)
+                var document = JSONSequence(
+                    read: source.read, name: source.name, splitsArray: path.isRoot, context: context)
                 while let value = try document.next() {
                     let found = try path.select(in: value, context)
                     let areMaps = found.asList.allSatisfy { if case .map = $0 { true } else { false } }
@@ -55,16 +51,6 @@ enum JSONFunctions {
                 }
             })
     ]
-
-    /// A path without a scheme, and `file://` with two slashes, name a file in the import directory.
-    private static func url(of address: String) -> String {
-        let scalars = address.unicodeScalars
-        let scheme = scalars.prefix { $0.isASCII && ($0.isLetter || $0.isDigit || "+-.".unicodeScalars.contains($0)) }
-        let rest = scalars[scheme.endIndex...]
-        guard !scheme.isEmpty, rest.first == ":" else { return "file:///" + address.replacingScalar("%", with: "%25") }
-        guard String(scheme).lowercased() == "file" else { return address }
-        return "file:///" + String(rest.dropFirst().drop { $0 == "/" })
-    }
 
     /// Whether the `pathOptions` ask for a list even where the path finds one value.
     private static func wantsList(_ arguments: Arguments, _ context: any ProcedureContext) throws(GraphError) -> Bool {
@@ -99,8 +85,14 @@ enum JSONFunctions {
         }
     }
 
+    static func text(ofPlain value: Value) -> String {
+        var json = JSONWriter(.compact)
+        json.plainValue(value)
+        return json.text
+    }
+
     /// The value with only what JSON has.
-    private static func plain(_ value: Value, _ context: any ProcedureContext, _ meter: inout GrowthMeter)
+    static func plain(_ value: Value, _ context: any ProcedureContext, _ meter: inout GrowthMeter)
         throws(GraphError) -> Value
     {
         func entity(_ id: UInt64, _ entries: [MapEntry]) throws(GraphError) -> Value {

@@ -99,7 +99,8 @@ struct JSONSequence {
         return buffer.popFirst()
     }
 
-    private func malformed(_ problem: String) -> GraphError {
+    /// An error about the value that was read last.
+    func malformed(_ problem: String) -> GraphError {
         GraphError(.externalResource, "\(name), value \(valueCount): \(problem)")
     }
 }
