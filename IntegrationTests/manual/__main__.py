@@ -10,6 +10,7 @@
 | block marked cypher | its statements, which end with `;`, go to the server that the page has started at port 7474 |
 | json or text after it | must have the form of what the block has printed: the same keys, or the same lines, with other numbers |
 | block marked properties | the program reads it. With `# NAME.properties` as its first line it is a file for the commands |
+| block marked python | with `# NAME.py` as its first line it is a file for the commands, whose `python` has Neo4j's driver |
 | <!-- not run: REASON --> before a block | it is not run; the commands and options of `martlet` must exist all the same |
 | <!-- exits with N --> before a block | its last command ends with that code |
 | <!-- run: COMMAND -->, or lines of them | readers do not see it: what the page needs and does not show. `stop NAME` ends a server |

@@ -9,6 +9,8 @@ import subprocess
 import sys
 import tempfile
 
+from harness.environments import python_for
+
 from . import commands, shapes
 from .ports import Ports, strangers
 
@@ -29,7 +31,7 @@ end() {
     set -e
 }
 """
-NAME = re.compile(r"# ([\w./-]+\.(?:properties|cfg))\b")
+NAME = re.compile(r"# ([\w./-]+\.(?:properties|cfg|py))\b")
 
 
 class Sandbox:
@@ -66,6 +68,9 @@ class Sandbox:
         for name in ("martlet", "haproxy", "curl", "make", "serving", "statements", "stop"):
             self._write(os.path.join(self.path, name), self._command(name), 0o755)
         self._write(os.path.join(self.work, ".build/release/martlet"), self._command("martlet"), 0o755)
+        if any(block.language == "python" for block in page.blocks):
+            # A link would lose the virtual environment, and with it the driver.
+            self._write(os.path.join(self.path, "python"), f'#!/bin/sh\nexec "{python_for()}" "$@"\n', 0o755)
 
     @staticmethod
     def _write(path, text, mode=0o644):
