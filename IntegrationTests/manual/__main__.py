@@ -14,10 +14,11 @@
 | <!-- not run: REASON --> before a block | it is not run; the commands and options of `martlet` must exist all the same |
 | <!-- exits with N --> before a block | its last command ends with that code |
 | <!-- run: COMMAND -->, or lines of them | readers do not see it: what the page needs and does not show. `stop NAME` ends a server |
+| <!-- transcript --> anywhere | cypher blocks go to the shell, which prints as at a terminal. Its tables and counts must have the very numbers shown, but for times and estimates |
 | `martlet …` and settings within text | must exist |
 
-Ports are exchanged for free ones, 10.0.0.N for 127.0.0.N. Servers go to the background, and the next block waits until they
-serve. Ends with `docs: N passed, M failed`, and with the number that failed, at most 100.
+Ports are exchanged for free ones, 10.0.0.N for 127.0.0.N. Servers and `backup --follow` go to the background, and the next
+block waits until they serve. Ends with `docs: N passed, M failed`, and with the number that failed, at most 100.
 """
 
 import sys

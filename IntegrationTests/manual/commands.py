@@ -24,6 +24,8 @@ DEFAULTS = [
 
 # Subcommands of `martlet cluster` that ask a running member.
 TOLD_BY_A_MEMBER = ("status", "switch-master", "checksums", "remove-member", "upgrade-check")
+# With these the shell prints into a file what it would show at a wide terminal.
+AS_AT_A_TERMINAL = ("--format", "verbose", "--cypher-shell")
 
 
 def state():
@@ -81,6 +83,8 @@ def read(path):
 
 
 def is_serving(record):
+    if record["serves"] == "following":
+        return "Z following " in read(record["log"])
     if record["serves"] == "ready":
         return any(line.startswith("ready ") for line in read(record["log"]).split("\n"))
     for host, number in record["serves"]:
@@ -159,6 +163,14 @@ def usual_bolt_address() -> str:
         return str(json.load(discovery)["bolt_direct"])
 
 
+def follow(program: str, arguments: list[str]) -> int:
+    """`martlet backup --follow` does not end. Returns once it follows a master, and prints what it has said until then."""
+    status: int = background(program, arguments, "following") or serving()
+    if status == 0:
+        print(read(records()[-1]["log"]), end="")
+    return status
+
+
 def martlet(arguments):
     program = state()["program"]
     command = arguments[:2]
@@ -167,6 +179,8 @@ def martlet(arguments):
         return background(program, arguments + settings, "ready")
     if "--help" not in arguments and serving() != 0:
         return 1
+    if command[:1] == ["shell"] and state()["is_transcript"]:
+        arguments = [*arguments, *AS_AT_A_TERMINAL]
     if command == ["server", "health"]:
         arguments = arguments + missing_defaults(arguments)
     elif command == ["cluster", "run"]:
@@ -181,6 +195,8 @@ def martlet(arguments):
         arguments = [
             re.sub(r"(?<=[/,])([\w.-]+)(?=,|$)", rf"\1:{port(6362)}", one) if "://" in one else one for one in arguments
         ]
+        if "--follow" in arguments:
+            return follow(program, arguments)
     sys.stdout.flush()
     # The program must find the real HAProxy: it watches the process that it starts, and our stand-in ends at once.
     os.execve(program, ["martlet", *arguments], {**os.environ, "PATH": state()["path"]})
@@ -225,7 +241,10 @@ def statements(arguments):
     """Sends the statements of a block, which end with `;`, to the page's server, and prints the answers."""
     if serving():
         return 1
-    for text in re.split(r";\s*$", read(os.path.join(STATE, f"statements.{arguments[0]}")), flags=re.MULTILINE):
+    script = read(os.path.join(STATE, f"statements.{arguments[0]}"))
+    if state()["is_transcript"]:
+        return martlet(["shell", "-c", script])
+    for text in re.split(r";\s*$", script, flags=re.MULTILINE):
         if not text.strip():
             continue
         request = urllib.request.Request(

@@ -3,6 +3,7 @@
 import re
 
 MARK = re.compile(r"<!-- (not run:|exits with|run:) +(.*?)\s*-->\s*$|<!-- run:\s*$")
+TRANSCRIPT = "<!-- transcript -->"
 
 
 class Block:
@@ -27,6 +28,7 @@ class Page:
 
     def __init__(self, path, text):
         self.path, self.line_count = path, text.count("\n") + 1
+        self.is_transcript = TRANSCRIPT in text.split("\n")
         self.blocks, self.hidden, self.spans = [], [], []
         block, mark, hidden = None, None, None
         for number, line in enumerate(text.split("\n"), 1):

@@ -59,6 +59,7 @@ class Sandbox:
             "program": program,
             "path": os.environ["PATH"],
             "ports": self.ports.numbers,
+            "is_transcript": page.is_transcript,
             "makefile": os.path.join(ROOT, "Makefile"),
             "make": shutil.which("make"),
             "curl": shutil.which("curl"),
@@ -152,6 +153,8 @@ class Sandbox:
             if answer:
                 printed = self._read(f"printed.{block.line}")
                 text = shapes.difference(answer.text, printed, answer.language == "json")
+                if self.page.is_transcript:
+                    text = text or shapes.result_difference(answer.text, printed)
                 if text:
                     found.append((answer.line, text))
         return found

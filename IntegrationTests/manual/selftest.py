@@ -16,6 +16,20 @@ curl -s http://127.0.0.1:7474/health
 {"status": "up"}
 ```
 
+<!-- transcript -->
+```cypher
+RETURN 6 * 7 AS answer;
+```
+```text
++--------+
+| answer |
++--------+
+| 42     |
++--------+
+1 row
+1 ms
+```
+
 See `martlet check DIR` and `ha.server_id=1`.
 
 ```properties
@@ -43,6 +57,7 @@ def mistakes():
     yield "a path of the server", "/health", "/healthy"
     yield "a key of an answer", '"status"', '"state"'
     yield "the kind of a value of an answer", '"up"', "1"
+    yield "a number in a transcript", "| 42 ", "| 43 "
     yield "an exit code", "exits with 2", "exits with 3"
     yield "another machine", "http://127.0.0.1:7474", "http://192.0.2.1:7474"
 

@@ -93,3 +93,32 @@ def text_difference(shown, printed):
             return f"the page shows: {line.strip()}\n    printed is:  {lines[position]}"
         position, skips = position + 1, False
     return None if skips or position == len(lines) else f"the page lacks a line that is printed: {lines[position]}"
+
+
+COUNT = re.compile(r"\d+ rows?|[A-Z][a-z]+ [a-z]+: \d+")
+VARYING_COLUMN = re.compile(r"Time|Estimated")
+
+
+def results(text: str) -> list[list[str]]:
+    """The rows of the shell's tables as cells, without a plan's times and estimates, and the counts below the tables."""
+    found: list[list[str]] = []
+    varying: set[int] = set()
+    for line in map(str.strip, text.split("\n")):
+        if COUNT.fullmatch(line):
+            found.append([line])
+            varying = set()
+        elif line.startswith("| "):
+            cells = [cell.strip() for cell in line[2:-2].split(" | ")]
+            if cells[0] == "Operator":
+                varying = {index for index, cell in enumerate(cells) if VARYING_COLUMN.match(cell)}
+            found.append([cell for index, cell in enumerate(cells) if index not in varying])
+    return found
+
+
+def result_difference(shown: str, printed: str) -> str | None:
+    """None, or the first row or count of the page that is not printed, in its order, with the same values."""
+    remaining = iter(results(printed))
+    missing = next((row for row in results(shown) if row not in remaining), None)
+    if missing is None:
+        return None
+    return f"the page shows other values than are printed: {' | '.join(missing)}\n{printed[-1500:]}"
