@@ -59,6 +59,7 @@ def json_difference(expected, actual, place):
 PARTS = [
     (r"…", ".*"),
     (r"\s+", r"\s+"),
+    (r"\+-+\+", r"\+-+\+"),
     (r"\d{4}-\d\d-\d\dT[\d:.]+Z|(?<=\s)-(?=\s)", r"(?:\d{4}-\S+Z|-)"),
     (r"\b(?:master|slave)\b", "(?:master|slave)"),
     (r"\b[0-9a-f]{15,16}\b", "[0-9a-f]+"),
@@ -96,7 +97,7 @@ def text_difference(shown, printed):
 
 
 COUNT = re.compile(r"\d+ rows?|[A-Z][a-z]+ [a-z]+: \d+")
-VARYING_COLUMN = re.compile(r"Time|Estimated")
+VARYING_COLUMNS = ("Estimated", "ms")
 
 
 def results(text: str) -> list[list[str]]:
@@ -110,7 +111,7 @@ def results(text: str) -> list[list[str]]:
         elif line.startswith("| "):
             cells = [cell.strip() for cell in line[2:-2].split(" | ")]
             if cells[0] == "Operator":
-                varying = {index for index, cell in enumerate(cells) if VARYING_COLUMN.match(cell)}
+                varying = {index for index, cell in enumerate(cells) if cell in VARYING_COLUMNS}
             found.append([cell for index, cell in enumerate(cells) if index not in varying])
     return found
 
