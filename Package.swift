@@ -173,7 +173,7 @@ var targets: [Target] = [
     module("Data/Neo4jStore", ["GraphModel", "FileSystem", "Gzip", "Tar", "CZstd"], exclude: ["DESIGN.md"]),
 
     // The files of the web administration become part of the program.
-    .target(name: "CWebAdmin", path: "Sources/Server/CWebAdmin", exclude: ["DESIGN.md", "page"]),
+    .target(name: "CWebAdmin", path: "Sources/Server/CWebAdmin", exclude: ["DESIGN.md", "NOTICE", "page"]),
     module("Server/Authentication", ["GraphModel", "FileSystem", "JSON", "Cryptography", "Security", "COpenSSL"]),
     module(
         "Server/RESTServer",

@@ -9,29 +9,20 @@ static const unsigned char sample_graph_cypher[] = {
 static const unsigned char app_js[] = {
 #embed "page/app.js"
 };
-static const unsigned char users_users_js[] = {
-#embed "page/users/users.js"
-};
 static const unsigned char cluster_cluster_js[] = {
 #embed "page/cluster/cluster.js"
 };
 static const unsigned char console_advice_js[] = {
 #embed "page/console/advice.js"
 };
-static const unsigned char console_console_js[] = {
-#embed "page/console/console.js"
-};
 static const unsigned char console_commands_js[] = {
 #embed "page/console/commands.js"
 };
+static const unsigned char console_console_js[] = {
+#embed "page/console/console.js"
+};
 static const unsigned char console_cypher_js[] = {
 #embed "page/console/cypher.js"
-};
-static const unsigned char console_saved_js[] = {
-#embed "page/console/saved.js"
-};
-static const unsigned char console_schema_js[] = {
-#embed "page/console/schema.js"
 };
 static const unsigned char console_gremlin_js[] = {
 #embed "page/console/gremlin.js"
@@ -44,6 +35,12 @@ static const unsigned char console_plan_js[] = {
 };
 static const unsigned char console_running_js[] = {
 #embed "page/console/running.js"
+};
+static const unsigned char console_saved_js[] = {
+#embed "page/console/saved.js"
+};
+static const unsigned char console_schema_js[] = {
+#embed "page/console/schema.js"
 };
 static const unsigned char cypher_editor_js[] = {
 #embed "page/cypher/editor.js"
@@ -123,6 +120,15 @@ static const unsigned char info_beans_js[] = {
 static const unsigned char info_info_js[] = {
 #embed "page/info/info.js"
 };
+static const unsigned char libraries_codemirror_css[] = {
+#embed "page/libraries/codemirror.css"
+};
+static const unsigned char libraries_codemirror_js[] = {
+#embed "page/libraries/codemirror.js"
+};
+static const unsigned char libraries_d3_force_js[] = {
+#embed "page/libraries/d3-force.js"
+};
 static const unsigned char martlet_svg[] = {
 #embed "page/martlet.svg"
 };
@@ -156,23 +162,25 @@ static const unsigned char style_parts_css[] = {
 static const unsigned char style_views_css[] = {
 #embed "page/style/views.css"
 };
+static const unsigned char users_users_js[] = {
+#embed "page/users/users.js"
+};
 
 #define FILE_AT(path, bytes) {path, bytes, sizeof bytes}
 
 static const struct martlet_web_file files[] = {
     FILE_AT("app.js", app_js),
     FILE_AT("cluster/cluster.js", cluster_cluster_js),
-    FILE_AT("users/users.js", users_users_js),
     FILE_AT("console/advice.js", console_advice_js),
-    FILE_AT("console/console.js", console_console_js),
     FILE_AT("console/commands.js", console_commands_js),
+    FILE_AT("console/console.js", console_console_js),
     FILE_AT("console/cypher.js", console_cypher_js),
-    FILE_AT("console/saved.js", console_saved_js),
-    FILE_AT("console/schema.js", console_schema_js),
     FILE_AT("console/gremlin.js", console_gremlin_js),
     FILE_AT("console/http.js", console_http_js),
     FILE_AT("console/plan.js", console_plan_js),
     FILE_AT("console/running.js", console_running_js),
+    FILE_AT("console/saved.js", console_saved_js),
+    FILE_AT("console/schema.js", console_schema_js),
     FILE_AT("cypher/editor.js", cypher_editor_js),
     FILE_AT("cypher/table.js", cypher_table_js),
     FILE_AT("cypher/text.js", cypher_text_js),
@@ -199,6 +207,9 @@ static const struct martlet_web_file files[] = {
     FILE_AT("indexes/named.js", indexes_named_js),
     FILE_AT("info/beans.js", info_beans_js),
     FILE_AT("info/info.js", info_info_js),
+    FILE_AT("libraries/codemirror.css", libraries_codemirror_css),
+    FILE_AT("libraries/codemirror.js", libraries_codemirror_js),
+    FILE_AT("libraries/d3-force.js", libraries_d3_force_js),
     FILE_AT("martlet.svg", martlet_svg),
     FILE_AT("overview/assessment.js", overview_assessment_js),
     FILE_AT("overview/chart.js", overview_chart_js),
@@ -211,6 +222,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("style/graph.css", style_graph_css),
     FILE_AT("style/parts.css", style_parts_css),
     FILE_AT("style/views.css", style_views_css),
+    FILE_AT("users/users.js", users_users_js),
 };
 
 size_t martlet_web_file_count(void) { return sizeof files / sizeof files[0]; }
