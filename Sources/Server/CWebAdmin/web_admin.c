@@ -3,9 +3,6 @@
 // The files of `page/`, as they are. The build notices when one of them changes. A new file needs its lines here.
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
-static const unsigned char sample_graph_cypher[] = {
-#embed "page/sample/graph.cypher"
-};
 static const unsigned char app_js[] = {
 #embed "page/app.js"
 };
@@ -62,6 +59,9 @@ static const unsigned char format_js[] = {
 };
 static const unsigned char graph_board_js[] = {
 #embed "page/graph/board.js"
+};
+static const unsigned char graph_captions_js[] = {
+#embed "page/graph/captions.js"
 };
 static const unsigned char graph_changes_js[] = {
 #embed "page/graph/changes.js"
@@ -144,6 +144,9 @@ static const unsigned char overview_figures_js[] = {
 static const unsigned char overview_overview_js[] = {
 #embed "page/overview/overview.js"
 };
+static const unsigned char sample_graph_cypher[] = {
+#embed "page/sample/graph.cypher"
+};
 static const unsigned char server_js[] = {
 #embed "page/server.js"
 };
@@ -188,6 +191,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("dom.js", dom_js),
     FILE_AT("format.js", format_js),
     FILE_AT("graph/board.js", graph_board_js),
+    FILE_AT("graph/captions.js", graph_captions_js),
     FILE_AT("graph/changes.js", graph_changes_js),
     FILE_AT("graph/export.js", graph_export_js),
     FILE_AT("graph/forms.js", graph_forms_js),

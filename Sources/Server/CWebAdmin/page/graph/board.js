@@ -1,12 +1,14 @@
 // The picture of the graph: what pointers and keys do with it.
 import { iconButton, make } from "../dom.js";
 import { Layout } from "./layout.js";
-import { nameOf } from "./looks.js";
-import { paint, radiusOf } from "./painter.js";
-import { course } from "./scene.js";
+import { nameOf, radiusOf } from "./looks.js";
+import { paint } from "./painter.js";
+import { bounds, course, loopOf } from "./scene.js";
 
 const isStill = matchMedia("(prefers-reduced-motion: reduce)");
-const scales = { smallest: 0.04, largest: 5 };
+const scales = { smallest: 0.04, largest: 5, largestFit: 1.25 };
+/** Pixels that stay free around a picture that is seen whole. */
+const margin = 14;
 
 /**
  * @param {Scene} scene
@@ -18,7 +20,7 @@ export function board(scene, calls) {
     tabindex: 0,
     role: "application",
     "aria-label": "Graph",
-    "aria-describedby": "board-keys",
+    "aria-description": "Arrow keys go to the next node, Enter shows its neighbours, plus and minus zoom.",
     class: "board",
   });
   const said = make("p", { class: "unseen", role: "status" });
@@ -33,11 +35,6 @@ export function board(scene, calls) {
     expand,
     connect,
     said,
-    make(
-      "p",
-      { id: "board-keys", class: "unseen" },
-      "Arrow keys go to the next node, Enter shows its neighbours, plus and minus zoom.",
-    ),
     make(
       "div",
       { class: "zoom" },
@@ -61,22 +58,23 @@ export function board(scene, calls) {
 
   function turn() {
     frame = 0;
-    if (!canvas.isConnected) return;
+    if (!canvas.clientWidth) return;
     if (!layout.isAtRest) {
       layout.run(isStill.matches ? 400 : 8);
       if (isFollowing) fit();
       refresh();
     }
+    canvas.setAttribute("aria-busy", !layout.isAtRest);
     paint(canvas, scene, view, marks);
     placeHandles();
   }
 
   function placeHandles() {
-    const node = marks.selected?.links && !marks.selected.count ? marks.selected : null;
+    const node = marks.selected?.links && !marks.selected.isGroup ? marks.selected : null;
     for (const handle of [expand, connect]) handle.hidden = !node || Boolean(marks.from && handle === expand);
     if (!node) return;
     const { x, y } = onScreen(node);
-    const distance = radiusOf(node, view) * view.scale + 16;
+    const distance = radiusOf(node) * view.scale + 16;
     for (const [handle, side] of [
       [expand, -1],
       [connect, 1],
@@ -101,17 +99,17 @@ export function board(scene, calls) {
 
   // MARK: What is seen
 
-  /** Shows everything, but never larger than life. */
+  /** The canvas's size; a likely one while it is not shown. */
+  const size = () => ({ width: canvas.clientWidth || 800, height: canvas.clientHeight || 500 });
+
+  /** Shows everything, but not much larger than life. */
   function fit() {
-    let [left, top, right, bottom] = [Infinity, Infinity, -Infinity, -Infinity];
-    for (const { x, y } of scene.nodes.values()) {
-      [left, right, top, bottom] = [Math.min(left, x), Math.max(right, x), Math.min(top, y), Math.max(bottom, y)];
-    }
-    if (left === Infinity) return;
-    const [width, height] = [canvas.clientWidth || 800, canvas.clientHeight || 500];
-    view.x = (left + right) / 2;
-    view.y = (top + bottom) / 2;
-    view.scale = clamp(Math.min((width - 40) / (right - left + 150), (height - 30) / (bottom - top + 90), 1.4));
+    if (!scene.nodes.size) return;
+    const { left, top, width, height } = bounds(scene);
+    const room = { width: size().width - 2 * margin, height: size().height - 2 * margin };
+    view.x = left + width / 2;
+    view.y = top + height / 2;
+    view.scale = clamp(Math.min(room.width / width, room.height / height, scales.largestFit));
     refresh();
   }
 
@@ -141,12 +139,12 @@ export function board(scene, calls) {
   function at({ x, y }, slack = 4 / view.scale) {
     let found = null;
     for (const node of scene.nodes.values())
-      if (Math.hypot(node.x - x, node.y - y) <= radiusOf(node, view) + slack) found = node;
+      if (Math.hypot(node.x - x, node.y - y) <= radiusOf(node) + slack) found = node;
     if (found) return found;
     let nearest = 7 / view.scale;
     for (const link of scene.links.values()) {
       for (let part = 0; part < 8; part += 1) {
-        const distance = distanceToLine({ x, y }, pointOf(view, link, part / 8), pointOf(view, link, (part + 1) / 8));
+        const distance = distanceToLine({ x, y }, pointOf(link, part / 8), pointOf(link, (part + 1) / 8));
         if (distance < nearest) [found, nearest] = [link, distance];
       }
     }
@@ -183,7 +181,8 @@ export function board(scene, calls) {
       zoom(distance / (drag.distance || distance));
       drag.distance = distance;
     } else if (drag.hasMoved && drag.touched?.links) {
-      Object.assign(drag.touched, inScene(event), { held: true, vx: 0, vy: 0 });
+      const { x, y } = inScene(event);
+      Object.assign(drag.touched, { fx: x, fy: y });
       layout.warm(0.12);
       refresh();
     } else if (drag.hasMoved) {
@@ -290,7 +289,9 @@ export function board(scene, calls) {
     },
     /** Lets nodes find their places. The first of them are found before anything is drawn. */
     arrange({ isNew = false } = {}) {
-      layout.warm(isNew ? 1 : 0.5);
+      layout.renew(size().width / size().height);
+      layout.warm(isNew ? 1 : 0.3);
+      canvas.setAttribute("aria-busy", true);
       isFollowing ||= isNew;
       if (isNew) layout.run(350);
       if (isNew) fit();
@@ -300,11 +301,12 @@ export function board(scene, calls) {
 }
 
 /** A point of a link, between 0 at its source and 1 at its target. */
-function pointOf(view, link, part) {
+function pointOf(link, part) {
   const { source, target } = link;
   if (source === target) {
     const angle = part * 2 * Math.PI;
-    return { x: source.x + 13 * Math.cos(angle), y: source.y - radiusOf(source, view) - 9 + 13 * Math.sin(angle) };
+    const loop = loopOf(link);
+    return { x: loop.x + loop.radius * Math.cos(angle), y: loop.y + loop.radius * Math.sin(angle) };
   }
   const { control } = course(link);
   const rest = 1 - part;

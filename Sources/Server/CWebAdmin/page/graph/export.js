@@ -1,9 +1,10 @@
 // Saves what is shown as a file.
 import { Exact, notation, plain } from "../format.js";
 import { Entity } from "../server.js";
-import { captionOf, colourOf } from "./looks.js";
-import { paint, radiusOf } from "./painter.js";
-import { course } from "./scene.js";
+import { captionOf, font, lineHeight } from "./captions.js";
+import { captionColour, colourOf, radiusOf } from "./looks.js";
+import { paint } from "./painter.js";
+import { bounds, course, loopOf } from "./scene.js";
 
 export function save(name, type, content) {
   const address = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
@@ -12,17 +13,11 @@ export function save(name, type, content) {
   setTimeout(() => URL.revokeObjectURL(address), 10_000);
 }
 
-/** The rectangle around all nodes with their names. */
+/** The rectangle around the whole graph, with a margin. */
 function frame(scene) {
-  const nodes = [...scene.nodes.values()];
-  const left = Math.min(...nodes.map(({ x }) => x)) - 90;
-  const top = Math.min(...nodes.map(({ y }) => y)) - 50;
-  return {
-    left,
-    top,
-    width: Math.max(...nodes.map(({ x }) => x)) + 90 - left,
-    height: Math.max(...nodes.map(({ y }) => y)) + 60 - top,
-  };
+  const margin = 40;
+  const { left, top, width, height } = bounds(scene);
+  return { left: left - margin, top: top - margin, width: width + 2 * margin, height: height + 2 * margin };
 }
 
 /** The whole graph as a picture, twice as fine as on the screen, but no larger than browsers make it. */
@@ -41,37 +36,46 @@ export function savePNG(scene, like) {
 const escaped = text =>
   text.replace(/[&<>"]/g, character => `&#${character.charCodeAt(0)};`).replace(/[^\P{Cc}\t\n\r]/gu, "");
 
+const round = value => Math.round(value * 10) / 10;
+const point = ({ x, y }) => `${round(x)} ${round(y)}`;
+const svgText = ({ x, y }, attributes, content) =>
+  `<text x="${round(x)}" y="${round(y)}" dominant-baseline="central" ${attributes}>${escaped(content)}</text>`;
+
 export function toSVG(scene) {
   const { left, top, width, height } = frame(scene);
-  const round = value => Math.round(value * 10) / 10;
-  const text = (x, y, size, content) =>
-    `<text x="${round(x)}" y="${round(y)}" font-size="${size}" text-anchor="middle" stroke="#fff" stroke-width="3" paint-order="stroke">${escaped(content)}</text>`;
+  const viewBox = [left, top, width, height].map(round).join(" ");
   const lines = [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${[left, top, width, height].map(round).join(" ")}" font-family="sans-serif">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${viewBox}" font-family="${escaped(font)}" text-anchor="middle">`,
     '<defs><marker id="arrow" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z" fill="#89939b"/></marker></defs>',
+    ...[...scene.links.values()].flatMap(svgOfLink),
+    ...[...scene.nodes.values()].flatMap(svgOfNode),
   ];
-  for (const link of scene.links.values()) {
-    const { source, target } = link;
-    const { control, middle } = course(link);
-    const length = Math.hypot(target.x - control.x, target.y - control.y) || 1;
-    const part = (radiusOf(target, { scale: 1 }) + 2) / length;
-    const [x, y] = [target.x + (control.x - target.x) * part, target.y + (control.y - target.y) * part];
-    const path =
-      source === target
-        ? `M${round(source.x - 6)} ${round(source.y - radiusOf(source, { scale: 1 }))}c-22 -34 34 -34 12 0`
-        : `M${round(source.x)} ${round(source.y)}Q${round(control.x)} ${round(control.y)} ${round(x)} ${round(y)}`;
-    lines.push(`<path d="${path}" fill="none" stroke="#89939b" stroke-width="1.3" marker-end="url(#arrow)"/>`);
-    lines.push(
-      text(middle.x, source === target ? source.y - radiusOf(source, { scale: 1 }) - 28 : middle.y, 10, link.type),
-    );
-  }
-  for (const node of scene.nodes.values()) {
-    lines.push(
-      `<circle cx="${round(node.x)}" cy="${round(node.y)}" r="${round(radiusOf(node, { scale: 1 }))}" fill="${escaped(colourOf(node.labels[0]))}"/>`,
-    );
-    lines.push(text(node.x, node.y + radiusOf(node, { scale: 1 }) + 13, 12, captionOf(node)));
-  }
   return `${lines.join("\n")}\n</svg>\n`;
+}
+
+function svgOfLink(link) {
+  const { source, target } = link;
+  const path = data => `<path d="${data}" fill="none" stroke="#89939b" stroke-width="1.3" marker-end="url(#arrow)"/>`;
+  const type = place => svgText(place, 'font-size="11" stroke="#fff" stroke-width="3" paint-order="stroke"', link.type);
+  if (source === target) {
+    const { x, y, radius } = loopOf(link);
+    return [path(`M${point({ x, y: y + radius })}a${radius} ${radius} 0 1 1 1 0`), type({ x, y: y - radius })];
+  }
+  const { control, middle } = course(link);
+  const length = Math.hypot(target.x - control.x, target.y - control.y) || 1;
+  const part = (radiusOf(target) + 2) / length;
+  const end = { x: target.x + (control.x - target.x) * part, y: target.y + (control.y - target.y) * part };
+  return [path(`M${point(source)}Q${point(control)} ${point(end)}`), type(middle)];
+}
+
+function svgOfNode(node) {
+  const { x, y } = node;
+  const { lines, size } = captionOf(node, 1);
+  const placeOf = index => ({ x, y: y + (index - (lines.length - 1) / 2) * size * lineHeight });
+  return [
+    `<circle cx="${round(x)}" cy="${round(y)}" r="${round(radiusOf(node))}" fill="${escaped(colourOf(node.labels[0]))}"/>`,
+    ...lines.map((text, index) => svgText(placeOf(index), `font-size="${round(size)}" fill="${captionColour}"`, text)),
+  ];
 }
 
 export const toJSON = scene =>

@@ -176,7 +176,7 @@ export function create() {
   }
 
   async function expand(node) {
-    if (node.count) return sample(node.labels);
+    if (node.isGroup) return sample(node.labels);
     const result = await attempt(neighbours([node.id]));
     if (!result) return;
     const added = scene.add(result.nodes.values(), result.relationships.values(), node);

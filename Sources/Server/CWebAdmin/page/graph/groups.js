@@ -9,7 +9,7 @@ export function grouped(nodes, relationships) {
   const groupOf = new Map();
   for (const { id, labels } of nodes) {
     const key = `group ${labels.join(":")}`;
-    const group = groups.get(key) ?? { id: key, labels, properties: {}, count: 0 };
+    const group = groups.get(key) ?? { id: key, labels, properties: {}, isGroup: true, count: 0 };
     group.count += 1;
     groups.set(key, group);
     groupOf.set(id, key);

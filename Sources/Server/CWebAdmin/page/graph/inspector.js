@@ -34,7 +34,7 @@ export function inspector(scene, calls) {
   // MARK: A node
 
   function node(selected) {
-    if (selected.count) return group(selected);
+    if (selected.isGroup) return group(selected);
     const relations = make("section", { class: "stack" }, make("p", { class: "soft" }, "…"));
     listRelations(selected, relations);
     return [
@@ -211,7 +211,7 @@ export function inspector(scene, calls) {
       make(
         "label",
         { class: "field" },
-        "Name below the node",
+        "Name in the node",
         make(
           "select",
           { onchange: event => change({ caption: event.target.value || undefined }) },

@@ -1,18 +1,20 @@
-// How nodes look: a colour for each label, and the property that is written below them. People can change both.
-import { shortened, plain } from "../format.js";
+// How nodes look: a colour for each label, and the property that is written in them. People can change both.
+import { plain } from "../format.js";
 
+/** Light colours, on which `captionColour` can be read. */
 export const palette = [
-  "#4f86c6",
-  "#e07a5f",
-  "#5aa469",
-  "#9c7bd0",
-  "#d9a441",
-  "#3fa7b0",
-  "#d4709f",
-  "#a1795a",
-  "#8a9a3b",
-  "#7d8a97",
+  "#8fbcec",
+  "#f4a98f",
+  "#94d1a2",
+  "#c4aceb",
+  "#f0cc74",
+  "#7dd0d6",
+  "#eda3c6",
+  "#cfb094",
+  "#c0cc7a",
+  "#b7c1ca",
 ];
+export const captionColour = "#14202a";
 const storageName = "martlet.looks";
 // What people call things by, the best first.
 const captionKeys = ["name", "title", "label", "caption", "fullName", "firstName", "username", "email", "code", "id"];
@@ -49,8 +51,8 @@ export function colourOf(label = "") {
 export const captionKeyOf = label => look(label).caption;
 
 /** What a node is called, whole. */
-export function nameOf({ id, labels = [], properties, count }) {
-  if (count) return `${labels.join(":") || "without a label"} (${count})`;
+export function nameOf({ id, labels = [], properties, isGroup, count }) {
+  if (isGroup) return `${labels.join(":") || "without a label"}${count ? ` (${count})` : ""}`;
   const key =
     captionKeyOf(labels[0]) ??
     captionKeys.find(key => key in properties) ??
@@ -59,4 +61,11 @@ export function nameOf({ id, labels = [], properties, count }) {
   return plain(properties[key]);
 }
 
-export const captionOf = node => shortened(nameOf(node), 26);
+const radii = { least: 27, most: 48, group: 38, largestGroup: 64 };
+
+/** The radius of a node, in units of the scene. It grows with the node's links, and that of a group with its nodes. */
+export function radiusOf({ links, isGroup, count = 1 }) {
+  if (isGroup) return Math.min(radii.largestGroup, radii.group + Math.log2(count + 1));
+  const growth = 2.5;
+  return Math.min(radii.most, radii.least + growth * Math.sqrt(Math.max(0, links.length - 2)));
+}

@@ -1,16 +1,11 @@
 // Draws a scene onto a canvas.
-import { captionOf, colourOf } from "./looks.js";
-import { course } from "./scene.js";
+import { shortened } from "../format.js";
+import { captionOf, font, lineHeight } from "./captions.js";
+import { captionColour, colourOf, nameOf, radiusOf } from "./looks.js";
+import { course, loopOf } from "./scene.js";
 
-const font = 'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", "DejaVu Sans", sans-serif';
-
-/** The radius of a node. Seen from afar nodes are drawn larger than they are, or one would not see their colours. */
-export function radiusOf(node, { scale }) {
-  const own = node.count
-    ? 16 + Math.min(34, Math.log2(node.count) * 3)
-    : 11 + Math.min(11, Math.sqrt(node.links.length) * 1.9);
-  return own * Math.min(2.6, Math.max(1, scale ** -0.6));
-}
+/** How much is seen of what does not belong to the element in focus. */
+const faintness = 0.3;
 
 /** The page's colours as the canvas needs them. They depend on whether it is dark. */
 function readColours(canvas) {
@@ -44,34 +39,29 @@ export function paint(canvas, scene, view, marks, { width, height, density = dev
   context.scale(view.scale, view.scale);
   context.translate(-view.x, -view.y);
   context.lineJoin = "round";
+  context.textAlign = "center";
+  context.textBaseline = "middle";
 
   const focus = marks.hovered ?? marks.selected;
   const isNear = nearness(focus);
-  const areTypesWritten = view.scale > 0.55 && scene.links.size <= 400;
   for (const link of scene.links.values()) {
     const isBright = focus && isNear(link);
-    context.globalAlpha = !focus || isBright ? 1 : 0.25;
-    line(
-      context,
-      view,
-      link,
-      link === marks.selected || link === marks.hovered ? colours.accent : isBright ? colours.soft : colours.line,
-      isBright,
-    );
+    const isMarked = link === marks.selected || link === marks.hovered;
+    context.globalAlpha = isNear(link) ? 1 : faintness;
+    line(context, view, link, isMarked ? colours.accent : isBright ? colours.soft : colours.line, isBright);
   }
+  context.globalAlpha = 1;
+  const areTypesReadable = view.scale > 0.65;
   for (const link of scene.links.values()) {
-    const isBright = focus && isNear(link);
-    if (!(isBright && view.scale > 0.3) && !(areTypesWritten && !focus)) continue;
-    context.globalAlpha = 1;
-    type(context, view, link, colours, isBright);
+    if (areTypesReadable && isNear(link)) type(context, link, colours);
   }
   if (marks.from && marks.to) draft(context, marks, colours);
   for (const node of scene.nodes.values()) {
-    context.globalAlpha = !focus || isNear(node) ? 1 : 0.3;
-    circle(context, view, node, node === marks.selected || node === marks.target, colours);
+    circle(context, node, isNear(node), colours);
+    if (node === marks.selected || node === marks.target) ring(context, view, node, colours);
+    caption(context, view, node, isNear(node) ? captionColour : colours.soft);
   }
-  captions(context, scene, view, focus, isNear, colours);
-  context.globalAlpha = 1;
+  if (marks.hovered) tip(context, view, marks.hovered, colours);
 }
 
 /** Tells what belongs to an element: it, its relationships, and the nodes at their ends. */
@@ -86,22 +76,21 @@ function line(context, view, link, colour, isBright) {
   const { source, target } = link;
   context.strokeStyle = context.fillStyle = colour;
   context.lineWidth =
-    (link.count ? 1 + Math.min(6, Math.log10(link.count) * 1.5) : isBright ? 1.6 : 1.2) / Math.min(1, view.scale);
+    (link.count ? 1 + Math.min(6, Math.log10(link.count) * 1.5) : isBright ? 1.6 : 1.1) /
+    Math.sqrt(Math.min(1, view.scale));
   context.beginPath();
   if (source === target) {
-    const radius = radiusOf(source, view);
-    context.arc(source.x, source.y - radius - 9, 13 + Math.abs(link.bend) / 8, 0, 2 * Math.PI);
+    const loop = loopOf(link);
+    context.arc(loop.x, loop.y, loop.radius, 0, 2 * Math.PI);
     context.stroke();
     return;
   }
   const { control } = course(link);
-  const end = edge(target, control, radiusOf(target, view) + 2);
+  const end = edge(target, control, radiusOf(target) + 2);
   context.moveTo(source.x, source.y);
   context.quadraticCurveTo(control.x, control.y, end.x, end.y);
   context.stroke();
-  // Below a node its caption would hide the tip.
-  const isFromBelow = control.y - target.y > Math.max(50, Math.abs(control.x - target.x) / 2);
-  arrow(context, isFromBelow ? edge(target, control, radiusOf(target, view) + 28) : end, control);
+  arrow(context, end, control);
 }
 
 /** The point of a node's edge towards another point. */
@@ -119,92 +108,88 @@ function arrow(context, end, from) {
   context.fill();
 }
 
-function type(context, view, link, colours, isBright) {
+/** Writes a link's type along it, if it is long enough. */
+function type(context, link, colours) {
   const { source, target } = link;
-  const isLoop = source === target;
-  const { middle } = isLoop ? { middle: { x: source.x, y: source.y - radiusOf(source, view) - 28 } } : course(link);
-  const length = Math.hypot(target.x - source.x, target.y - source.y);
   const text = link.count ? `${link.type} (${link.count})` : link.type;
-  context.font = `10px ${font}`;
-  if (
-    !isLoop &&
-    !isBright &&
-    context.measureText(text).width > length - radiusOf(source, view) - radiusOf(target, view) - 8
-  )
-    return;
-  let angle = isLoop ? 0 : Math.atan2(target.y - source.y, target.x - source.x);
-  // Nobody reads upside down.
-  if (Math.abs(angle) > Math.PI / 2) angle += Math.PI;
+  context.font = `11px ${font}`;
+  if (source === target) {
+    const loop = loopOf(link);
+    return written(context, text, loop.x, loop.y - loop.radius, colours);
+  }
+  const arrowRoom = 14;
+  const room = Math.hypot(target.x - source.x, target.y - source.y) - radiusOf(source) - radiusOf(target) - arrowRoom;
+  if (context.measureText(text).width > room) return;
+  const direction = Math.atan2(target.y - source.y, target.x - source.x);
+  const isUpsideDown = Math.abs(direction) > Math.PI / 2;
+  const { middle } = course(link);
   context.save();
   context.translate(middle.x, middle.y);
-  context.rotate(angle);
-  written(context, text, 0, 0, colours, 0.8);
+  context.rotate(direction);
+  // To the middle between the edges of the two nodes.
+  context.translate((radiusOf(source) - radiusOf(target)) / 2, 0);
+  if (isUpsideDown) context.rotate(Math.PI);
+  written(context, text, 0, 0, colours);
   context.restore();
 }
 
-function circle(context, view, node, isMarked, colours) {
-  const radius = radiusOf(node, view);
-  context.fillStyle = colourOf(node.labels[0]);
+function circle(context, node, isBright, colours) {
   context.beginPath();
-  context.arc(node.x, node.y, radius, 0, 2 * Math.PI);
+  context.arc(node.x, node.y, radiusOf(node), 0, 2 * Math.PI);
+  // Links do not shine through a faint node.
+  context.fillStyle = colours.paper;
+  if (!isBright) context.fill();
+  context.globalAlpha = isBright ? 1 : faintness;
+  context.fillStyle = colourOf(node.labels[0]);
   context.fill();
-  context.lineWidth = 1.5;
-  context.strokeStyle = colours.paper;
-  context.stroke();
-  if (!isMarked) return;
-  context.lineWidth = 3;
+  context.globalAlpha = 1;
+}
+
+function ring(context, view, node, colours) {
+  context.lineWidth = 2.5 / view.scale;
   context.strokeStyle = colours.accent;
   context.beginPath();
-  context.arc(node.x, node.y, radius + 3.5, 0, 2 * Math.PI);
+  context.arc(node.x, node.y, radiusOf(node) + context.lineWidth, 0, 2 * Math.PI);
   context.stroke();
 }
 
-/** More names than this are no help. */
-const captionMaximum = 150;
-
-/** Names below the nodes, those with the most relationships first. A name that would lie on another one is left out. */
-function captions(context, scene, view, focus, isNear, colours) {
-  const size = Math.max(12, 9.5 / view.scale);
-  const nodes = [...scene.nodes.values()].sort((a, b) => b.links.length - a.links.length);
-  if (focus) nodes.sort((a, b) => isNear(b) - isNear(a));
-  const taken = new Map();
-  let count = 0;
+function caption(context, view, node, colour) {
+  const { lines, size } = captionOf(node, view.scale);
+  if (!lines.length) return;
   context.font = `${size}px ${font}`;
-  for (const node of nodes) {
-    if (count === captionMaximum) return;
-    const text = captionOf(node);
-    const width = text.length * size * 0.55;
-    const y = node.y + radiusOf(node, view) + size * 0.85;
-    const isFree = reserve(taken, node.x - width / 2, y - size / 2, width, size, size);
-    if (!isFree && node !== focus) continue;
-    context.globalAlpha = !focus || isNear(node) ? 1 : 0.3;
-    written(context, text, node.x, y, colours, 1);
-    count += 1;
+  context.fillStyle = colour;
+  for (const [index, text] of lines.entries()) {
+    context.fillText(text, node.x, node.y + (index - (lines.length - 1) / 2) * size * lineHeight);
   }
 }
 
-/** Takes a rectangle, in cells of about a letter's height, unless some of it is taken. */
-function reserve(taken, x, y, width, height, cell) {
-  const rows = [Math.floor(y / cell), Math.floor((y + height) / cell)];
-  const columns = [Math.floor(x / cell), Math.floor((x + width) / cell)];
-  for (let row = rows[0]; row <= rows[1]; row += 1) {
-    for (const [from, to] of taken.get(row) ?? []) if (from <= columns[1] && to >= columns[0]) return false;
-  }
-  for (let row = rows[0]; row <= rows[1]; row += 1) taken.set(row, [...(taken.get(row) ?? []), columns]);
-  return true;
+/** The name of what the pointer is on, as large at any scale. */
+function tip(context, view, element, colours) {
+  const isNode = Boolean(element.links);
+  const place = isNode ? { x: element.x, y: element.y + radiusOf(element) } : course(element).middle;
+  const text = shortened(isNode ? nameOf(element) : element.type, 60);
+  const box = { top: 6, height: 22, padding: 8, corner: 5 };
+  context.save();
+  context.translate(place.x, place.y);
+  context.scale(1 / view.scale, 1 / view.scale);
+  context.font = `13px ${font}`;
+  const width = context.measureText(text).width + 2 * box.padding;
+  context.fillStyle = colours.ink;
+  context.beginPath();
+  context.roundRect(-width / 2, box.top, width, box.height, box.corner);
+  context.fill();
+  context.fillStyle = colours.paper;
+  context.fillText(text, 0, box.top + box.height / 2);
+  context.restore();
 }
 
-function written(context, text, x, y, colours, alpha) {
-  context.textAlign = "center";
-  context.textBaseline = "middle";
-  context.lineWidth = 3.5;
+/** A text that hides the line below it. */
+function written(context, text, x, y, colours) {
+  context.lineWidth = 5;
   context.strokeStyle = colours.paper;
   context.strokeText(text, x, y);
-  context.fillStyle = colours.ink;
-  const before = context.globalAlpha;
-  context.globalAlpha = before * alpha;
+  context.fillStyle = colours.soft;
   context.fillText(text, x, y);
-  context.globalAlpha = before;
 }
 
 function draft(context, { from, to }, colours) {

@@ -1,9 +1,12 @@
 // The nodes and relationships in the picture.
+import { radiusOf } from "./looks.js";
+
+const bendStep = 44;
 
 /**
- * A node is `{ id, labels, properties, x, y, vx, vy, held, links }`, a link `{ id, type, source, target, properties, bend }`.
- * `held` nodes stay where they are. `bend` is how far a link leaves the straight line, so that links between the same two nodes can
- * be told apart.
+ * A node is `{ id, labels, properties, x, y, vx, vy, fx, fy, links }`, a link `{ id, type, source, target, properties, bend, turn }`.
+ * A node with `fx` and `fy` stays there. One with `isGroup` stands for all nodes of its labels, whose `count` it may know. `bend` is
+ * how far a link leaves the straight line, so that links between the same two nodes can be told apart; `turn` counts those.
  */
 export class Scene {
   nodes = new Map();
@@ -26,7 +29,7 @@ export class Scene {
    */
   add(nodes, relationships, near) {
     const before = this.size;
-    for (const { id, labels, properties, count } of nodes) {
+    for (const { id, labels, properties, isGroup, count } of nodes) {
       const known = this.nodes.get(id);
       if (known) Object.assign(known, { labels, properties });
       else
@@ -34,10 +37,10 @@ export class Scene {
           id,
           labels,
           properties,
+          isGroup,
           count,
           vx: 0,
           vy: 0,
-          held: false,
           links: [],
           ...this.#place(near),
         });
@@ -67,7 +70,7 @@ export class Scene {
   #place(near) {
     const index = this.nodes.size;
     const angle = index * 2.39996;
-    const distance = near ? 60 + (index % 7) * 6 : 26 * Math.sqrt(index + 0.5);
+    const distance = near ? 110 + (index % 7) * 6 : 45 * Math.sqrt(index + 0.5);
     return { x: (near?.x ?? 0) + distance * Math.cos(angle), y: (near?.y ?? 0) + distance * Math.sin(angle) };
   }
 
@@ -86,7 +89,8 @@ export class Scene {
     }
     for (const pair of pairs.values()) {
       pair.forEach(([link, direction], index) => {
-        link.bend = direction * (index - (pair.length - 1) / 2) * 34;
+        link.bend = direction * (index - (pair.length - 1) / 2) * bendStep;
+        link.turn = index;
       });
     }
   }
@@ -102,4 +106,27 @@ export function course({ source, target, bend }) {
     middle: { x: x + (sideX * bend) / 2, y: y + (sideY * bend) / 2 },
     control: { x: x + sideX * bend, y: y + sideY * bend },
   };
+}
+
+/** The circle of a link from a node to itself. It lies above the node, and each further one is larger. */
+export function loopOf({ source, turn }) {
+  const radius = 17 + 9 * turn;
+  const hiddenPart = 8;
+  return { x: source.x, y: source.y - radiusOf(source) - radius + hiddenPart, radius };
+}
+
+/** The rectangle around all nodes, with room for their loops. */
+export function bounds(scene) {
+  const box = { left: Infinity, top: Infinity, right: -Infinity, bottom: -Infinity };
+  const include = ({ x, y }, radius) => {
+    box.left = Math.min(box.left, x - radius);
+    box.top = Math.min(box.top, y - radius);
+    box.right = Math.max(box.right, x + radius);
+    box.bottom = Math.max(box.bottom, y + radius);
+  };
+  for (const node of scene.nodes.values()) include(node, radiusOf(node));
+  for (const link of scene.links.values()) {
+    if (link.source === link.target) include(loopOf(link), loopOf(link).radius);
+  }
+  return { left: box.left, top: box.top, width: box.right - box.left, height: box.bottom - box.top };
 }
