@@ -39,6 +39,9 @@ static const unsigned char console_saved_js[] = {
 static const unsigned char console_schema_js[] = {
 #embed "page/console/schema.js"
 };
+static const unsigned char cypher_abbreviation_js[] = {
+#embed "page/cypher/abbreviation.js"
+};
 static const unsigned char cypher_editor_js[] = {
 #embed "page/cypher/editor.js"
 };
@@ -184,6 +187,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("console/running.js", console_running_js),
     FILE_AT("console/saved.js", console_saved_js),
     FILE_AT("console/schema.js", console_schema_js),
+    FILE_AT("cypher/abbreviation.js", cypher_abbreviation_js),
     FILE_AT("cypher/editor.js", cypher_editor_js),
     FILE_AT("cypher/table.js", cypher_table_js),
     FILE_AT("cypher/text.js", cypher_text_js),

@@ -1,8 +1,9 @@
 // A result as a table, with its entities as links into the graph.
 import { button, make } from "../dom.js";
-import { count, duration, Exact, number, plain } from "../format.js";
+import { count, duration, number, plain } from "../format.js";
 import { nameOf } from "../graph/looks.js";
 import { Entity, Path } from "../server.js";
+import { abbreviated, brief, isNumber } from "./abbreviation.js";
 import { coloured } from "./editor.js";
 
 const step = 200;
@@ -55,15 +56,13 @@ function cell(value, open) {
   return make("td", { class: isNumber(value) && "number" }, shown(value, open));
 }
 
-const isNumber = value => typeof value === "number" || value instanceof Exact;
-
 function shown(value, open) {
   if (value === null || value === undefined) return make("span", { class: "absent" }, "null");
   if (value instanceof Path) return value.parts.map(part => [shown(part, open), " "]);
   if (value instanceof Entity) return entity(value, open);
   if (Array.isArray(value) && value.some(part => part instanceof Entity))
     return value.map(part => [shown(part, open), " "]);
-  return plain(value);
+  return abbreviated(value);
 }
 
 /** An entity by what people call it, and what else it holds. */
@@ -71,11 +70,13 @@ function entity(value, open) {
   const name = value.kind === "node" ? nameOf(value) : `${value.type} →`;
   const rest = Object.entries(value.properties)
     .filter(([, property]) => plain(property) !== name)
-    .map(([key, property]) => `${key}: ${plain(property)}`);
+    .map(([key, property]) => `${key}: ${brief(property)}`);
   return make(
     "span",
     { class: "entity" },
-    open ? button(name, () => open(value), { class: "link", title: "Show in the graph" }) : make("strong", {}, name),
+    open
+      ? button(brief(name), () => open(value), { class: "link", title: "Show in the graph" })
+      : make("strong", {}, brief(name)),
     " ",
     make("small", {}, [value.labels?.join(", "), ...rest].filter(Boolean).join(" · ")),
   );

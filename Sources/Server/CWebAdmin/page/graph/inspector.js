@@ -1,6 +1,7 @@
 // The side of the picture: what the selected element holds, or what the colours mean.
 import { button, icon, iconButton, make, put } from "../dom.js";
-import { count, number, plain } from "../format.js";
+import { count, number } from "../format.js";
+import { abbreviated } from "../cypher/abbreviation.js";
 import { captionKeyOf, colourOf, nameOf, palette, setLook } from "./looks.js";
 import { neighbours } from "./search.js";
 
@@ -27,7 +28,7 @@ export function inspector(scene, calls) {
     return make(
       "dl",
       { class: "properties" },
-      entries.map(([key, value]) => [make("dt", {}, key), make("dd", {}, plain(value))]),
+      entries.map(([key, value]) => [make("dt", {}, key), make("dd", {}, abbreviated(value))]),
     );
   };
 
