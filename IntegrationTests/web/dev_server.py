@@ -17,7 +17,13 @@ import urllib.parse
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 PAGE = os.path.join(ROOT, "Sources", "Server", "CWebAdmin", "page")
 ROUTES = os.path.join(ROOT, "Sources", "Server", "RESTServer", "WebAdmin", "WebAdminRoutes.swift")
-TYPES = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
+TYPES = {
+    ".html": "text/html",
+    ".css": "text/css",
+    ".js": "text/javascript",
+    ".svg": "image/svg+xml",
+    ".cypher": "text/plain",
+}
 # Of one connection only.
 HOP_BY_HOP = {"connection", "keep-alive", "transfer-encoding", "content-length"}
 

@@ -252,6 +252,7 @@ import Testing
             for (path, type) in [
                 ("app.js", "text/javascript; charset=utf-8"), ("graph/scene.js", "text/javascript; charset=utf-8"),
                 ("style/base.css", "text/css; charset=utf-8"), ("martlet.svg", "image/svg+xml"),
+                ("sample/graph.cypher", "text/plain; charset=utf-8"),
             ] {
                 let file = try await client.get("/webadmin/" + path, ["Accept: text/css,*/*;q=0.1"])
                 #expect(file.status == 200 && file["content-type"] == type && !file.body.isEmpty, "\(path)")

@@ -71,6 +71,7 @@ struct WebAdminRoutes: Sendable {
     private static func contentType(of path: String) -> ContentType {
         if path.hasSuffix(".js") { return .script }
         if path.hasSuffix(".css") { return .style }
+        if path.hasSuffix(".cypher") { return .text }
         return path.hasSuffix(".svg") ? .picture : .html
     }
 }
