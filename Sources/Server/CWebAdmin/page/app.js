@@ -7,15 +7,23 @@ import { watchStatus } from "./status.js";
 // address behind the view's name.
 const views = {
   overview: { title: "Overview", load: () => import("./overview/overview.js") },
-  graph: { title: "Graph", load: () => import("./graph/graph.js") },
-  console: { title: "Console", load: () => import("./console/console.js") },
+  query: { title: "Query", load: () => import("./query/query.js") },
   indexes: { title: "Indexes", load: () => import("./indexes/indexes.js") },
-  info: { title: "Server info", load: () => import("./info/info.js") },
+  info: { title: "Server", load: () => import("./info/info.js") },
   cluster: { title: "Cluster", load: () => import("./cluster/cluster.js") },
   users: { title: "Users", load: () => import("./users/users.js") },
+  consoles: { title: "Consoles", load: () => import("./console/console.js") },
 };
-// Addresses of Neo4j's page that people have in their notes.
-const formerNames = { data: "graph", index: "indexes" };
+// Addresses that people have in their notes, of Neo4j's page and of earlier releases: a view's name, or one with its first part.
+const formerNames = new Map([
+  ["data", "query"],
+  ["graph", "query"],
+  ["index", "indexes"],
+  ["console", "query"],
+  ["console/gremlin", "consoles"],
+  ["console/http", "consoles"],
+  ["console/running", "info"],
+]);
 
 const main = document.getElementById("main");
 const links = Object.entries(views).map(([name, { title }]) => make("a", { href: `#/${name}` }, title));
@@ -28,7 +36,8 @@ async function open() {
     .replace(/^#?\/?/, "")
     .split("/")
     .map(decoded);
-  const name = Object.hasOwn(views, first) ? first : (formerNames[first] ?? "overview");
+  const former = formerNames.get(`${first}/${path[0]}`) ?? formerNames.get(first);
+  const name = Object.hasOwn(views, first) ? first : (former ?? "overview");
   const view = views[name];
   const isNew = current !== view;
   if (isNew) current?.made?.leave?.();
@@ -67,5 +76,5 @@ document.querySelector(".skip").addEventListener("click", event => {
 });
 addEventListener("hashchange", open);
 open();
-// People go on to the graph.
-setTimeout(() => views.graph.load().catch(() => {}), 1500);
+// People go on to the editor.
+setTimeout(() => views.query.load().catch(() => {}), 1500);

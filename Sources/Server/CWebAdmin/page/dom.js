@@ -40,6 +40,7 @@ const paths = {
   plus: "M10 4v12M4 10h12",
   minus: "M4 10h12",
   fit: "M4 8V4h4M12 4h4v4M16 12v4h-4M8 16H4v-4",
+  enlarge: "M12 4h4v4M16 4l-5 5M8 16H4v-4M4 16l5-5",
   search: "M9 4a5 5 0 100 10A5 5 0 009 4zM13 13l4 4",
   play: "M6 4l10 6-10 6z",
   link: "M4 10h11M11 6l4 4-4 4",

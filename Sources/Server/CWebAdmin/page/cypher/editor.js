@@ -1,190 +1,150 @@
-// A field for statements, with colours, completion and what was run before.
-import { make, put } from "../dom.js";
+// The field for statements: CodeMirror, with Cypher's colours, completion, and what was run before.
+import { make } from "../dom.js";
+import { CodeMirror } from "../libraries/codemirror.js";
+import { completions } from "./completion.js";
+import { readHistory } from "./history.js";
 import { parts } from "./text.js";
-import { completions } from "./words.js";
 
-const historyName = "martlet.statements";
-const historyLength = 200;
+// CodeMirror's own mode for Cypher knows neither escapes nor comments of several lines. This one colours the parts by which
+// scripts are split. `opening` is the quote or the beginning of a comment that earlier lines have left open.
+CodeMirror.defineMode("cypher", () => ({
+  startState: () => ({ opening: "", rest: [] }),
+  token(stream, state) {
+    if (stream.sol()) Object.assign(state, partsOfLine(stream.string, state.opening));
+    const { kind, length } = state.rest.shift();
+    stream.pos = Math.min(stream.pos + length, stream.string.length);
+    return kind || null;
+  },
+}));
 
-function readHistory() {
-  try {
-    return JSON.parse(localStorage.getItem(historyName)) ?? [];
-  } catch {
-    return [];
-  }
+function partsOfLine(line, opening) {
+  const found = parts(`${opening}${line}\n`);
+  const rest = found.map(([kind, text]) => ({ kind, length: text.length }));
+  rest[0].length -= opening.length;
+  // Only what is still open takes the line's end into itself.
+  const [lastKind, lastText] = found.at(-1);
+  return { rest, opening: lastKind ? /^(\/\*|.)/.exec(lastText)[0] : "" };
 }
-
-/** Such a statement is never kept in the browser. */
-export const mayHoldPassword = text => /password/i.test(text);
-
-/** Remembers a statement in this browser, unless it may hold a password. */
-export function remember(text) {
-  if (mayHoldPassword(text)) return;
-  const list = [text, ...readHistory().filter(other => other !== text)].slice(0, historyLength);
-  try {
-    localStorage.setItem(historyName, JSON.stringify(list));
-  } catch {
-    // A browser that keeps nothing does without a history.
-  }
-}
-
-/** A statement with its colours. */
-export const coloured = text => parts(text).map(([kind, part]) => (kind ? make("span", { class: kind }, part) : part));
 
 /**
  * Enter runs a text of one line; in a longer one it is a new line, and Ctrl-Enter runs. Shift-Enter is always a new line.
  *
- * @param {object} options `label`; `placeholder`; `run`, called with the text
- * @returns `{ element, field, value }`
+ * @param {{ label: string, placeholder: string, run: (text: string) => void }} options
+ * @returns {{ element: HTMLElement, value: string, focus: () => void, refresh: () => void }} `refresh` is for when the element
+ *   has come into the page
  */
 export function editor({ label, placeholder, run }) {
-  const picture = make("pre", { "aria-hidden": "true" });
-  const list = make("ul", { class: "menu", role: "listbox", id: `words-${label.replace(/\W/g, "-")}`, hidden: true });
-  const field = make("textarea", {
-    "aria-label": label,
+  const element = make("div", { class: "editor" });
+  const field = CodeMirror(element, {
+    mode: "cypher",
+    theme: "martlet",
+    screenReaderLabel: label,
     placeholder,
-    rows: 1,
-    spellcheck: "false",
-    autocapitalize: "off",
-    autocomplete: "off",
-    role: "combobox",
-    "aria-expanded": "false",
-    "aria-autocomplete": "list",
-    "aria-controls": list.id,
+    inputStyle: "textarea",
+    lineWrapping: true,
+    matchBrackets: true,
+    extraKeys: {
+      Enter: enter,
+      "Ctrl-Enter": submit,
+      "Cmd-Enter": submit,
+      "Shift-Enter": "newlineAndIndent",
+      "Ctrl-Space": () => offer({ isAsked: true }),
+      Up: () => (field.getCursor().line === 0 ? goBack(1) : CodeMirror.Pass),
+      Down: () => (field.getCursor().line === field.lastLine() ? goBack(-1) : CodeMirror.Pass),
+      // Tab leaves the field, as everywhere in the page.
+      Tab: false,
+      "Shift-Tab": false,
+    },
   });
-  const element = make("div", { class: "editor" }, picture, field, list);
-  let offered = { start: 0, words: [] };
-  let chosen = -1;
-  // The place in the history, and what stood there before somebody went back.
+
+  function enter() {
+    return field.lineCount() === 1 ? submit() : CodeMirror.Pass;
+  }
+
+  function submit() {
+    field.closeHint();
+    run(field.getValue());
+  }
+
+  function set(text) {
+    field.setValue(text);
+    field.execCommand("goDocEnd");
+  }
+
+  // MARK: History
+
+  // The place in the history, and what stood in the field before somebody went back.
   let past = -1;
   let draft = "";
-
-  function show() {
-    // A line that ends the text would have no height.
-    put(picture, ...coloured(field.value), "\u200b");
-    picture.scrollTop = field.scrollTop;
-  }
-
-  function set(text, cursor = text.length) {
-    field.value = text;
-    field.setSelectionRange(cursor, cursor);
-    show();
-  }
-
-  // MARK: Completion
-
-  function close() {
-    chosen = -1;
-    list.hidden = true;
-    field.setAttribute("aria-expanded", "false");
-    field.removeAttribute("aria-activedescendant");
-  }
-
-  async function offer() {
-    const before = field.value.slice(0, field.selectionStart);
-    const found = await completions(before);
-    if (before !== field.value.slice(0, field.selectionStart) || document.activeElement !== field) return;
-    const isWorthIt = before.length - found.start >= 2 || /[:.]$/.test(before);
-    if (!isWorthIt || !found.words.length) return close();
-    offered = found;
-    chosen = -1;
-    put(
-      list,
-      ...found.words.map(({ text, kind }, index) =>
-        make(
-          "li",
-          { role: "option", id: `${list.id}-${index}`, onpointerdown: event => (event.preventDefault(), take(index)) },
-          make("code", {}, text),
-          make("small", {}, kind),
-        ),
-      ),
-    );
-    list.hidden = false;
-    field.setAttribute("aria-expanded", "true");
-    placeList(found.start);
-  }
-
-  /** Puts the list below the word that it completes. */
-  function placeList(offset) {
-    const range = document.createRange();
-    const walker = document.createTreeWalker(picture, NodeFilter.SHOW_TEXT);
-    let rest = offset;
-    while (walker.nextNode() && rest > walker.currentNode.length) rest -= walker.currentNode.length;
-    range.setStart(walker.currentNode, Math.min(rest, walker.currentNode.length));
-    const word = range.getBoundingClientRect();
-    const frame = element.getBoundingClientRect();
-    list.style.left = `${Math.min(word.left - frame.left, frame.width - list.offsetWidth - 4)}px`;
-    list.style.top = `${word.bottom - frame.top + 4}px`;
-  }
-
-  function choose(index) {
-    chosen = (index + offered.words.length) % offered.words.length;
-    [...list.children].forEach((item, other) => item.setAttribute("aria-selected", other === chosen));
-    list.children[chosen].scrollIntoView({ block: "nearest" });
-    field.setAttribute("aria-activedescendant", `${list.id}-${chosen}`);
-  }
-
-  function take(index) {
-    const { text } = offered.words[index];
-    const after = field.value.slice(field.selectionStart);
-    set(field.value.slice(0, offered.start) + text + after, offered.start + text.length);
-    close();
-  }
-
-  // MARK: Keys
 
   function goBack(steps) {
     const history = readHistory();
     const next = past + steps;
-    if (next < -1 || next >= history.length) return;
-    if (past === -1) draft = field.value;
+    if (next < -1 || next >= history.length) return CodeMirror.Pass;
+    if (past === -1) draft = field.getValue();
+    set(next === -1 ? draft : history[next]);
     past = next;
-    set(past === -1 ? draft : history[past]);
   }
 
-  field.addEventListener("keydown", event => {
-    const { key } = event;
-    const isOpen = !list.hidden;
-    const isAtStart = !field.value.slice(0, field.selectionStart).includes("\n");
-    const isAtEnd = !field.value.slice(field.selectionEnd).includes("\n");
-    if (isOpen && (key === "ArrowDown" || key === "ArrowUp"))
-      choose(chosen + (key === "ArrowDown" ? 1 : chosen < 0 ? 0 : -1));
-    else if (isOpen && (key === "Tab" || (key === "Enter" && chosen >= 0)) && !event.shiftKey)
-      take(Math.max(chosen, 0));
-    else if (isOpen && key === "Escape") close();
-    else if (key === "ArrowUp" && isAtStart && !event.shiftKey) goBack(1);
-    else if (key === "ArrowDown" && isAtEnd && past >= 0 && !event.shiftKey) goBack(-1);
-    else if (
-      key === "Enter" &&
-      !event.shiftKey &&
-      !event.isComposing &&
-      (event.ctrlKey || event.metaKey || !field.value.includes("\n"))
-    ) {
-      close();
-      past = -1;
-      run(field.value);
-    } else return;
-    event.preventDefault();
-  });
-  field.addEventListener("input", () => {
+  // MARK: Completion
+
+  function offer({ isAsked }) {
+    // Enter takes a word only when somebody has asked for one, or gone to it. Otherwise a finished statement could not be run.
+    let isChoosing = isAsked;
+    const move = steps => (_, menu) => {
+      isChoosing = true;
+      menu.moveFocus(steps);
+    };
+    field.showHint({
+      hint: () => wordsAtCursor(field, isAsked),
+      completeSingle: false,
+      updateOnCursorActivity: false,
+      customKeys: {
+        Up: move(-1),
+        Down: move(1),
+        Tab: "Tab",
+        Esc: "Esc",
+        Enter: (_, menu) => (isChoosing ? menu.pick() : CodeMirror.Pass),
+      },
+    });
+  }
+
+  let isTyping = false;
+  field.on("change", (_, { origin }) => {
     past = -1;
-    show();
-    offer();
+    isTyping = ["+input", "+delete", "*compose"].includes(origin);
   });
-  field.addEventListener("blur", close);
-  field.addEventListener("scroll", () => {
-    picture.scrollTop = field.scrollTop;
+  field.on("cursorActivity", () => {
+    if (isTyping) offer({ isAsked: false });
+    else field.closeHint();
+    isTyping = false;
   });
-  show();
 
   return {
     element,
-    field,
+    focus: () => field.focus(),
+    refresh: () => field.refresh(),
     get value() {
-      return field.value;
+      return field.getValue();
     },
     set value(text) {
       set(text);
     },
   };
+}
+
+/** The completions in the form that CodeMirror's menu takes. */
+async function wordsAtCursor(field, isAsked) {
+  const cursor = field.getCursor();
+  const before = field.getRange(CodeMirror.Pos(0, 0), cursor);
+  const { start, words } = await completions(before, isAsked);
+  if (!field.hasFocus()) return null;
+  const list = words.map(({ text, kind, description }) => ({
+    text,
+    render(item) {
+      item.title = description ?? "";
+      item.append(make("code", {}, text), make("small", {}, kind));
+    },
+  }));
+  return { list, from: field.posFromIndex(start), to: cursor };
 }

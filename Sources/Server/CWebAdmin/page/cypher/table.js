@@ -4,7 +4,7 @@ import { count, duration, number, plain } from "../format.js";
 import { nameOf } from "../graph/looks.js";
 import { Entity, Path } from "../server.js";
 import { abbreviated, brief, isNumber } from "./abbreviation.js";
-import { coloured } from "./editor.js";
+import { parts } from "./text.js";
 
 const step = 200;
 
@@ -104,6 +104,10 @@ export function outcome({ columns, rows, statistics, milliseconds }) {
   const found = columns.length ? [count(rows.length, "row")] : [];
   return `${[...found, ...done].join(", ") || "Done"} in ${duration(milliseconds)}`;
 }
+
+/** A statement with its colours, which have the names that they have in the editor. */
+export const coloured = text =>
+  parts(text).map(([kind, part]) => (kind ? make("span", { class: `cm-${kind}` }, part) : part));
 
 /** The statement as it was run. */
 export const statementLine = text => make("pre", { class: "statement" }, coloured(text));

@@ -3,7 +3,8 @@ import { Exact } from "../format.js";
 
 export const keywords = (
   "ALL AND AS ASC ASCENDING BY CALL CASE CONSTRAINT CONTAINS CREATE CYPHER DELETE DESC DESCENDING DETACH DISTINCT DROP ELSE END ENDS " +
-  "EXISTS EXPLAIN FALSE FOR FOREACH FROM IN INDEX IS LIMIT LOAD MATCH MERGE NODE NOT NULL ON OPTIONAL OR ORDER PROFILE RELATIONSHIP " +
+  "CSV EACH EXISTS EXPLAIN FALSE FOR FOREACH FROM FULLTEXT HEADERS IF IN INDEX INDEXES IS LIMIT LOAD MATCH MERGE NODE NOT NULL " +
+  "ON OPTIONAL OPTIONS OR ORDER PROFILE RELATIONSHIP TRANSACTIONS VECTOR " +
   "REMOVE REQUIRE RETURN SET SHOW SKIP START STARTS TERMINATE THEN TRUE UNION UNIQUE UNWIND USING WHEN WHERE WITH XOR YIELD"
 ).split(" ");
 const known = new Set(keywords);
@@ -45,10 +46,10 @@ export function splitScript(script) {
 }
 
 const beginning =
-  /^\s*(?:\/\/|\/\*|(?:match|optional\s+match|start|create|merge|return|with|unwind|call|show|profile|explain|cypher|drop|foreach|load|terminate|detach\s+delete)(?=[\s({*'"`]|$))/i;
+  /^\s*(?:\/\/|\/\*|:|(?:use|alter|grant|deny|revoke|rename|match|optional\s+match|start|create|merge|return|with|unwind|call|show|profile|explain|cypher|drop|foreach|load|terminate|detach\s+delete)(?=[\s({*'"`]|$))/i;
 
 /** Whether somebody who wrote this means a statement, and not a text to search for. */
-export const isStatement = text => beginning.test(text);
+export const isStatement = text => beginning.test(text) || /[\n;]/.test(text.trim());
 
 /** A label, a type, the name of a property or of a variable. */
 export const name = text =>

@@ -1,13 +1,14 @@
-// The words that one can write at a place of a statement.
-import { ask } from "../server.js";
-import { keywords, name } from "./text.js";
+// The names that the server knows: of the graph's labels, types and keys, and of functions and procedures.
+import { ask, cypher } from "../server.js";
+import { name } from "./text.js";
 
-const functions =
-  "abs avg ceil coalesce collect count date datetime duration elementId exists floor head id keys labels last length max min nodes " +
-  "properties rand range relationships round size split substring sum tail toFloat toInteger toLower toString toUpper trim type";
+/** The nodes of so many labels are counted. */
+const countedLabelMaximum = 60;
+const watchers = new Set();
 const lifetime = 30_000;
 let names;
 let asked = 0;
+let telling;
 
 /** Labels, types and names of properties as they are in the graph, at most half a minute old. */
 export function graphNames() {
@@ -24,43 +25,58 @@ export function graphNames() {
   return names;
 }
 
-/** Forgets them, after a change that may have added some. */
-export const forgetNames = () => {
+/** Forgets them, after a change of the graph. The watchers hear of it once for a run of changes. */
+export function forgetNames() {
+  const pause = 200;
   asked = 0;
-};
-
-/**
- * What can stand where somebody writes.
- *
- * @param {string} before the text before the cursor
- * @returns `{ start, words }`: `start` is where the word begins; `words` are `{ text, kind }`, the likeliest first
- */
-export async function completions(before) {
-  const word = /[\p{L}_][\p{L}\p{N}_]*$/u.exec(before)?.[0] ?? "";
-  const start = before.length - word.length;
-  const ahead = before.slice(0, start);
-  if (isWithinText(ahead)) return { start, words: [] };
-  const { labels, types, keys } = await graphNames();
-  const named = (list, kind) => list.map(text => ({ text: name(text), kind }));
-  let all;
-  if (/\[[^\]]*[:|]$/.test(ahead)) all = named(types, "type");
-  else if (ahead.endsWith(":")) all = named(labels, "label");
-  else if (/[\p{L}\p{N}_`)]\.$/u.test(ahead) || /\{\s*$|\{[^{}]*,\s*$/.test(ahead)) all = named(keys, "property");
-  else if (!word) all = [];
-  else {
-    const variables = new Set([...ahead.matchAll(/[([]\s*([\p{L}_][\p{L}\p{N}_]*)/gu)].map(match => match[1]));
-    all = [
-      ...[...variables].map(text => ({ text, kind: "variable" })),
-      ...keywords.map(text => ({ text, kind: "keyword" })),
-      ...functions.split(" ").map(text => ({ text: `${text}(`, kind: "function" })),
-    ];
-  }
-  const wanted = word.toLowerCase();
-  const fits = ({ text }) => text.replace("`", "").toLowerCase().startsWith(wanted) && text !== word;
-  return { start, words: all.filter(fits).slice(0, 12) };
+  clearTimeout(telling);
+  telling = setTimeout(() => watchers.forEach(watcher => watcher()), pause);
 }
 
-const isWithinText = text => {
-  const quotes = text.replace(/\\./g, "").replace(/"[^"]*"|'[^']*'/g, "");
-  return /["']/.test(quotes);
-};
+/** @param {() => void} watcher called after the page has changed the graph */
+export function watchNames(watcher) {
+  watchers.add(watcher);
+}
+
+/**
+ * The number of nodes of each label, which the store knows without reading them.
+ *
+ * @param {string[]} labels
+ * @returns {Promise<Map<string, number>>} without those that could not be counted
+ */
+export async function labelCounts(labels) {
+  const statements = labels
+    .slice(0, countedLabelMaximum)
+    .map(label => ({ statement: `MATCH (n:${name(label)}) RETURN count(n)` }));
+  try {
+    const { results } = await ask("db/neo4j/tx/commit", { method: "POST", body: { statements } });
+    return new Map(results.map(({ data }, index) => [labels[index], data[0].row[0]]));
+  } catch {
+    return new Map();
+  }
+}
+
+/** @typedef {{ name: string, description: string, mode?: string }} Routine */
+
+let knownRoutines;
+
+/** @returns {Promise<{ functions: Routine[], procedures: Routine[] }>} none while the server does not tell */
+export function routines() {
+  knownRoutines ??= Promise.all([
+    cypher("SHOW FUNCTIONS YIELD name, description"),
+    cypher("SHOW PROCEDURES YIELD name, description, mode"),
+  ]).then(
+    ([functions, procedures]) => ({ functions: distinct(functions), procedures: distinct(procedures) }),
+    () => {
+      knownRoutines = null;
+      return { functions: [], procedures: [] };
+    },
+  );
+  return knownRoutines;
+}
+
+/** One routine for each name, those outside a namespace first. */
+function distinct({ rows }) {
+  const byName = new Map(rows.map(([name, description, mode]) => [name, { name, description, mode }]));
+  return [...byName.values()].sort((a, b) => a.name.includes(".") - b.name.includes("."));
+}

@@ -10,6 +10,11 @@ const scales = { smallest: 0.04, largest: 5, largestFit: 1.25 };
 /** Pixels that stay free around a picture that is seen whole. */
 const margin = 14;
 
+// One listener for all pictures: one for each would keep removed pictures in memory.
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
+  for (const canvas of document.querySelectorAll(".board")) canvas.dispatchEvent(new Event("recolour"));
+});
+
 /**
  * @param {Scene} scene
  * @param {object} calls `select(element)`, with null for none; `expand(node)`; `connect(from, to)`, where `to` is null when somebody
@@ -216,6 +221,8 @@ export function board(scene, calls) {
   canvas.addEventListener(
     "wheel",
     event => {
+      // Otherwise the wheel goes through the results.
+      if (!event.ctrlKey && document.activeElement !== canvas) return;
       event.preventDefault();
       zoom(Math.exp(-event.deltaY * (event.ctrlKey ? 0.01 : 0.0015)), inScene(event));
     },
@@ -276,7 +283,7 @@ export function board(scene, calls) {
   }
 
   new ResizeObserver(() => (isFollowing ? fit() : refresh())).observe(canvas);
-  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", refresh);
+  canvas.addEventListener("recolour", refresh);
 
   return {
     element,

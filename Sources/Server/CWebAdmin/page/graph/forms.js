@@ -1,7 +1,7 @@
 // Dialogs that change the graph. Each shows the statement that it will run, while people write.
 import { button, make, put } from "../dom.js";
 import { shortened } from "../format.js";
-import { coloured } from "../cypher/editor.js";
+import { coloured } from "../cypher/table.js";
 import { forgetNames, graphNames } from "../cypher/words.js";
 import { cypher } from "../server.js";
 import { createNode, createRelationship, erase, update } from "./changes.js";

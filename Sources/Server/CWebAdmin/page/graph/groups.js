@@ -25,3 +25,27 @@ export function grouped(nodes, relationships) {
   }
   return { nodes: [...groups.values()], relationships: [...lines.values()] };
 }
+
+/**
+ * What `db.schema.visualization()` gives, as groups.
+ *
+ * @param {{ columns: string[], rows: unknown[][] }} result
+ * @returns {{ nodes: object[], relationships: object[] } | null} null for any other result
+ */
+export function schemaGraph({ columns, rows }) {
+  if (columns.join() !== "nodes,relationships" || rows.length !== 1) return null;
+  const [[labels, connections]] = rows;
+  const allHave = (list, keys) =>
+    Array.isArray(list) && list.every(map => keys.every(key => typeof map?.[key] === "string"));
+  if (!allHave(labels, ["name"]) || !allHave(connections, ["from", "type", "to"])) return null;
+  return {
+    nodes: labels.map(({ name }) => ({ id: `group ${name}`, labels: [name], properties: {}, isGroup: true })),
+    relationships: connections.map(({ from, type, to }, index) => ({
+      id: `line ${index}`,
+      type,
+      properties: {},
+      startNode: `group ${from}`,
+      endNode: `group ${to}`,
+    })),
+  };
+}

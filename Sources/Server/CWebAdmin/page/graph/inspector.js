@@ -115,7 +115,7 @@ export function inspector(scene, calls) {
 
   const group = selected => [
     make("div", { class: "row spread" }, make("h2", {}, selected.labels.join(":") || "Without a label"), close()),
-    make("p", {}, `${count(selected.count, "node")}, drawn as one. `),
+    make("p", {}, `${selected.count ? count(selected.count, "node") : "All nodes of this label"}, drawn as one.`),
     button("Show some of them", () => calls.sample(selected.labels), { class: "main" }),
   ];
 
@@ -130,8 +130,12 @@ export function inspector(scene, calls) {
       " → ",
       button(nameOf(selected.target), () => calls.select(selected.target), { class: "link" }),
     ),
-    selected.count
-      ? make("p", {}, `${count(selected.count, "relationship")}, drawn as one.`)
+    selected.source.isGroup
+      ? make(
+          "p",
+          {},
+          `${selected.count ? count(selected.count, "relationship") : "All such relationships"}, drawn as one.`,
+        )
       : [
           properties(selected),
           make(
@@ -148,7 +152,7 @@ export function inspector(scene, calls) {
 
   function legend() {
     const counts = new Map();
-    for (const { labels, count = 1 } of scene.nodes.values())
+    for (const { labels, isGroup, count = isGroup ? 0 : 1 } of scene.nodes.values())
       counts.set(labels[0] ?? "", (counts.get(labels[0] ?? "") ?? 0) + count);
     if (!counts.size) return [];
     return [
@@ -165,7 +169,7 @@ export function inspector(scene, calls) {
               {},
               make("span", { class: "dot", style: { background: colourOf(label) } }),
               make("span", { class: "grow" }, label || "without a label"),
-              make("small", {}, number(amount)),
+              amount > 0 && make("small", {}, number(amount)),
             ),
             looks(label),
           ),
@@ -174,7 +178,7 @@ export function inspector(scene, calls) {
       make(
         "p",
         { class: "soft" },
-        "Click a node to see what it holds, double-click to see its neighbours. Drag a node to where it should stay.",
+        "Click a node to see what it holds, double-click to see its neighbours. Drag a node to where it should stay. After a click into the picture the wheel zooms.",
       ),
     ];
   }

@@ -1,5 +1,5 @@
 // Finds nodes by any text that they hold.
-import { name } from "../cypher/text.js";
+import { labels as written, name } from "../cypher/text.js";
 import { cypher } from "../server.js";
 
 const limit = 25;
@@ -70,3 +70,26 @@ export const relationshipsAmong = ids =>
     parameters: { ids: ids.map(Number) },
     limit: timeMaximum,
   });
+
+/**
+ * Some nodes with the relationships among them, and the neighbours of one of them.
+ *
+ * @param {{ id: string }[]} found
+ * @param {{ id: string } | null} centre
+ * @returns {Promise<{ nodes: Map<string, object>, relationships: Map<string, object> }>}
+ */
+export async function surroundings(found, centre) {
+  const among = await relationshipsAmong(found.map(({ id }) => id));
+  const around = centre ? await neighbours([centre.id], { most: 60 }) : among;
+  return {
+    nodes: new Map([...found.map(node => [node.id, node]), ...around.nodes]),
+    relationships: new Map([...among.relationships, ...around.relationships]),
+  };
+}
+
+/**
+ * The statement that shows some nodes with these labels.
+ *
+ * @param {string[]} labels
+ */
+export const someNodes = labels => `MATCH (n${written(labels)}) RETURN n LIMIT 50`;

@@ -165,7 +165,7 @@ function searchForm() {
       role: "search",
       onsubmit(event) {
         event.preventDefault();
-        if (field.value.trim()) location.hash = `#/graph/find/${encodeURIComponent(field.value.trim())}`;
+        if (field.value.trim()) location.hash = `#/query/find/${encodeURIComponent(field.value.trim())}`;
         field.value = "";
       },
     },

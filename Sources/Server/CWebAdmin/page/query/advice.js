@@ -41,13 +41,13 @@ export function advise({ operators }) {
     }
     if (next?.operator === "Filter" && next.rows * 10 <= step.rows) found.push(missingIndex(step, next));
   });
-  return [...found, { text: `Of ${duration(total / 1000)}, the longest step took ${share} %: ${meaning(slowest)}.` }];
+  return [...found, { text: `Of ${duration(total / 1000)}, the longest step took ${share} %: ${slowest.operator}.` }];
 }
 
 /** What would spare reading many nodes to keep a few. */
 function missingIndex(scan, filter) {
   const read = `It reads ${count(scan.rows, "node")} and keeps ${number(filter.rows)}.`;
-  const label = /:(.+)$/.exec(scan.details)?.[1];
+  const label = labelIn(scan.details);
   if (!label) return { text: `${read} Name a label, as in (n:Person), so that only nodes with it are read.` };
   const key = /(?:^|[\s(])[\p{L}_][\p{L}\p{N}_]*\.([\p{L}_][\p{L}\p{N}_]*) (?:=|<|>|<=|>=|IN|STARTS WITH)\s/u.exec(
     filter.details,
@@ -61,16 +61,26 @@ function missingIndex(scan, filter) {
 
 const after = (text, pattern) => pattern.exec(text)?.[1] ?? "";
 
+/** The label or type in `n :Person`, `n:Person` or `(n:Person)`. */
+const labelIn = details =>
+  after(details, /:\s*(`(?:[^`]|``)+`|[^()[\]{}]+)/)
+    .replace(/^`|`$/g, "")
+    .replaceAll("``", "`")
+    .trim();
+
+/** The index in `n :Person(name) = 'Ada'`, with a space before it; nothing if it is not named so. */
+const indexIn = details => after(details, /(:\S+\([^)]*\))/).replace(/^:/, " :");
+
 const sentences = {
   AllNodesScan: () => "read every node",
-  NodeByLabelScan: details => `read every node with the label ${after(details, /:(.+)/)}`,
-  NodeIndexSeek: details => `look into the index ${after(details, /(:\S+\([^)]*\))/)}`,
-  RelationshipIndexSeek: details => `look into the index ${after(details, /(:\S+\([^)]*\))/)}`,
+  NodeByLabelScan: details => `read every node with the label ${labelIn(details)}`,
+  NodeIndexSeek: details => `look into the index${indexIn(details)}`,
+  RelationshipIndexSeek: details => `look into the index${indexIn(details)}`,
   NodeByIdSeek: () => "fetch nodes by their ids",
   RelationshipByIdSeek: () => "fetch relationships by their ids",
   AllRelationshipsScan: () => "read every relationship",
-  RelationshipTypeScan: details => `read every relationship of the type ${after(details, /:(.+)/)}`,
-  IndexStart: details => `look into the named index ${after(details, /#\d+ (.+)/)}`,
+  RelationshipTypeScan: details => `read every relationship of the type ${labelIn(details)}`,
+  IndexStart: () => "look into a named index",
   NodeCountFromStore: () => "take the number of nodes, which is known",
   RelationshipCountFromStore: () => "take the number of relationships, which is known",
   "Expand(All)": details => `follow relationships${types(details)}`,
@@ -82,21 +92,21 @@ const sentences = {
   CartesianProduct: () => "pair each row with each of some nodes, which are found once",
   DistinctWalk: () => "find every node that can be reached, once",
   ShortestPath: () => "find the shortest path",
-  Filter: details => `keep rows where ${details}`,
-  Projection: details => `compute ${details.replace(/ as #\d+/g, "")}`,
-  Aggregation: details => `group and compute ${details}`,
+  Filter: () => "keep the rows for which this holds",
+  Projection: () => "compute these values for each row",
+  Aggregation: () => "group rows, and compute a value for each group",
   Distinct: () => "drop repeated rows",
-  Sort: details => `sort ${details}`,
-  Top: details => `keep the first ${details}`,
-  Limit: details => `stop after ${details} rows`,
-  Skip: details => `leave out the first ${details} rows`,
+  Sort: () => "sort all rows",
+  Top: () => "keep the first rows in this order",
+  Limit: () => "stop after so many rows",
+  Skip: () => "leave out the first rows",
   Optional: () => "look for an optional part, for each row",
   Apply: () => "run a part of the query for each row",
   Subquery: () => "run a subquery for each row",
   Union: () => "put several results together",
-  Unwind: details => `make a row of each element of ${details.replace(/ as #\d+/, "")}`,
+  Unwind: () => "make a row of each element of a list",
   UnwindRange: () => "make a row of each number",
-  ProcedureCall: details => `call ${details}`,
+  ProcedureCall: () => "call a procedure",
   Create: () => "create nodes and relationships",
   Merge: () => "find a pattern, or create it",
   Set: () => "change properties and labels",
@@ -107,9 +117,9 @@ const sentences = {
 };
 
 const types = details => {
-  const found = /\[#?\d*:([^\]*]+)/.exec(details)?.[1];
+  const found = /\[[^\]:]*:([^\]*{]+)/.exec(details)?.[1].trim();
   return found ? ` of the type ${found.replaceAll("|", " or ")}` : "";
 };
 
-/** What a step does, in words; its own name where there are none. */
-export const meaning = ({ operator, details }) => sentences[operator]?.(details) ?? `${operator} ${details}`.trim();
+/** What a step does, in words: the page's own, or else the server's, if it has any. */
+export const meaning = ({ operator, details, description }) => sentences[operator]?.(details) ?? description;

@@ -2,12 +2,17 @@
 import { make } from "../dom.js";
 import { literal } from "../cypher/text.js";
 import { cypher } from "../server.js";
-import { schemaView } from "./schema.js";
 
 const help = `:param name => value   sets a parameter; also :param {name: value, …}
 :params                shows them; :params clear removes them
 :schema                draws labels and relationship types
-:clear                 removes all results`;
+:clear                 removes all results
+
+Enter                  runs a statement of one line
+Ctrl-Enter             runs any statement
+Shift-Enter            begins a new line
+Ctrl-Space             offers words, and Tab takes one
+Up                     brings back an earlier statement`;
 
 /** Runs a command, and gives the element that shows its outcome. */
 export async function runCommand(text, session) {
@@ -18,8 +23,6 @@ export async function runCommand(text, session) {
       if (rest === "clear") session.parameters = {};
       else if (rest) session.parameters = { ...session.parameters, ...(await evaluate(rest, session.parameters)) };
       return make("pre", {}, literal(session.parameters));
-    case "schema":
-      return schemaView();
     case "clear":
       session.clear();
       return "";

@@ -2,28 +2,42 @@
 import { button, make } from "../dom.js";
 import { duration, number } from "../format.js";
 import { statementLine } from "../cypher/table.js";
+import { routines } from "../cypher/words.js";
 import { cypher } from "../server.js";
 import { advise, meaning, steps } from "./advice.js";
 
 const withoutPrefix = text => text.replace(/^\s*(?:explain|profile)\b/i, "");
 
 /**
- * Runs a statement and measures each step. A statement that writes is only explained: it would write once more.
+ * Runs a statement and measures each step. A statement that may write is only explained: it would write once more.
  *
+ * @param {string} text
  * @param {boolean} isMeasured false to explain it without running it
+ * @param {object} options those of `cypher`
+ * @returns what `cypher` gives; for a statement that was not run, also `isOnlyExplained`, and whether it `writes`
  */
-export async function planOf(text, isMeasured, signal, parameters) {
+export async function planOf(text, isMeasured, options) {
   const statement = withoutPrefix(text);
-  const explained = await cypher(`EXPLAIN ${statement}`, { signal, parameters });
-  const writes = steps(explained.plan.operators).some(({ operator }) =>
-    /^(Create|Merge|Set|Delete|DetachDelete|Remove|Foreach|SchemaChange)/.test(operator),
-  );
-  if (!isMeasured || writes) return { ...explained, isMeasured: false, writes };
-  return { ...(await cypher(`PROFILE ${statement}`, { signal, parameters })), isMeasured: true, writes };
+  const explained = await cypher(`EXPLAIN ${statement}`, options);
+  const { procedures } = await routines();
+  const writes = steps(explained.plan.operators).some(step => mayWrite(step, procedures));
+  if (!isMeasured || writes) return { ...explained, isOnlyExplained: true, writes };
+  return cypher(`PROFILE ${statement}`, options);
 }
 
-/** @param {function} again called after an index was made that may help */
-export function planView({ plan, isMeasured, writes }, again) {
+/** A procedure counts as writing unless the server says that it only reads. */
+function mayWrite({ operator, details }, procedures) {
+  if (operator !== "ProcedureCall") return /^(Create|Merge|Set|Delete|Detach|Remove|Foreach)|Change$/.test(operator);
+  const called = /^[\w.]*/.exec(details)[0];
+  return called !== "SHOW" && !procedures.some(({ name, mode }) => name === called && mode === "READ");
+}
+
+/**
+ * @param {object} result what `planOf` gives
+ * @param {() => void} again called after an index was made that may help
+ */
+export function planView({ plan, isOnlyExplained, writes }, again) {
+  const isMeasured = !isOnlyExplained && plan.operators.some(({ rows }) => rows !== undefined);
   const all = steps(plan.operators);
   const longest = Math.max(1, ...all.map(({ own }) => own));
   const total = Math.max(
@@ -34,9 +48,12 @@ export function planView({ plan, isMeasured, writes }, again) {
     "div",
     { class: "step soft" },
     make("span", {}, "Step, the first one at the top"),
-    make("span", {}, "rows"),
-    make("span", { class: "reads" }, "records read"),
-    make("span", {}, "time"),
+    make("span", {}, "estimated rows"),
+    isMeasured && [
+      make("span", {}, "rows"),
+      make("span", { class: "reads" }, "records read"),
+      make("span", {}, "time"),
+    ],
   );
 
   const item = operator => {
@@ -48,13 +65,21 @@ export function planView({ plan, isMeasured, writes }, again) {
       make(
         "div",
         { class: "step" },
-        make("span", {}, sentence(meaning(operator)), make("small", { class: "mono" }, operator.operator)),
+        make(
+          "span",
+          {},
+          make("strong", {}, operator.operator),
+          " ",
+          make("code", {}, operator.details),
+          make("small", {}, sentence(meaning(operator) ?? "")),
+        ),
+        make("span", { class: "estimate" }, estimate(operator.estimatedRows)),
         isMeasured && [
-          make("span", {}, number(operator.rows)),
+          make("span", { class: "rows" }, number(operator.rows)),
           make("span", { class: "reads" }, number(operator.dbHits)),
           make(
             "span",
-            {},
+            { class: "time" },
             duration(own / 1000),
             make("span", { class: "share" }, make("span", { style: { width: `${(own / total) * 100}%` } })),
           ),
@@ -77,11 +102,14 @@ export function planView({ plan, isMeasured, writes }, again) {
             ? "The query writes, so it was not run to measure it. This is what it would do."
             : "This is what the query would do. It was not run.",
         ),
-    make("div", { class: "plan" }, isMeasured && head, tree(plan.operators)),
+    make("div", { class: isMeasured ? "plan measured" : "plan" }, head, tree(plan.operators)),
   );
 }
 
-const sentence = text => text[0].toUpperCase() + text.slice(1);
+const sentence = text => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Rounded up, as in the shell. */
+const estimate = rows => (rows === undefined ? "–" : number(Math.ceil(Number(rows))));
 
 function note({ text, statement }, again) {
   if (!statement) return make("p", { class: "note" }, text);

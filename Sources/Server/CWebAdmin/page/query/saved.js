@@ -1,5 +1,5 @@
 // Queries that the browser keeps. A comment in the first line is the title.
-import { mayHoldPassword } from "../cypher/editor.js";
+import { mayHoldPassword } from "../cypher/history.js";
 import { button, iconButton, make, put } from "../dom.js";
 
 const key = "martlet.saved";
@@ -14,7 +14,14 @@ function load() {
 
 /** @param input the editor that gets a chosen query */
 export function savedQueries(input) {
-  const element = make("div", { class: "row", role: "group", "aria-label": "Saved queries" });
+  const element = make("section", { class: "saved", "aria-label": "Saved queries" });
+  const complaint = make("p", { class: "note bad", role: "alert", hidden: true });
+
+  function show(queries) {
+    element.hidden = !queries.length;
+    complaint.hidden = true;
+    put(element, make("h3", {}, "Saved queries"), queries.map(entry));
+  }
 
   function entry(text) {
     const title = text
@@ -23,12 +30,12 @@ export function savedQueries(input) {
       .slice(0, 40);
     const choose = () => {
       input.value = text;
-      input.field.focus();
+      input.focus();
     };
     return make(
-      "span",
-      { class: "choice" },
-      button(title, choose, { title: text }),
+      "div",
+      {},
+      button(make("span", { class: "grow" }, title), choose, { class: "label", title: text }),
       iconButton("close", `Remove ${title}`, () => store(load().filter(other => other !== text))),
     );
   }
@@ -36,14 +43,15 @@ export function savedQueries(input) {
   function store(queries) {
     try {
       localStorage.setItem(key, JSON.stringify(queries));
-      put(element, queries.map(entry));
+      show(queries);
     } catch (problem) {
       complain(`The browser does not save it: ${problem.message}`);
     }
   }
 
   function complain(text) {
-    put(element, [...load().map(entry), make("p", { class: "note bad", role: "alert" }, text)]);
+    complaint.textContent = text;
+    complaint.hidden = false;
   }
 
   function add(text) {
@@ -51,6 +59,6 @@ export function savedQueries(input) {
     else if (text.trim()) store([...new Set([...load(), text.trim()])]);
   }
 
-  put(element, load().map(entry));
-  return { element, add };
+  show(load());
+  return { element, complaint, add };
 }

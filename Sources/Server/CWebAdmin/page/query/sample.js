@@ -1,0 +1,25 @@
+// The button that loads the sample graph.
+import { button } from "../dom.js";
+import { ask, cypher } from "../server.js";
+
+const firstLook =
+  "MATCH (hunter:Bird)-[r:HUNTS|IN_FAMILY]->(other) WHERE (hunter)-[:HUNTS]->() RETURN hunter, r, other";
+const question = "Add the sample's birds to this graph? Your own nodes stay as they are.";
+
+/**
+ * @param {import("./results.js").Results} results
+ * @param {{ isGraphEmpty: boolean }} options a graph that holds something is changed only after a question
+ */
+export function sampleButton(results, { isGraphEmpty }) {
+  async function load() {
+    if (!isGraphEmpty && !confirm(question)) return;
+    element.disabled = true;
+    const loading = ask("webadmin/sample/graph.cypher", { headers: { Accept: "text/plain" } }).then(cypher);
+    const isLoaded = await results.show("Load the sample graph", loading);
+    element.disabled = false;
+    if (isLoaded) await results.run(firstLook);
+  }
+
+  const element = button("Load the sample graph", load, { class: isGraphEmpty && "main" });
+  return element;
+}
