@@ -99,11 +99,20 @@ static const unsigned char indexes_indexes_js[] = {
 static const unsigned char indexes_named_js[] = {
 #embed "page/indexes/named.js"
 };
+static const unsigned char info_attributes_js[] = {
+#embed "page/info/attributes.js"
+};
 static const unsigned char info_beans_js[] = {
 #embed "page/info/beans.js"
 };
 static const unsigned char info_info_js[] = {
 #embed "page/info/info.js"
+};
+static const unsigned char info_load_js[] = {
+#embed "page/info/load.js"
+};
+static const unsigned char info_metrics_js[] = {
+#embed "page/info/metrics.js"
 };
 static const unsigned char info_running_js[] = {
 #embed "page/info/running.js"
@@ -225,8 +234,11 @@ static const struct martlet_web_file files[] = {
     FILE_AT("index.html", index_html),
     FILE_AT("indexes/indexes.js", indexes_indexes_js),
     FILE_AT("indexes/named.js", indexes_named_js),
+    FILE_AT("info/attributes.js", info_attributes_js),
     FILE_AT("info/beans.js", info_beans_js),
     FILE_AT("info/info.js", info_info_js),
+    FILE_AT("info/load.js", info_load_js),
+    FILE_AT("info/metrics.js", info_metrics_js),
     FILE_AT("info/running.js", info_running_js),
     FILE_AT("libraries/codemirror.css", libraries_codemirror_css),
     FILE_AT("libraries/codemirror.js", libraries_codemirror_js),

@@ -1,101 +1,83 @@
-// Everything that the server tells about itself, as it tells it. `#/info/org.neo4j/High%20Availability/` opens one bean.
+// What the server is busy with, and below that the management beans. `#/info/org.neo4j/High%20Availability/` opens one of those.
 import { make, put } from "../dom.js";
-import { plain } from "../format.js";
-import { beans } from "./beans.js";
+import { cypher } from "../server.js";
+import { regularly } from "../status.js";
+import { beanBrowser } from "./attributes.js";
+import { checkpoints, memoryBudget, slowQueries } from "./load.js";
+import { Metrics } from "./metrics.js";
+import { runningTransactions } from "./running.js";
+
+const refreshMilliseconds = 2000;
 
 export function create() {
-  const list = make("nav", { class: "beans", "aria-label": "Management beans" });
-  const content = make("section", { class: "card", "aria-live": "polite" });
-  const filter = make("input", {
-    type: "search",
-    placeholder: "Filter by name or value",
-    "aria-label": "Filter",
-    oninput: () => show(),
-  });
+  const running = runningTransactions();
+  const cards = [
+    { title: "Memory budget", describe: memoryBudget, content: make("div", { class: "stack" }) },
+    { title: "Checkpoints", describe: checkpoints, content: make("div", { class: "stack" }) },
+    { title: "Slow queries", describe: slowQueries, content: make("div", { class: "stack" }) },
+  ];
+  const said = make("p", { class: "note bad", role: "alert", hidden: true });
+  const beans = beanBrowser();
+  const background = make(
+    "details",
+    { class: "background", ontoggle: () => background.open && beans.refresh() },
+    make("summary", {}, "Management beans of Neo4j 1.8, with the configuration"),
+    beans.element,
+  );
   const element = make(
     "div",
     { class: "page" },
-    make("div", { class: "row spread" }, make("h1", {}, "Server info"), filter),
-    make("div", { class: "sides" }, list, content),
+    make("h1", {}, "Server"),
+    said,
+    make(
+      "div",
+      { class: "loads" },
+      cards.map(({ title, content }) => card(title, content)),
+    ),
+    card("Running transactions", running.element),
+    background,
   );
-  let all = [];
-  let wanted;
+  let settings = {};
+  let end;
 
-  function show() {
-    const text = filter.value.trim().toLowerCase();
-    const fits = attribute => !text || `${attribute.name} ${plain(attribute.value)}`.toLowerCase().includes(text);
-    const found = all
-      .map(bean => ({ ...bean, shown: bean.attributes.filter(fits) }))
-      .filter(bean => !text || bean.shown.length);
-    const bean =
-      found.find(({ title }) => title === wanted) ?? found.find(({ title }) => title === "Kernel") ?? found[0];
-    put(
-      list,
-      ...found.map(({ title, shown }) =>
-        make(
-          "a",
-          { href: `#/info/org.neo4j/${encodeURIComponent(title)}/`, "aria-current": title === bean?.title && "page" },
-          title,
-          text && make("small", {}, shown.length),
-        ),
-      ),
-    );
-    put(content, ...(bean ? describe(bean) : [make("p", { class: "soft" }, "Nothing has this text.")]));
+  async function showLoad() {
+    try {
+      const metrics = await Metrics.read();
+      for (const { describe, content } of cards) put(content, describe(metrics, settings));
+      said.hidden = true;
+    } catch (problem) {
+      said.textContent = problem.message;
+      said.hidden = false;
+    }
   }
 
   return {
     element,
-    async enter(path) {
-      // As in org.neo4j/High Availability
-      wanted = path[1];
-      try {
-        all = await beans();
-        show();
-      } catch (problem) {
-        put(content, make("p", { class: "note bad" }, problem.message));
+    async enter([domain, bean], isNew) {
+      if (isNew) {
+        const known = readSettings().then(values => (settings = values));
+        end = regularly(refreshMilliseconds, () => Promise.all([known.then(showLoad), running.refresh()]));
       }
+      if (domain !== "org.neo4j") return;
+      beans.choose(bean);
+      background.open = true;
+      await beans.refresh();
+      background.scrollIntoView({ block: "nearest" });
+    },
+    leave() {
+      end?.();
     },
   };
 }
 
-function describe(bean) {
-  const rows = bean.shown.map(({ name, value, description }) =>
-    make(
-      "tr",
-      {},
-      make("th", { scope: "row" }, name),
-      make("td", {}, written(value), description && make("small", {}, description)),
-    ),
-  );
-  return [
-    make("h2", {}, bean.title),
-    make("p", { class: "soft" }, bean.description),
-    make("div", { class: "scroll" }, make("table", { class: "attributes" }, rows)),
-  ];
-}
+const card = (title, content) =>
+  make("section", { class: "card", "aria-label": title }, make("h2", {}, title), content);
 
-/** A value; lists of composites, such as the members of a cluster, as tables. */
-function written(value) {
-  if (value === null || value === undefined || value === "") return make("span", { class: "absent" }, "none");
-  if (Array.isArray(value) && value.length && value.every(item => Array.isArray(item?.value))) {
-    const columns = value[0].value.map(({ name }) => name);
-    return make(
-      "table",
-      {},
-      make(
-        "tr",
-        {},
-        columns.map(name => make("th", { scope: "col" }, name)),
-      ),
-      value.map(item =>
-        make(
-          "tr",
-          {},
-          item.value.map(entry => make("td", { class: "mono" }, plain(entry.value))),
-        ),
-      ),
-    );
+/** @returns {Promise<Record<string, string>>} none for a user who may not see them */
+async function readSettings() {
+  try {
+    return Object.fromEntries((await cypher("SHOW SETTINGS YIELD name, value")).rows);
+  } catch {
+    return {};
   }
-  if (Array.isArray(value) && !value.length) return make("span", { class: "absent" }, "none");
-  return make("div", { class: "mono" }, plain(value));
 }

@@ -1,14 +1,16 @@
-// The statements that run on this server, each with a button that ends it.
-import { button, make } from "../dom.js";
-import { duration } from "../format.js";
+// The transactions that run on this server, the oldest first, each with a button that ends it.
+import { button, make, put } from "../dom.js";
+import { bytes, duration } from "../format.js";
 import { statementLine } from "../cypher/table.js";
 import { literal } from "../cypher/text.js";
 import { cypher } from "../server.js";
-import { regularly } from "../status.js";
 
-const own = "SHOW TRANSACTIONS YIELD transactionId, currentQuery, elapsedTimeMillis, status";
+const own =
+  "SHOW TRANSACTIONS YIELD transactionId, currentQuery, elapsedTimeMillis, status, username, clientAddress, estimatedUsedHeapMemory";
+/** What runs for longer is marked. */
+const slowMilliseconds = 1000;
 
-export function runningQueries() {
+export function runningTransactions() {
   const list = make("tbody");
   const table = make(
     "table",
@@ -19,24 +21,21 @@ export function runningQueries() {
       make(
         "tr",
         {},
-        ["Statement", "Runs for", ""].map(title => make("th", { scope: "col" }, title)),
+        ["Statement", "Client", "Memory", "Runs for", ""].map(title => make("th", { scope: "col" }, title)),
       ),
     ),
     list,
   );
   const said = make("p", { class: "soft", role: "status" });
-  const element = make("div", { class: "card stack" }, said, table);
+  const element = make("div", { class: "scroll" }, said, table);
   const lines = new Map();
-  let end;
 
   async function look() {
     try {
       const { rows } = await cypher(own);
-      const running = rows.filter(([, text]) => text !== own);
+      const running = rows.filter(([, text]) => text !== own).sort(([, , a], [, , b]) => b - a);
       table.hidden = !running.length;
-      said.textContent = running.length
-        ? "These statements run on this server now."
-        : "No statement runs on this server now.";
+      said.textContent = running.length ? "" : "No transaction runs on this server now.";
       // Lines stay where they are while somebody aims at a button.
       const ids = new Set(running.map(([id]) => id));
       for (const [id, { line }] of lines) {
@@ -44,16 +43,18 @@ export function runningQueries() {
         line.remove();
         lines.delete(id);
       }
-      for (const [id, text, time, status] of running) {
-        if (!lines.has(id)) lines.set(id, makeLine(id, text));
-        lines.get(id).show(time, status);
+      for (const [id, text, time, status, user, address, memory] of running) {
+        if (!lines.has(id)) lines.set(id, makeLine(id, [user, address].filter(Boolean).join(" at ")));
+        lines.get(id).show({ text, time, status, memory });
       }
     } catch (problem) {
       said.textContent = problem.message;
     }
   }
 
-  function makeLine(id, text) {
+  function makeLine(id, client) {
+    const statement = make("td");
+    const used = make("td", { class: "number" });
     const since = make("td", { class: "number" });
     const stop = button(
       "End",
@@ -68,24 +69,20 @@ export function runningQueries() {
       },
       { class: "harm", "aria-label": `End ${id}` },
     );
-    const line = make("tr", {}, make("td", {}, statementLine(text)), since, make("td", {}, stop));
+    const line = make("tr", {}, statement, make("td", {}, client), used, since, make("td", {}, stop));
     list.append(line);
     return {
       line,
-      show(time, status) {
-        since.textContent = status === "Terminated" ? "ends" : duration(time);
+      show({ text, time, status, memory }) {
+        const isSlow = time >= slowMilliseconds;
+        // An unchanged statement stays, so that it can be selected and copied.
+        if (statement.textContent !== text) put(statement, text ? statementLine(text) : "Open, between statements");
+        put(used, bytes(memory));
+        put(since, make("span", { class: isSlow && "tag warning" }, status === "Terminated" ? "ends" : duration(time)));
         if (status === "Terminated") stop.disabled = true;
       },
     };
   }
 
-  return {
-    element,
-    enter() {
-      end = regularly(1500, look);
-    },
-    leave() {
-      end?.();
-    },
-  };
+  return { element, refresh: look };
 }

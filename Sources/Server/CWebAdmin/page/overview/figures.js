@@ -1,32 +1,23 @@
 // The figures over time: from the server's history where it keeps one, otherwise from what this page has seen.
+import { Metrics } from "../info/metrics.js";
 import { ask, send } from "../server.js";
 
 const kept = 720;
 const seen = [];
 let hasHistory = true;
 
-/** Prometheus' text as sums by name; figures with several labels are added up. */
-export function readMetrics(text) {
-  const sums = new Map();
-  for (const line of text.split("\n")) {
-    const match = /^(\w+)(?:\{[^}]*\})? (\S+)$/.exec(line);
-    if (match) sums.set(match[1], (sums.get(match[1]) ?? 0) + Number(match[2]));
-  }
-  return sums;
-}
-
 /** Looks at the server once and remembers what it found. */
 export async function sample() {
   const answer = await send("metrics");
   if (!answer.ok) return;
-  const metrics = readMetrics(answer.text);
+  const metrics = new Metrics(answer.text);
   seen.push({
     time: Date.now(),
-    node_count: metrics.get("martlet_nodes") ?? null,
-    relationship_count: metrics.get("martlet_relationships") ?? null,
-    request_count: metrics.get("martlet_http_requests_total") ?? null,
-    transaction_count: metrics.get("martlet_last_transaction") ?? null,
-    memory_bytes: metrics.get("process_resident_memory_bytes") ?? null,
+    node_count: metrics.sum("martlet_nodes"),
+    relationship_count: metrics.sum("martlet_relationships"),
+    request_count: metrics.sum("martlet_http_requests_total"),
+    transaction_count: metrics.sum("martlet_last_transaction"),
+    memory_bytes: metrics.sum("process_resident_memory_bytes"),
     store_bytes: null,
   });
   if (seen.length > kept) seen.shift();
