@@ -93,6 +93,9 @@ static const unsigned char graph_values_js[] = {
 static const unsigned char index_html[] = {
 #embed "page/index.html"
 };
+static const unsigned char indexes_creation_js[] = {
+#embed "page/indexes/creation.js"
+};
 static const unsigned char indexes_indexes_js[] = {
 #embed "page/indexes/indexes.js"
 };
@@ -232,6 +235,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("graph/search.js", graph_search_js),
     FILE_AT("graph/values.js", graph_values_js),
     FILE_AT("index.html", index_html),
+    FILE_AT("indexes/creation.js", indexes_creation_js),
     FILE_AT("indexes/indexes.js", indexes_indexes_js),
     FILE_AT("indexes/named.js", indexes_named_js),
     FILE_AT("info/attributes.js", info_attributes_js),

@@ -1,15 +1,15 @@
 // Indexes and constraints of the schema, named indexes, and automatic ones.
 import { button, make, put } from "../dom.js";
-import { statementLine } from "../cypher/table.js";
 import { graphNames } from "../cypher/words.js";
 import { name } from "../cypher/text.js";
 import { cypher } from "../server.js";
+import { creationForm } from "./creation.js";
 import { automaticIndexes, namedIndexes } from "./named.js";
 
 export function create() {
   const indexes = make("div", { class: "scroll" });
   const said = make("p", { role: "alert", class: "note bad", hidden: true });
-  const lists = ["labels", "keys"].map(id => make("datalist", { id }));
+  const lists = ["labels", "types", "keys"].map(id => make("datalist", { id }));
   const named = namedIndexes(attempt);
   const automatic = automaticIndexes(attempt);
   const element = make(
@@ -18,16 +18,14 @@ export function create() {
     make("h1", {}, "Indexes"),
     said,
     lists,
+    make("section", { class: "card" }, make("h2", {}, "Indexes and constraints"), indexes),
+    creationForm(attempt),
     make(
-      "section",
-      { class: "card stack" },
-      make("h2", {}, "Of labels and properties"),
-      make("p", { class: "soft" }, "Queries use them by themselves to find nodes and relationships by a property."),
-      indexes,
-      creation(),
+      "details",
+      { class: "background" },
+      make("summary", {}, "Named and automatic indexes of Neo4j 1.8"),
+      make("div", { class: "stack" }, named.element, automatic.element),
     ),
-    named.element,
-    automatic.element,
   );
 
   async function attempt(work) {
@@ -113,60 +111,6 @@ export function create() {
         ),
       ),
     );
-
-  /** A form whose statement can be seen while somebody fills it in. */
-  function creation() {
-    const label = make("input", { list: "labels", placeholder: "Person", "aria-label": "Label" });
-    const key = make("input", { list: "keys", placeholder: "name", "aria-label": "Property" });
-    const isUnique = make("input", { type: "checkbox" });
-    const preview = make("div");
-    const submit = make("button", { class: "main", disabled: true }, "Create");
-    const statement = () => {
-      const keys = key.value
-        .split(",")
-        .map(part => part.trim())
-        .filter(Boolean)
-        .map(part => `n.${name(part)}`)
-        .join(", ");
-      if (!label.value.trim() || !keys) return null;
-      const place = `FOR (n:${name(label.value.trim())})`;
-      return isUnique.checked
-        ? `CREATE CONSTRAINT ${place} REQUIRE (${keys}) IS UNIQUE`
-        : `CREATE INDEX ${place} ON (${keys})`;
-    };
-    const show = () => {
-      const text = statement();
-      submit.disabled = !text;
-      put(preview, text ? statementLine(text) : "");
-    };
-    return make(
-      "form",
-      {
-        class: "stack",
-        oninput: show,
-        onsubmit(event) {
-          event.preventDefault();
-          const text = statement();
-          attempt(async () => {
-            await cypher(text);
-            event.target.reset();
-            show();
-          });
-        },
-      },
-      make(
-        "div",
-        { class: "row" },
-        "Label",
-        label,
-        "property",
-        key,
-        make("label", { class: "row" }, isUnique, "each value only once"),
-        submit,
-      ),
-      preview,
-    );
-  }
 
   return {
     element,
