@@ -10,7 +10,7 @@ export const keywords = (
 const known = new Set(keywords);
 
 const pattern =
-  /(\/\/[^\n]*|\/\*[^]*?(?:\*\/|$))|("(?:\\[^]|[^"\\])*"?|'(?:\\[^]|[^'\\])*'?)|(`[^`]*`?|[:$][\p{L}_][\p{L}\p{N}_]*)|(\b\d[\d.]*(?:e[+-]?\d+)?\b)|([\p{L}_][\p{L}\p{N}_]*)/giu;
+  /(\/\/[^\n]*|\/\*[^]*?(?:\*\/|$))|("(?:\\[^]|[^"\\])*"?|'(?:\\[^]|[^'\\])*'?)|(`[^`]*`?|[:$][\p{L}_][\p{L}\p{N}_]*(?:[|&][\p{L}_][\p{L}\p{N}_]*)*)|(\b\d[\d.]*(?:e[+-]?\d+)?\b)|([\p{L}_][\p{L}\p{N}_]*)/giu;
 
 /** The parts of a statement in order: `[kind, text]`. The kind is empty for what has no colour. */
 export function parts(text) {

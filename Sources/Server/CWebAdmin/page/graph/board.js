@@ -9,6 +9,8 @@ const isStill = matchMedia("(prefers-reduced-motion: reduce)");
 const scales = { smallest: 0.04, largest: 5, largestFit: 1.25 };
 /** Pixels that stay free around a picture that is seen whole. */
 const margin = 14;
+/** For how long nodes are moved between two frames, and before the first one. */
+const layoutMilliseconds = { least: 8, most: 150, unseen: 350 };
 
 // One listener for all pictures: one for each would keep removed pictures in memory.
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
@@ -52,6 +54,7 @@ export function board(scene, calls) {
   const view = { x: 0, y: 0, scale: 1 };
   const marks = { selected: null, hovered: null, target: null, from: null, to: null };
   let frame = 0;
+  let lastLayoutEnd = 0;
   // A new picture stays in view as a whole until somebody moves it.
   let isFollowing = false;
 
@@ -65,13 +68,22 @@ export function board(scene, calls) {
     frame = 0;
     if (!canvas.clientWidth) return;
     if (!layout.isAtRest) {
-      layout.run(isStill.matches ? 400 : 8);
+      layout.run(layoutTime());
+      lastLayoutEnd = performance.now();
       if (isFollowing) fit();
       refresh();
     }
     canvas.setAttribute("aria-busy", !layout.isAtRest);
     paint(canvas, scene, view, marks);
     placeHandles();
+  }
+
+  /** Where painting is slow, the layout gets as much time. Otherwise it would take one step a frame for many seconds. */
+  function layoutTime() {
+    const { least, most, unseen } = layoutMilliseconds;
+    if (drag) return least;
+    if (isStill.matches) return unseen;
+    return Math.min(most, Math.max(least, performance.now() - lastLayoutEnd));
   }
 
   function placeHandles() {
@@ -296,11 +308,11 @@ export function board(scene, calls) {
     },
     /** Lets nodes find their places. The first of them are found before anything is drawn. */
     arrange({ isNew = false } = {}) {
-      layout.renew(size().width / size().height);
+      layout.renew(size());
       layout.warm(isNew ? 1 : 0.3);
       canvas.setAttribute("aria-busy", true);
       isFollowing ||= isNew;
-      if (isNew) layout.run(350);
+      if (isNew) layout.run(layoutMilliseconds.unseen);
       if (isNew) fit();
       refresh();
     },

@@ -5,12 +5,16 @@ export const font = 'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", 
 export const lineHeight = 1.12;
 
 /** The size of the letters, as a share of the radius: the largest at which the whole name fits is taken. */
-const sizeShares = [0.42, 0.37, 0.32];
+const sizeShares = [0.42, 0.37, 0.32, 0.28];
 /** Smaller letters than these, in pixels on the screen, cannot be read. */
-const readableSize = 8;
+export const readableSize = 8;
+/** While somebody zooms, a caption is fitted anew only in such steps. */
+const sizeStep = 0.5;
 const lineCountMaximum = 3;
 /** A name of which fewer letters fit is left out. */
-const letterCountMinimum = 4;
+const letterCountMinimum = 3;
+/** In a smaller circle, measured in letters' sizes, too little of a cut name would be left. */
+const cutRadiusMinimum = 1.7;
 /** More letters than these fit into no circle. */
 const letterCountMaximum = 80;
 
@@ -31,7 +35,7 @@ const known = new WeakMap();
 export function captionOf(node, scale) {
   const name = nameOf(node).slice(0, letterCountMaximum);
   const radius = radiusOf(node);
-  const leastSize = Math.ceil(readableSize / scale);
+  const leastSize = Math.ceil(readableSize / scale / sizeStep) * sizeStep;
   const key = `${radius} ${leastSize} ${name}`;
   if (known.get(node)?.key !== key) known.set(node, { key, caption: fitted(name, radius, leastSize) });
   return known.get(node).caption;
@@ -49,6 +53,7 @@ function fitted(name, radius, leastSize) {
     }
   }
   const size = sizes.at(-1);
+  if (radius < cutRadiusMinimum * size) return { lines: [], size };
   const attempts = [2, 1].map(lineCount => broken(words, lineWidths(radius / size, lineCount)).lines);
   const lines = attempts.find(attempt => attempt[0].length > letterCountMinimum) ?? [];
   return { lines, size };

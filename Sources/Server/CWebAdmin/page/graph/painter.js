@@ -1,11 +1,14 @@
 // Draws a scene onto a canvas.
 import { shortened } from "../format.js";
-import { captionOf, font, lineHeight } from "./captions.js";
+import { captionOf, font, lineHeight, readableSize } from "./captions.js";
 import { captionColour, colourOf, nameOf, radiusOf } from "./looks.js";
 import { course, loopOf } from "./scene.js";
 
 /** How much is seen of what does not belong to the element in focus. */
 const faintness = 0.3;
+const typeSize = 11;
+/** A node whose middle is further than this beyond the canvas's edge is not seen. */
+const viewMargin = 70;
 
 /** The page's colours as the canvas needs them. They depend on whether it is dark. */
 function readColours(canvas) {
@@ -51,17 +54,23 @@ export function paint(canvas, scene, view, marks, { width, height, density = dev
     line(context, view, link, isMarked ? colours.accent : isBright ? colours.soft : colours.line, isBright);
   }
   context.globalAlpha = 1;
-  const areTypesReadable = view.scale > 0.65;
+  const isInView = ({ x, y }) =>
+    Math.abs(x - view.x) < width / 2 / view.scale + viewMargin &&
+    Math.abs(y - view.y) < height / 2 / view.scale + viewMargin;
+  const nodes = [...scene.nodes.values()].filter(isInView);
+  const areTypesReadable = view.scale * typeSize >= readableSize;
   for (const link of scene.links.values()) {
-    if (areTypesReadable && isNear(link)) type(context, link, colours);
+    if (areTypesReadable && isNear(link) && isInView(course(link).middle)) type(context, link, nodes, colours);
   }
   if (marks.from && marks.to) draft(context, marks, colours);
-  for (const node of scene.nodes.values()) {
+  for (const node of nodes) {
     circle(context, node, isNear(node), colours);
     if (node === marks.selected || node === marks.target) ring(context, view, node, colours);
     caption(context, view, node, isNear(node) ? captionColour : colours.soft);
   }
-  if (marks.hovered) tip(context, view, marks.hovered, colours);
+  if (!focus) landmarks(context, view, nodes, colours);
+  if (marks.hovered)
+    nameplate(context, view, marks.hovered, { size: 13, length: 60, colour: colours.paper, ground: colours.ink });
 }
 
 /** Tells what belongs to an element: it, its relationships, and the nodes at their ends. */
@@ -108,21 +117,24 @@ function arrow(context, end, from) {
   context.fill();
 }
 
-/** Writes a link's type along it, if it is long enough. */
-function type(context, link, colours) {
+/** Writes a link's type along it, if it is long enough and no node lies there. */
+function type(context, link, nodes, colours) {
   const { source, target } = link;
   const text = link.count ? `${link.type} (${link.count})` : link.type;
-  context.font = `11px ${font}`;
+  context.font = `${typeSize}px ${font}`;
   if (source === target) {
     const loop = loopOf(link);
     return written(context, text, loop.x, loop.y - loop.radius, colours);
   }
   const arrowRoom = 14;
   const room = Math.hypot(target.x - source.x, target.y - source.y) - radiusOf(source) - radiusOf(target) - arrowRoom;
-  if (context.measureText(text).width > room) return;
+  const { width } = context.measureText(text);
+  const { middle } = course(link);
+  const hides = node =>
+    node !== source && node !== target && Math.hypot(node.x - middle.x, node.y - middle.y) < radiusOf(node) + width / 2;
+  if (width > room || nodes.some(hides)) return;
   const direction = Math.atan2(target.y - source.y, target.x - source.x);
   const isUpsideDown = Math.abs(direction) > Math.PI / 2;
-  const { middle } = course(link);
   context.save();
   context.translate(middle.x, middle.y);
   context.rotate(direction);
@@ -163,22 +175,39 @@ function caption(context, view, node, colour) {
   }
 }
 
-/** The name of what the pointer is on, as large at any scale. */
-function tip(context, view, element, colours) {
+/** Where nodes are too small for captions, those with the most links are named, as far apart as the names need. */
+function landmarks(context, view, nodes, colours) {
+  const most = 12;
+  const linkCountMinimum = 5;
+  const apart = { x: 170 / view.scale, y: 60 / view.scale };
+  const hasCaption = node => captionOf(node, view.scale).lines.length > 0;
+  if (nodes.filter(hasCaption).length > nodes.length / 2) return;
+  const hubs = nodes.filter(node => node.links.length >= linkCountMinimum && !hasCaption(node));
+  const named = [];
+  for (const node of hubs.sort((a, b) => b.links.length - a.links.length)) {
+    if (named.length === most) break;
+    if (named.some(({ x, y }) => Math.abs(x - node.x) < apart.x && Math.abs(y - node.y) < apart.y)) continue;
+    named.push(node);
+    nameplate(context, view, node, { size: 10, length: 24, colour: colours.ink, ground: colours.paper });
+  }
+}
+
+/** The name of a node or a link on a plate below it, as large at any scale. `length` is the most letters. */
+function nameplate(context, view, element, { size, length, colour, ground }) {
   const isNode = Boolean(element.links);
   const place = isNode ? { x: element.x, y: element.y + radiusOf(element) } : course(element).middle;
-  const text = shortened(isNode ? nameOf(element) : element.type, 60);
-  const box = { top: 6, height: 22, padding: 8, corner: 5 };
+  const text = shortened(isNode ? nameOf(element) : element.type, length);
+  const box = { top: 3, height: 1.6 * size, padding: size / 2, corner: 4 };
   context.save();
   context.translate(place.x, place.y);
   context.scale(1 / view.scale, 1 / view.scale);
-  context.font = `13px ${font}`;
+  context.font = `${size}px ${font}`;
   const width = context.measureText(text).width + 2 * box.padding;
-  context.fillStyle = colours.ink;
+  context.fillStyle = ground;
   context.beginPath();
   context.roundRect(-width / 2, box.top, width, box.height, box.corner);
   context.fill();
-  context.fillStyle = colours.paper;
+  context.fillStyle = colour;
   context.fillText(text, 0, box.top + box.height / 2);
   context.restore();
 }

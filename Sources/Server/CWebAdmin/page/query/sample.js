@@ -2,8 +2,7 @@
 import { button } from "../dom.js";
 import { ask, cypher } from "../server.js";
 
-const firstLook =
-  "MATCH (hunter:Bird)-[r:HUNTS|IN_FAMILY]->(other) WHERE (hunter)-[:HUNTS]->() RETURN hunter, r, other";
+const firstLook = "MATCH (bird:Bird)-->(:Family {name: 'Falcons'}) MATCH (bird)-[r]->(other) RETURN bird, r, other";
 const question = "Add the sample's birds to this graph? Your own nodes stay as they are.";
 
 /**
