@@ -57,7 +57,7 @@ export async function completions(before, isAsked) {
   ]);
 }
 
-const named = (names, kind) => names.map(text => ({ text: name(text), kind }));
+const named = (names, kind) => names.toSorted().map(text => ({ text: name(text), kind }));
 
 const called = (list, kind) => list.map(({ name, description }) => ({ text: `${name}(`, kind, description }));
 

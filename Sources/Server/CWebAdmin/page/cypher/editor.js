@@ -111,7 +111,7 @@ export function editor({ label, placeholder, run }) {
 
   let isTyping = false;
   field.on("change", (_, { origin }) => {
-    past = -1;
+    if (origin !== "setValue") past = -1;
     isTyping = ["+input", "+delete", "*compose"].includes(origin);
   });
   field.on("cursorActivity", () => {
@@ -128,6 +128,7 @@ export function editor({ label, placeholder, run }) {
       return field.getValue();
     },
     set value(text) {
+      past = -1;
       set(text);
     },
   };

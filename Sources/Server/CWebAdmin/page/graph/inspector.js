@@ -58,7 +58,6 @@ export function inspector(scene, calls) {
         make("small", {}, `id ${selected.id}`),
       ),
       properties(selected),
-      relations,
       make(
         "div",
         { class: "row" },
@@ -68,6 +67,7 @@ export function inspector(scene, calls) {
         button("Hide", () => calls.hide(selected)),
         button([icon("bin"), "Delete"], () => calls.erase(selected), { class: "harm" }),
       ),
+      relations,
     ];
   }
 

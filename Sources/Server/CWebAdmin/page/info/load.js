@@ -44,7 +44,7 @@ export function memoryBudget(metrics) {
     refusals > 0 && make("p", { class: "note warning" }, `The budget had no room for ${count(refusals, "request")}.`),
     facts(
       uses.map(({ labels, value }) => line(memoryUses[labels.use] ?? labels.use, bytes(value))),
-      line("Rows spilled to disk, outside the budget", bytes(metrics.sum("martlet_spill_bytes"))),
+      line("Spilled to disk", bytes(metrics.sum("martlet_spill_bytes"))),
     ),
   ];
 }
@@ -94,7 +94,7 @@ export function slowQueries(metrics, settings) {
     facts(
       head,
       line("All", ...histograms.map(histogram => number(total(histogram)))),
-      slowSeconds.map(seconds => line(`Longer than ${seconds} s`, ...slowerThan(seconds))),
+      slowSeconds.map(seconds => line(`Over ${seconds} s`, ...slowerThan(seconds))),
     ),
     logAdvice(settings["martlet.query.log_threshold"]),
   ];

@@ -99,7 +99,7 @@ export function planView({ plan, isOnlyExplained, writes }, again) {
           "p",
           { class: "note" },
           writes
-            ? "The query writes, so it was not run to measure it. This is what it would do."
+            ? "The query may write, so it was not run to measure it. This is what it would do."
             : "This is what the query would do. It was not run.",
         ),
     make("div", { class: isMeasured ? "plan measured" : "plan" }, head, tree(plan.operators)),

@@ -57,7 +57,7 @@ export function resultList({ edit, rowLimit }) {
     element.querySelector(".enlarged > header > [aria-pressed]")?.click();
     element.prepend(card);
     while (element.children.length > cardCountMaximum) element.lastChild.remove();
-    element.parentElement.scrollTo(0, 0);
+    card.scrollIntoView({ block: "nearest" });
     try {
       await work({ body, said, signal: request.signal });
       return true;

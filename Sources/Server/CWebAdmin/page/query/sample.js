@@ -7,11 +7,11 @@ const question = "Add the sample's birds to this graph? Your own nodes stay as t
 
 /**
  * @param {import("./results.js").Results} results
- * @param {{ isGraphEmpty: boolean }} options a graph that holds something is changed only after a question
+ * @param {{ asksFirst: boolean }} options `asksFirst` is for a graph that holds something
  */
-export function sampleButton(results, { isGraphEmpty }) {
+export function sampleButton(results, { asksFirst }) {
   async function load() {
-    if (!isGraphEmpty && !confirm(question)) return;
+    if (asksFirst && !confirm(question)) return;
     element.disabled = true;
     const loading = ask("webadmin/sample/graph.cypher", { headers: { Accept: "text/plain" } }).then(cypher);
     const isLoaded = await results.show("Load the sample graph", loading);
@@ -19,6 +19,6 @@ export function sampleButton(results, { isGraphEmpty }) {
     if (isLoaded) await results.run(firstLook);
   }
 
-  const element = button("Load the sample graph", load, { class: isGraphEmpty && "main" });
+  const element = button("Load the sample graph", load, { class: "sample" });
   return element;
 }

@@ -49,10 +49,8 @@ export function sidePanel(results, saved) {
       section("Labels", present, labelButton),
       section("Relationship types", types, chip(someRelationships)),
       section("Property keys", keys, chip(someValues)),
-      present.length > 0 && [
-        button("Draw the schema", () => results.run(":schema")),
-        sampleButton(results, { isGraphEmpty: false }),
-      ],
+      present.length > 0 && button("Draw the schema", () => results.run(":schema")),
+      sampleButton(results, { asksFirst: present.length > 0 }),
     );
   }
 

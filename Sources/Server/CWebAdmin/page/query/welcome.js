@@ -25,7 +25,7 @@ export function welcome(results) {
       {},
       "Try Martlet on a small graph of European birds: where they live, what they eat, and who hunts whom.",
     ),
-    make("div", {}, sampleButton(results, { isGraphEmpty: true })),
+    make("div", {}, sampleButton(results, { asksFirst: false })),
     make(
       "p",
       { class: "soft" },
