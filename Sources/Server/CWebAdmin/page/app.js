@@ -29,9 +29,12 @@ const main = document.getElementById("main");
 const links = Object.entries(views).map(([name, { title }]) => make("a", { href: `#/${name}` }, title));
 document.getElementById("views").append(...links);
 
-let current;
+let shown;
+let openingCount = 0;
 
 async function open() {
+  openingCount += 1;
+  const opening = openingCount;
   const [first, ...path] = location.hash
     .replace(/^#?\/?/, "")
     .split("/")
@@ -39,19 +42,22 @@ async function open() {
   const former = formerNames.get(`${first}/${path[0]}`) ?? formerNames.get(first);
   const name = Object.hasOwn(views, first) ? first : (former ?? "overview");
   const view = views[name];
-  const isNew = current !== view;
-  if (isNew) current?.made?.leave?.();
-  current = view;
   for (const link of links) {
     if (link.hash === `#/${name}`) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   }
   document.title = `${view.title} – Martlet`;
-  view.made ??= (await view.load()).create();
-  // Somebody may have gone on to another view meanwhile.
-  if (current !== view) return;
-  if (isNew) put(main, view.made.element);
-  view.made.enter?.(path, isNew);
+  const { create } = await view.load();
+  // Somebody may have gone on to another address meanwhile.
+  if (opening !== openingCount) return;
+  view.made ??= create();
+  const isNew = shown !== view.made;
+  if (isNew) {
+    shown?.leave?.();
+    shown = view.made;
+    put(main, shown.element);
+  }
+  shown.enter?.(path, isNew);
 }
 
 function decoded(part) {
