@@ -36,6 +36,8 @@ def policy():
 
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    # Head and body are written apart: the body would wait for the head's acknowledgement.
+    disable_nagle_algorithm = True
     target = None
     # What a proxy has before the server's own paths.
     prefix = ""
