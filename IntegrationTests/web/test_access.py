@@ -4,6 +4,7 @@ import pytest
 from conftest import Site
 from harness import PROGRAM, Instance, basic, until
 from playwright.sync_api import expect
+from query_view import write
 
 PASSWORD = "correct horse"
 
@@ -50,16 +51,16 @@ def test_a_user_comes_and_goes(server, visit):
 
 
 def test_the_browser_remembers_no_password(visit):
-    page = visit("neo4j", "#/console")
+    page = visit("neo4j", "#/query")
     for text in ("CREATE USER bob SET PASSWORD 'planted secret'", "RETURN 4711"):
-        page.get_by_label("Statement").fill(text)
+        write(page, text)
         page.keyboard.press("Control+Enter")
     kept = page.evaluate("JSON.stringify(localStorage)")
     assert "4711" in kept and "planted" not in kept
 
 
 def test_a_console_that_is_off_is_absent_and_refused(server, visit):
-    page = visit("neo4j", "#/console")
-    expect(page.get_by_label("Statement")).to_be_visible()
+    page = visit("neo4j", "#/consoles/gremlin")
+    expect(page.get_by_label("Address")).to_be_visible()
     expect(page.get_by_text("Gremlin")).to_be_hidden()
     assert server.connect().ask("/db/manage/server/console", {"engine": "gremlin", "command": "1"})[0] == 403

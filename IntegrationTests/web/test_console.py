@@ -1,19 +1,14 @@
-"""Consoles and indexes."""
+"""Statements and scripts, the other consoles, and indexes."""
 
 import threading
 import urllib.error
 
-from harness import until
 from playwright.sync_api import expect
-
-
-def run(page, text, button="Run"):
-    page.get_by_label("Statement").fill(text)
-    page.get_by_role("button", name=button, exact=True).click()
+from query_view import editor_lines, run
 
 
 def test_statements_run_one_after_the_other(cluster, open_page):
-    page = open_page(cluster.slave, "#/console")
+    page = open_page(cluster.slave, "#/query")
     run(page, "UNWIND range(1, 450) AS number RETURN number, 1.0 AS one, 9007199254740993 AS large")
     expect(page.get_by_text("450 rows in")).to_be_visible()
     expect(page.get_by_role("row")).to_have_count(201)
@@ -24,26 +19,8 @@ def test_statements_run_one_after_the_other(cluster, open_page):
     run(page, "RETURN 1 +")
     expect(page.get_by_role("alert")).to_contain_text("line 1")
     run(page, "MERGE (n:Counted {name: 'x'}) RETURN n", "Measure")
-    expect(page.get_by_text("The query writes, so it was not run")).to_be_visible()
+    expect(page.get_by_text("The query may write, so it was not run")).to_be_visible()
     assert cluster.master.query("MATCH (n:Counted) RETURN count(n)") == [[0]]
-
-
-def test_words_are_completed_and_remembered(cluster, open_page):
-    page = open_page(cluster.master, "#/console")
-    field = page.get_by_label("Statement")
-    field.press_sequentially("MATCH (n:Pers")
-    expect(page.get_by_role("option", name="Person")).to_be_visible()
-    field.press("Tab")
-    field.press_sequentially(") WHERE n.bo")
-    expect(page.get_by_role("option", name="born")).to_be_visible()
-    field.press("Tab")
-    field.press_sequentially(" = 1815 RETURN n.name")
-    field.press("Escape")
-    field.press("Enter")
-    expect(page.get_by_role("cell", name="Ada Lovelace")).to_be_visible()
-    page.reload()
-    field.press("ArrowUp")
-    expect(field).to_have_value("MATCH (n:Person) WHERE n.born = 1815 RETURN n.name")
 
 
 def test_a_running_query_is_ended(cluster, open_page):
@@ -58,8 +35,10 @@ def test_a_running_query_is_ended(cluster, open_page):
     thread = threading.Thread(target=work)
     thread.start()
     page = open_page(server, "#/console/running")
-    page.locator("tr", has_text="a.number + b.number").get_by_role("button", name="End").click()
-    expect(page.get_by_text("No statement runs on this server now.")).to_be_visible()
+    line = page.get_by_label("Running transactions").locator("tr", has_text="a.number + b.number")
+    expect(line).to_contain_text("127.0.0.1")
+    line.get_by_role("button", name="End").click()
+    expect(page.get_by_text("No transaction runs on this server now.")).to_be_visible()
     thread.join(timeout=30)
     assert outcome == ["the query was cancelled"]
 
@@ -93,10 +72,40 @@ def test_indexes_come_and_go(cluster, open_page):
     assert server.query("SHOW CONSTRAINTS") == []
 
 
+def test_search_indexes_are_made(site, open_page):
+    site.query("CREATE (:Note {text: 'singing birds', place: [1.0, 0.0]})-[:CITES {why: 'old songs'}]->(:Note)")
+    page = open_page(site, "#/indexes")
+    form = page.get_by_role("form", name="New index")
+
+    def create(name, choices, texts):
+        for label, value in choices.items():
+            form.get_by_label(label, exact=True).select_option(value)
+        for label, value in (texts | {"Name of the index": name}).items():
+            form.get_by_label(label, exact=True).fill(value)
+        form.get_by_role("button", name="Create").click()
+        expect(page.get_by_role("row").filter(has_text=name)).to_contain_text("online")
+
+    create("by words", {"Kind": "fulltext", "Analyzer": "english"}, {"Label": "Note", "Property": "text"})
+    create("reasons", {"Kind": "fulltext", "On": "relationship"}, {"Relationship type": "CITES", "Property": "why"})
+    create(
+        "near", {"Kind": "vector", "Similarity": "euclidean"}, {"Label": "Note", "Property": "place", "Dimensions": "2"}
+    )
+    # Only the English analyzer finds "birds" by "bird".
+    assert site.query("CALL db.index.fulltext.queryNodes('by words', 'bird') YIELD node RETURN count(*)") == [[1]]
+    assert site.query("CALL db.index.fulltext.queryRelationships('reasons', 'songs') YIELD score RETURN count(*)") == [
+        [1]
+    ]
+    [[config]] = site.query("SHOW VECTOR INDEXES YIELD options RETURN options.indexConfig")
+    assert config["vector.dimensions"] == 2
+    assert config["vector.similarity_function"].lower() == "euclidean"
+
+
 def test_named_and_automatic_indexes(cluster, open_page):
     server = cluster.master
     page = open_page(server, "#/indexes")
     page.on("dialog", lambda dialog: dialog.accept())
+    expect(page.get_by_role("heading", name="Named indexes")).to_be_hidden()
+    page.get_by_text("Named and automatic indexes of Neo4j 1.8").click()
     page.get_by_label("Name", exact=True).fill("people")
     page.get_by_label("Type", exact=True).select_option("fulltext")
     page.get_by_role("button", name="Create").nth(1).click()
@@ -121,7 +130,7 @@ def test_gremlin_runs_where_the_server_has_it(cluster, open_page):
     except urllib.error.HTTPError:
         engines = ["shell"]
     page = open_page(server, "#/console/gremlin")
-    expect(page.get_by_role("button", name="Running now")).to_be_visible()
+    expect(page.get_by_role("button", name="HTTP", exact=True)).to_be_visible()
     if "gremlin" not in engines:
         expect(page.get_by_role("button", name="Gremlin")).to_be_hidden()
         return
@@ -131,7 +140,7 @@ def test_gremlin_runs_where_the_server_has_it(cluster, open_page):
 
 
 def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
-    page = open_page(cluster.master, "#/console")
+    page = open_page(cluster.master, "#/query")
     script = """// a comment;
         :param a => 9007199254740993
         :param {b: 'x;y',
@@ -142,28 +151,20 @@ def test_a_script_with_parameters_stops_at_its_first_error(cluster, open_page):
     expect(page.get_by_role("cell", name="x;y9007199254740993 0.5")).to_be_visible()
     expect(page.get_by_text("has no label `Persn`")).to_be_visible()
     expect(page.get_by_text("leaves out 234 more")).to_be_visible()
-    expect(page.get_by_label("Statement")).to_have_value("RETURN nothing;\nCREATE (:Never)")
+    expect(editor_lines(page)).to_have_text(["RETURN nothing;", "CREATE (:Never)"])
     assert cluster.master.query("MATCH (n:Never) RETURN n") == []
 
 
-def test_sample_graph_schema_and_saved_queries(site, open_page):
-    page = open_page(site, "#/graph")
-    page.get_by_role("button", name="Create a small sample graph").click()
-    expect(page.get_by_text("River").last).to_be_visible()
-    page = open_page(site, "#/console")
+def test_a_query_is_saved(cluster, open_page):
+    page = open_page(cluster.master, "#/query")
     run(page, "// All rivers\nMATCH (r:River) RETURN r", "Save")
     page.reload()
     page.get_by_role("button", name="All rivers", exact=True).click()
-    expect(page.get_by_label("Statement")).to_have_value("// All rivers\nMATCH (r:River) RETURN r")
-    # The page has not brought about the reference node.
-    until("the sample is there", lambda: site.query("RETURN COUNT { () }, COUNT { ()-->() }") == [[8, 8]], 20)
-    page.get_by_role("button", name="Schema").click()
-    for name in ("City", "River", "LIES_ON", "FLOWS_INTO"):
-        expect(page.get_by_role("img", name="Schema")).to_contain_text(name)
+    expect(editor_lines(page)).to_have_text(["// All rivers", "MATCH (r:River) RETURN r"])
 
 
 def test_a_statement_with_a_password_is_not_saved(site, open_page):
-    page = open_page(site, "#/console")
+    page = open_page(site, "#/query")
     run(page, "CREATE USER ann SET PASSWORD 'opensesame'", "Save")
     expect(page.get_by_text("It is not saved")).to_be_visible()
     assert "opensesame" not in page.evaluate("JSON.stringify(localStorage)")

@@ -7,22 +7,7 @@ import time
 import pytest
 from conftest import MARKUP
 from playwright.sync_api import expect
-
-
-def ask(page, text):
-    field = page.get_by_label("Search or query")
-    field.fill(text)
-    field.press("Escape")
-    field.press("Enter")
-
-
-def place_at_rest(locator):
-    """Where an element is once it moves no longer."""
-    places = [None, locator.bounding_box()]
-    while places[-1] != places[-2]:
-        locator.page.wait_for_timeout(100)
-        places.append(locator.bounding_box())
-    return places[-1]
+from query_view import drawing, exported, latest, picture_at_rest, run
 
 
 def test_the_friends_of_ada(cluster, open_page):
@@ -39,7 +24,7 @@ def test_the_friends_of_ada(cluster, open_page):
 
 
 def test_a_relationship_is_added(cluster, open_page):
-    page = open_page(cluster.slave, "#/graph/find/Somerville")
+    page = open_page(cluster.slave, "#/query/find/Somerville")
     page.get_by_role("button", name="Add relationship", exact=True).click()
     dialog = page.get_by_role("dialog")
     send = dialog.get_by_role("button", name="Add relationship")
@@ -60,21 +45,22 @@ def test_a_relationship_is_added(cluster, open_page):
 def test_a_relationship_is_drawn(cluster, open_page):
     server = cluster.master
     server.query("CREATE (:Dot {name: 'left dot'}), (:Dot {name: 'right dot'})")
-    page = open_page(server, "#/graph")
-    ask(page, "MATCH (n:Dot) RETURN n")
+    page = open_page(server, "#/query")
+    run(page, "MATCH (n:Dot) RETURN n")
     expect(page.get_by_text("2 rows in")).to_be_visible()
-    expect(page.get_by_label("Graph", exact=True)).to_be_visible()
-    page.get_by_label("Graph", exact=True).focus()
+    picture_at_rest(page).focus()
     # The keys choose the first node, a pointer draws from it to where the other one is.
     page.keyboard.press("ArrowRight")
-    start = place_at_rest(page.get_by_role("button", name="Add a relationship: drag"))
+    handle = page.get_by_role("button", name="Add a relationship: drag")
+    expect(handle).to_be_visible()
+    start = handle.bounding_box()
     picture = page.get_by_label("Graph", exact=True).bounding_box()
     chosen = page.get_by_label("Details").get_by_role("heading", level=2).inner_text().strip()
     page.mouse.move(start["x"] + 8, start["y"] + 8)
     page.mouse.down()
     # Both nodes lie opposite each other, as far from the middle.
     middle = (picture["x"] + picture["width"] / 2, picture["y"] + picture["height"] / 2)
-    node = (start["x"] + 8 - 22, start["y"] + 8 + 22)
+    node = (start["x"] + 8 - 32, start["y"] + 8 + 42)
     page.mouse.move(2 * middle[0] - node[0], 2 * middle[1] - node[1], steps=5)
     page.mouse.up()
     dialog = page.get_by_role("dialog")
@@ -91,8 +77,8 @@ def test_properties_keep_their_types(cluster, open_page):
     server.query(
         "CREATE (:Typed {name: 'typed', whole: 9007199254740993, part: 1.0, day: date('2026-01-02'), list: [1.0, 2.5], gone: true})"
     )
-    page = open_page(server, "#/graph/find/typed")
-    page.get_by_role("button", name="Edit").click()
+    page = open_page(server, "#/query/find/typed")
+    page.get_by_role("button", name="Edit", exact=True).click()
     dialog = page.get_by_role("dialog")
     values = dialog.get_by_label("Value", exact=True)
     expect(values).to_have_count(6)
@@ -122,8 +108,8 @@ def test_the_form_writes_only_what_was_changed(cluster, open_page):
     )
     read = lambda: server.query("MATCH (n:Untouched) RETURN labels(n), properties(n)")[0]
     labels, properties = read()
-    page = open_page(server, "#/graph/find/untouched")
-    page.get_by_role("button", name="Edit").click()
+    page = open_page(server, "#/query/find/untouched")
+    page.get_by_role("button", name="Edit", exact=True).click()
     dialog = page.get_by_role("dialog")
     values, preview = dialog.get_by_label("Value", exact=True), dialog.get_by_label("Cypher that will be run")
     expect(values).to_have_count(len(properties))
@@ -141,8 +127,8 @@ def test_an_edited_vector_keeps_its_type(site, open_page, kind):
     site.query(f"CREATE (:{kind} {{name: '{kind}', v: vector([1, 7], 2, {kind})}})")
     read = lambda: site.query(f"MATCH (n:{kind}) RETURN valueType(n.v), n.v")[0]
     stored_type, _ = read()
-    page = open_page(site, f"#/graph/find/{kind}")
-    page.get_by_role("button", name="Edit").click()
+    page = open_page(site, f"#/query/find/{kind}")
+    page.get_by_role("button", name="Edit", exact=True).click()
     dialog = page.get_by_role("dialog")
     values = dialog.get_by_label("Value", exact=True)
     expect(values).to_have_count(2)
@@ -155,7 +141,7 @@ def test_an_edited_vector_keeps_its_type(site, open_page, kind):
 
 def test_nodes_come_and_go(cluster, open_page):
     server = cluster.master
-    page = open_page(server, "#/graph")
+    page = open_page(server, "#/query")
     page.get_by_role("button", name="Node", exact=True).click()
     dialog = page.get_by_role("dialog")
     dialog.get_by_label("Label").fill("Odd label")
@@ -172,25 +158,30 @@ def test_nodes_come_and_go(cluster, open_page):
 
 def test_texts_stay_texts(cluster, open_page):
     server = cluster.master
-    page = open_page(server, "#/graph/find/Eve")
+    page = open_page(server, "#/query/find/Eve")
     expect(page.get_by_label("Details").get_by_role("heading", name="<b>Eve</b>")).to_be_visible()
     expect(page.get_by_label("Details")).to_contain_text("<i>LIKES</i>")
-    page.get_by_role("button", name="Table").click()
+    assert any("<img" in node.caption for node in drawing(page))
+    page.get_by_role("tab", name="Table").click()
     expect(page.get_by_role("cell", name="<b>Eve</b>")).to_be_visible()
-    page.get_by_role("link", name="Console").click()
-    page.get_by_label("Statement").fill("MATCH (n {name: $none}) RETURN 1")
-    page.get_by_role("button", name="Run", exact=True).click()
+    run(page, "MATCH (n {name: $none}) RETURN '<b>'")
     expect(page.get_by_role("alert")).to_be_visible()
-    page.get_by_label("Statement").fill("MATCH p = (n)-[:`<i>LIKES</i>`]->() RETURN p, n.name, {`<u>`: n.name}")
-    page.get_by_role("button", name="Run", exact=True).click()
+    run(page, "MATCH p = (n)-[:`<i>LIKES</i>`]->() RETURN p, n.name, {`<u>`: n.name}")
+    picture_at_rest(page)
+    latest(page).get_by_role("tab", name="Table").click()
     expect(page.get_by_role("cell", name=MARKUP, exact=True)).to_be_visible()
-    assert page.title() == "Console – Martlet"
-    assert page.locator("main img, main i, main u, main b").count() == 0
+    latest(page).get_by_role("tab", name="Plan").click()
+    expect(latest(page).get_by_role("tabpanel")).to_contain_text("<i>LIKES</i>")
+    expect(page.get_by_label("Relationship types")).to_contain_text("<i>LIKES</i>")
+    page.get_by_label("Statement").press_sequentially("MATCH ()-[:")
+    expect(page.get_by_role("option", name="`<i>LIKES</i>`")).to_be_visible()
+    assert page.title() == "Query – Martlet"
+    assert page.locator("main img, i, u, b").count() == 0
 
 
 def test_addresses_run_no_statements(cluster, open_page):
     statement = "CREATE%20(n%3AFromAddress)%20RETURN%20n"
-    for address in ("graph/find/", "graph/node/", "console/cypher/"):
+    for address in ("query/find/", "query/node/", "console/cypher/"):
         page = open_page(cluster.master, f"#/{address}{statement}")
         expect(page.get_by_role("button", name="Run", exact=True)).to_be_visible()
         page.wait_for_load_state("networkidle")
@@ -198,16 +189,17 @@ def test_addresses_run_no_statements(cluster, open_page):
 
 
 def test_large_results_are_drawn_as_groups(cluster, open_page):
-    page = open_page(cluster.master, "#/graph")
-    ask(page, "MATCH (n:Part) RETURN n LIMIT 3000")
+    page = open_page(cluster.master, "#/query")
+    page.get_by_label("Row limit").select_option("10000")
+    run(page, "MATCH (n:Part) RETURN n LIMIT 3000")
     expect(page.get_by_text("3,000 elements, drawn as groups")).to_be_visible()
     page.get_by_role("button", name="Draw all").click()
     expect(page.get_by_label("Details")).to_contain_text("3,000")
 
 
 def test_two_thousand_elements_are_drawn(cluster, open_page):
-    page = open_page(cluster.master, "#/graph")
-    expect(page.get_by_text("What is in this graph")).to_be_visible()
+    page = open_page(cluster.master, "#/query")
+    expect(page.get_by_text("This graph has")).to_be_visible()
     milliseconds = page.evaluate(
         """async () => {
             const { Scene } = await import('./graph/scene.js');
@@ -216,7 +208,8 @@ def test_two_thousand_elements_are_drawn(cluster, open_page):
             const links = nodes.map(({ id }) => ({ id, type: 'T', properties: {}, startNode: id, endNode: String((id * 7) % 100) }));
             const scene = new Scene();
             const picture = board(scene, { select() {} });
-            document.querySelector('.stage').append(picture.element);
+            picture.element.style.height = '500px';
+            document.querySelector('.feed').prepend(picture.element);
             const start = performance.now();
             scene.add(nodes, links);
             picture.arrange({ isNew: true });
@@ -230,18 +223,14 @@ def test_two_thousand_elements_are_drawn(cluster, open_page):
 
 
 @pytest.mark.parametrize("kind", ["PNG", "SVG", "JSON", "CSV"])
-def test_results_are_saved(cluster, open_page, kind, tmp_path):
+def test_results_are_saved(cluster, open_page, kind):
     server = cluster.master
     server.query("MERGE (a:Cell {name: '=1+1'}) MERGE (b:Cell {name: 'a, \"b\"'}) MERGE (a)-[:R]->(b)")
-    page = open_page(server, "#/graph")
-    ask(page, "MATCH (a:Cell)-[r]->(b) RETURN a.name, b.name, -1 AS number, a, r, b")
+    page = open_page(server, "#/query")
+    run(page, "MATCH (a:Cell)-[r]->(b) RETURN a.name, b.name, -1 AS number, a, r, b")
     expect(page.get_by_text("1 row in")).to_be_visible()
-    page.get_by_text("Export").click()
-    with page.expect_download() as download:
-        page.get_by_role("button", name=kind).click()
-    path = tmp_path / download.value.suggested_filename
-    download.value.save_as(path)
-    content = path.read_bytes()
+    picture_at_rest(page)
+    content = exported(page, kind)
     if kind == "PNG":
         assert content.startswith(b"\x89PNG") and len(content) > 2000
     elif kind == "SVG":
@@ -255,15 +244,15 @@ def test_results_are_saved(cluster, open_page, kind, tmp_path):
 
 def test_a_slow_query_explains_itself(cluster, open_page):
     server = cluster.master
-    page = open_page(server, "#/graph")
-    ask(page, "MATCH (p:Part) WHERE p.name = 'part 77' RETURN p")
+    page = open_page(server, "#/query")
+    run(page, "MATCH (p:Part) WHERE p.name = 'part 77' RETURN p")
     expect(page.get_by_text("1 row in")).to_be_visible()
-    page.get_by_role("button", name="Plan").click()
+    page.get_by_role("tab", name="Plan").click()
     expect(page.get_by_text("It reads 20,000 nodes and keeps 1.")).to_be_visible()
     page.get_by_role("button", name="Create this index").click()
-    expect(page.get_by_text("Look into the index :Part(name)")).to_be_visible()
+    expect(latest(page).get_by_text("Look into the index")).to_be_visible()
     assert server.query("SHOW INDEXES YIELD properties") == [[["name"]]]
     began = time.monotonic()
-    ask(page, "MATCH (p:Part) WHERE p.name = 'part 78' RETURN p")
-    expect(page.get_by_text("1 row in")).to_be_visible()
+    run(page, "MATCH (p:Part) WHERE p.name = 'part 78' RETURN p")
+    expect(latest(page).get_by_role("heading", name="part 78")).to_be_visible()
     assert time.monotonic() - began < 20

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 from conftest import front
 from playwright.sync_api import expect
+from query_view import run
 
 PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Sources", "Server", "CWebAdmin")
 
@@ -76,9 +77,8 @@ def test_states_are_told_in_words(cluster, open_page):
 def test_a_proxy_may_add_to_the_path(cluster, open_page):
     page = open_page(SimpleNamespace(page=front(cluster.slave.address, "/behind/a/proxy")))
     expect(page.get_by_role("article")).to_have_count(3)
-    page.get_by_role("link", name="Console").click()
-    page.get_by_label("Statement").fill("RETURN 'through the proxy' AS text")
-    page.get_by_label("Statement").press("Enter")
+    page.get_by_role("link", name="Query").click()
+    run(page, "RETURN 'through the proxy' AS text")
     expect(page.get_by_role("cell", name="through the proxy")).to_be_visible()
 
 
@@ -92,6 +92,29 @@ def test_the_page_is_served_over_https(cluster, open_page):
         }).then(answer => answer.status)"""
     )
     assert status == 200
+
+
+def test_the_server_view_shows_its_load(site, open_page):
+    site.query("CALL dbms.setConfigValue('martlet.query.log_threshold', '2s')")
+    site.query("CREATE (:Written)")
+    site.ask("db/neo4j/tx", {"statements": [{"statement": "CREATE (:Pending)"}]})
+    site.query("CALL apoc.util.sleep(150)")
+    page = open_page(site, "#/info")
+    memory = page.get_by_role("region", name="Memory budget")
+    expect(memory).to_contain_text(re.compile(r"B of [\d.]+ [MGT]B in use"))
+    expect(memory.get_by_role("rowheader", name="Open transactions")).to_be_visible()
+    checkpoints = page.get_by_role("region", name="Checkpoints")
+    last = site.ask("hastatus")["applied"]["tx"]
+    expect(checkpoints.get_by_role("row", name=f"Last transaction {last}", exact=True)).to_be_visible()
+    expect(checkpoints.get_by_role("row", name="martlet.checkpoint.threshold")).to_contain_text("64M")
+    slow = page.get_by_role("region", name="Slow queries")
+    expect(slow).to_contain_text("Queries that take 2s or longer are in the server's log")
+    expect(slow.get_by_role("row", name="Over 0.1 s").get_by_role("cell")).to_have_text(["0", re.compile("^[1-9]")])
+    running = page.get_by_role("region", name="Running transactions")
+    expect(running.get_by_role("button", name="End")).to_have_count(1)
+    expect(page.get_by_role("navigation", name="Management beans")).to_be_hidden()
+    page.get_by_text("Management beans of Neo4j 1.8").click()
+    expect(page.get_by_role("heading", name="Kernel")).to_be_visible()
 
 
 def test_server_info_shows_every_bean(cluster, open_page):
