@@ -106,7 +106,6 @@ const sentences = {
   Union: () => "put several results together",
   Unwind: () => "make a row of each element of a list",
   UnwindRange: () => "make a row of each number",
-  ProcedureCall: () => "call a procedure",
   Create: () => "create nodes and relationships",
   Merge: () => "find a pattern, or create it",
   Set: () => "change properties and labels",

@@ -28,8 +28,9 @@ export async function planOf(text, isMeasured, options) {
 /** A procedure counts as writing unless the server says that it only reads. */
 function mayWrite({ operator, details }, procedures) {
   if (operator !== "ProcedureCall") return /^(Create|Merge|Set|Delete|Detach|Remove|Foreach)|Change$/.test(operator);
+  if (/^(SHOW|LOAD CSV)\b/.test(details)) return false;
   const called = /^[\w.]*/.exec(details)[0];
-  return called !== "SHOW" && !procedures.some(({ name, mode }) => name === called && mode === "READ");
+  return !procedures.some(({ name, mode }) => name === called && mode === "READ");
 }
 
 /**
