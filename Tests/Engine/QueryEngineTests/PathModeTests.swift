@@ -63,9 +63,11 @@ struct PathModeTests {
                 try graph.lines("MATCH REPEATABLE ELEMENTS \(pattern) RETURN count(*)") == ["\(all.count)"], comment)
             #expect(try graph.lines("MATCH ACYCLIC \(pattern) RETURN count(*)") == ["\(acyclic.count)"], comment)
             #expect(try graph.lines("RETURN COUNT { ACYCLIC \(pattern) }") == ["\(acyclic.count)"], comment)
+            #expect(try graph.lines("RETURN COUNT { REPEATABLE ELEMENTS \(pattern) }") == ["\(all.count)"], comment)
             let endCount = Set(acyclic.map { [$0.nodes.first, $0.nodes.last] }).count
             #expect(
                 try graph.lines("MATCH SHORTEST 1 ACYCLIC PATH \(pattern) RETURN count(*)") == ["\(endCount)"], comment)
+            #expect(try graph.lines("RETURN COUNT { ANY ACYCLIC \(pattern) }") == ["\(endCount)"], comment)
             let trails = try graph.sorted("MATCH p = \(pattern) \(Self.columns)")
             for mode in ["TRAIL", "WALK"] {
                 #expect(try graph.sorted("MATCH p = \(mode) \(pattern) \(Self.columns)") == trails)

@@ -26,6 +26,13 @@ extension Parser {
         return isRepeatable
     }
 
+    /// Whether what follows MATCH begins so many tokens ahead. No clause begins in one of these ways.
+    func beginsPatterns(_ distance: Int) -> Bool {
+        let namesPath = isName(distance) && !isNext(.match, distance) && isNext(.equal, distance + 1)
+        let prefixes = ["REPEATABLE", "DIFFERENT", "ALL", "ANY", "SHORTEST"] + PathMode.allCases.map(\.keyword)
+        return isNext(.openParenthesis, distance) || namesPath || prefixes.contains { isWord($0, distance) }
+    }
+
     /// Parses USING and what follows it.
     private mutating func hint() throws(GraphError) -> (kind: Hint.Kind, variables: [String]) {
         try expect(.using)

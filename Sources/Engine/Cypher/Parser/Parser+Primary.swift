@@ -163,13 +163,13 @@ extension Parser {
         let offset = current.start
         position += 1
         // In `EXISTS { (a)-->(b) WHERE … }` the word MATCH is left out.
-        if isNext(.openBrace), isNext(.openParenthesis, 1) || isName(1) && !isNext(.match, 1) && isNext(.equal, 2) {
+        if isNext(.openBrace), beginsPatterns(1) {
             let start = ahead(1).start
             position += 1
             let outside = deepest
             deepest = 0
             defer { deepest = max(deepest, outside) }
-            let parts = try nested { parser throws(GraphError) in try parser.patterns() }
+            let parts = try nested { parser throws(GraphError) in try parser.matchPatterns() }
             var clauses = [Clause(kind: .match(parts, optional: false), offset: start)]
             let at = current.start
             if accept(.where) { clauses.append(Clause(kind: .filter(try expression()), offset: at)) }

@@ -3,6 +3,8 @@ internal import GraphModel
 // Functions that are short for other expressions. The tree has those.
 extension Parser {
     /// Parses the arguments of such a function, whose name and parenthesis have been read; nil for any other function.
+    /// Not inlined, so that nested calls take little stack.
+    @inline(never)
     mutating func shorthand(_ function: String, _ offset: Int) throws(GraphError) -> Expression? {
         guard dialect == .cypher9 else { return nil }
         switch function {
