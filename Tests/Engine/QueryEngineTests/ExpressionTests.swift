@@ -87,7 +87,7 @@ import Testing
             ("1 IN 2", .syntaxError), ("[1][true]", .typeError), ("1.x", .typeError), ("(1).x", .typeError),
             ("y * 2", .typeError), ("NOT y", .typeError), ("-y", .typeError), ("1 IN y", .typeError),
             ("[1][y]", .typeError),
-            ("y.x", .typeError), ("all(z IN y WHERE true)", .typeError), ("[z IN y | z]", .typeError),
+            ("y.x", .typeError), ("all(z IN 't' WHERE true)", .syntaxError), ("[z IN 't' | z]", .syntaxError),
             ("abs('a')", .syntaxError), ("size(1)", .syntaxError), ("abs(y)", .typeError), ("keys(y)", .typeError),
             ("range(1, 2, 0)", .argumentError),
             ("substring('a', -1)", .argumentError),

@@ -58,7 +58,9 @@ struct TypeChecker {
         try require(expression, [.boolean, .list], rule)
     }
 
+    /// Any other value counts as a list of one. But one that is written out is more likely a slip.
     private func requireElements(_ list: Expression) throws(GraphError) {
+        guard case .literal = list.kind else { return }
         try require(list, [.list, .path], "a list is expected after IN")
     }
 
