@@ -3,7 +3,8 @@ package import ProcedureAPI
 /// The procedures and functions of Neo4j's APOC library that applications use, with its names and signatures.
 package enum APOCLibrary {
     package static let procedures: [UserProcedure] = [
-        AlgorithmProcedures.all, AtomicProcedures.all, BatchedChanges.all, CollectionFunctions.procedures, CreateProcedures.all,
+        AlgorithmProcedures.all, AtomicProcedures.all, BatchedChanges.all, CollectionFunctions.procedures,
+        CreateProcedures.all,
         CypherProcedures.all,
         ExportProcedures.all, ImportProcedures.all, JSONFunctions.procedures, MergeProcedures.all, MetaProcedures.all,
         NeighborProcedures.all, PathProcedures.all, TreeProcedures.all, PeriodicProcedures.all, RefactorProcedures.all,

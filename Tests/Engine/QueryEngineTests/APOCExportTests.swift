@@ -6,7 +6,7 @@ import Testing
 struct APOCExportTests {
     private let graph: Graph
 
-    init() throws { graph = try Graph(#"CREATE (:B:A {name: 'x,"y"', n: 1})-[:R {w: 1.5}]->({tags: ['t']})"#) }
+    init() throws { graph = try Graph(#"CREATE (:B:A {name: 'x,"y"', n: 7})-[:R {w: 1.5}]->({tags: ['t']})"#) }
 
     /// The rows' texts. The ids of the nodes are `a` and `b` in them, and that of the relationship is `r`.
     private func pieces(_ call: String, column: String = "data") throws -> [String] {
@@ -52,7 +52,7 @@ struct APOCExportTests {
             try pieces("csv.graph({nodes: [a, b], relationships: [r]}, null, {useTypes: true})") == [
                 #"""
                 "_id:id","_labels:label","n:long","name","tags","_start:id","_end:id","_type:label","w:double"
-                "a",":A:B","1","x,""y""","",,,,
+                "a",":A:B","7","x,""y""","",,,,
                 "b","","","","[""t""]",,,,
                 ,,,,,"a","b","R","1.5"
 

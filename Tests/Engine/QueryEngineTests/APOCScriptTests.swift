@@ -112,7 +112,9 @@ struct APOCScriptTests {
     }
 
     @Test func noArgumentsMakeAProcedureTrap() throws {
-        let groups = ["algo", "atomic", "neighbors", "export", "import", "refactor.rename", "nodes.delete", "coll", "help"]
+        let groups = [
+            "algo", "atomic", "neighbors", "export", "import", "refactor.rename", "nodes.delete", "coll", "help",
+        ]
         let values = [
             "null", "a", "r", "[a]", "[r]", "''", "'n'", "'l'", "'>'", "0", "-1", "9223372036854775807", "0.5", "[]",
             "[null]", "{}",

@@ -28,7 +28,7 @@ extension Procedure {
         ) { _, _ in
             FunctionDescription.all.map { function in
                 let texts = [function.name, function.category, function.summary, function.signature]
-                return texts.map { .string($0) } + [.boolean(function.category == "Aggregating")]
+                return texts.map { .string($0) } + [.boolean(function.isAggregating)]
             }
         },
         Procedure(

@@ -54,7 +54,7 @@ extension TableCommand {
                     "isBuiltIn": .boolean(!function.category.isEmpty),
                     "argumentDescription": .list(function.parameters.map { described($0.name, $0.type, $0.text) }),
                     "returnDescription": .string(function.result),
-                    "aggregating": .boolean(function.category == "Aggregating"), "isDeprecated": .boolean(false),
+                    "aggregating": .boolean(function.isAggregating), "isDeprecated": .boolean(false),
                 ]
             }
         })

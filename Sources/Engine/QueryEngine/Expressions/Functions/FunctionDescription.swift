@@ -24,6 +24,9 @@ public struct FunctionDescription: Sendable, Equatable {
         }
     }
 
+    /// Those of APOC have no category.
+    var isAggregating: Bool { category == "Aggregating" || name.hasPrefix("apoc.agg.") }
+
     /// The type of the result, in the same way.
     var result: String { signature.firstRange(of: ") :: ").map { String(signature[$0.upperBound...]) } ?? "ANY" }
 

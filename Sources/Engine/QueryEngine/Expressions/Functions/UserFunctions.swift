@@ -20,7 +20,7 @@ extension Function {
     static let userAggregateDescriptions = APOCLibrary.aggregates.map { aggregate in
         let parameters = aggregate.parameters.map(\.text).joined(separator: ", ")
         return FunctionDescription(
-            name: aggregate.name, category: "Aggregating",
+            name: aggregate.name, category: "",
             signature: "\(aggregate.name)(\(parameters)) :: \(aggregate.result.rawValue)", summary: aggregate.summary)
     }
 
