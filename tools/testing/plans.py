@@ -102,7 +102,9 @@ def soak() -> list[Stage]:
 
 def quick() -> list[Stage]:
     slow = "BrokenRuleTests|changesOfTheGroup|LongModelTests|KilledProcessTests|DamageTests|FuzzedOpenTests"
-    command = ["swift", "test", "--scratch-path", ".build-core", "--skip", slow]
+    # Unoptimized, the parser takes over 40 KB of stack for each bracket, and the deepest statement more than the usual 8 MiB.
+    large_stack = ["prlimit", f"--stack={32 << 20}:"]
+    command = [*large_stack, "swift", "test", "--scratch-path", ".build-core", "--skip", slow]
     tests = Group("quick", command, {"MARTLET_CORE_ONLY": "1", "MARTLET_SCHEDULES": "8"})
     return [Stage([step("libraries", "tools/prepare build")]), Stage([tests])]
 
