@@ -81,6 +81,7 @@ struct Cypher25FormTests {
             try graph.lines("RETURN true AND $full, NOT $empty", ["full": .list([.null]), "empty": .list([])]) == [
                 "true | true"
             ])
+        #expect(try graph.lines("CYPHER 1.8 CREATE (n) FOREACH(x in 3 : SET n.x = x) WITH n RETURN n.x") == ["3"])
         #expect(try graph.lines("MATCH (m:M) WHERE any(g IN m.genre WHERE g = 'drama') RETURN count(*)") == ["2"])
         #expect(graph.error("RETURN true AND [1]")?.code == .syntaxError)
     }
