@@ -107,7 +107,7 @@ export function planView({ plan, isOnlyExplained, writes }, again) {
   );
 }
 
-const sentence = text => text.charAt(0).toUpperCase() + text.slice(1);
+const sentence = text => text && text.charAt(0).toUpperCase() + text.slice(1).replace(/\.?$/, ".");
 
 /** Rounded up, as in the shell. */
 const estimate = rows => (rows === undefined ? "–" : number(Math.ceil(Number(rows))));
