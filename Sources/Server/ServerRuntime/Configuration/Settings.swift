@@ -108,7 +108,7 @@ public enum Settings {
     public static let consoleEngines = Setting<[String]>(
         "org.neo4j.server.manage.console_engines", default: "gremlin,shell",
         allowed: "gremlin, shell, both with a comma between, or nothing",
-        "Consoles that the web administration has; shell is that for Cypher",
+        "Consoles that /db/manage/server/console serves; shell is that for Cypher. The web page always has its query editor",
         parse: { text in
             let names = Parse.names(text) ?? []
             return names.allSatisfy { $0 == "gremlin" || $0 == "shell" } ? names : nil
