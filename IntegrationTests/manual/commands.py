@@ -137,6 +137,8 @@ def missing_defaults(arguments):
             # Several members may be at one address, and only the first would get the usual port of HTTPS.
             is_shared = number == 7473 and "database.mode=HA" in text
             settings += ["--set", f"{key}={0 if is_shared else port(number)}"]
+    if "bolt.listen_address" not in text:
+        settings += ["--set", "server.bolt.listen_address=:0"]
     return settings
 
 
