@@ -104,7 +104,7 @@ enum TextFunctions {
             ranges.reduce(try arguments.string(1)) { $0.replacing($1.key, with: $1.value) }.unicodeScalars)
         if alphabet.isEmpty { throw arguments.invalid("`valid` has no characters") }
         let length = try arguments.count(0)
-        try context.requireRoom(forValueOf: length)
+        try requireRoom(for: length, copiesOf: String(alphabet.max() ?? " "), context, arguments)
         var text = ""
         for _ in 0..<length {
             try context.step(1)
@@ -167,11 +167,19 @@ enum TextFunctions {
         throws(GraphError) -> Int
     {
         let count = max(0, Int(try arguments.integer(1)))
+        try requireRoom(for: count, copiesOf: text, context, arguments)
+        return count
+    }
+
+    static func requireRoom(
+        for count: Int, copiesOf text: String, _ context: any ProcedureContext, _ arguments: Arguments
+    )
+        throws(GraphError)
+    {
         guard count <= (1 << 28) / max(1, text.utf8.count) else {
-            throw arguments.invalid("a `count` of \(count) makes more than 256 MiB")
+            throw arguments.invalid("a count of \(count) makes more than 256 MiB")
         }
         try context.requireRoom(forValueOf: count * text.utf8.count)
-        return count
     }
 
     private static func clean(_ text: String) -> String {

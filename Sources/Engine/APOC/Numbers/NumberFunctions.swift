@@ -33,7 +33,7 @@ enum NumberFunctions {
         ) {
             context, arguments throws(GraphError) in
             guard case .integer(var rest) = arguments[0], rest > 0 else { return .null }
-            try context.requireRoom(forValueOf: Int(rest / 1000))
+            try TextFunctions.requireRoom(for: Int(rest / 1000), copiesOf: "M", context, arguments)
             var text = ""
             for (letters, value) in romanNumerals {
                 text += String(repeating: letters, count: Int(rest / value))
