@@ -129,5 +129,7 @@ import Testing
         let plan = try Graph().plan("MATCH (a:A) WITH a AS b RETURN [(b)-[r:T]->(a) | a.x + '#0'] AS l")
         #expect(plan.contains("NodeByLabelScan a:A") && plan.contains("\n  Expand(All) (a)-[r:T]->(a)"), "\(plan)")
         #expect(plan.contains("(a.x + '#0')] AS l"), "\(plan)")
+        let anonymous = try Graph().plan("MATCH ({x: 7}) RETURN 1")
+        #expect(anonymous.contains("anon_0.x = 7"), "\(anonymous)")
     }
 }

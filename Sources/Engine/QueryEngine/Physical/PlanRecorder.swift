@@ -26,6 +26,8 @@ final class PlanRecorder {
     var rows: RowEstimate?
     /// The variables by the indexes of their slots.
     private var names: [Int: String] = [:]
+    /// The indexes of the slots of each variable that the planner has made up. A pattern that is planned twice has two.
+    private var hiddenSlots: [String: Set<Int>] = [:]
     /// The plans that are being made, the innermost one last. `inside` has the inner plans of each operator that is
     /// being made.
     private var plans: [[Node]] = []
@@ -57,12 +59,18 @@ final class PlanRecorder {
 
     /// Remembers the first name of each slot.
     func name(_ scope: Scope) {
-        for variable in scope.variables.suffix(PatternGraph.elementCountMaximum)
-        where !variable.isHidden && names[variable.slot.index] == nil {
-            // A column without an alias has its expression as its name.
-            if !variable.name.contains(where: ".( ".contains) { names[variable.slot.index] = variable.name }
+        for variable in scope.variables.suffix(PatternGraph.elementCountMaximum) {
+            if variable.isHidden {
+                hiddenSlots[variable.name, default: []].insert(variable.slot.index)
+            } else if names[variable.slot.index] == nil, !variable.name.contains(where: ".( ".contains) {
+                // A column without an alias has its expression as its name.
+                names[variable.slot.index] = variable.name
+            }
         }
     }
+
+    /// What the text of an expression has for such a variable, until ``namedOperators`` puts its slot there.
+    static func reference(toHidden name: String) -> String { "#(\(name))" }
 
     /// The operators with variables in place of the numbers of slots.
     var namedOperators: [Node] { operators.map(named) }
@@ -83,6 +91,12 @@ final class PlanRecorder {
     private func named(_ text: Substring) -> String {
         let pieces = text.split(separator: "#", omittingEmptySubsequences: false)
         return pieces.dropFirst().reduce(into: String(pieces[0])) { result, piece in
+            if piece.hasPrefix("(  "), let end = piece.firstIndex(of: ")") {
+                let slots = hiddenSlots[String(piece[..<end].dropFirst())] ?? []
+                result += (slots.count == 1 ? slots.first.map { "anon_\($0)" } : nil) ?? "()"
+                result += piece[end...].dropFirst()
+                return
+            }
             let digits = piece.prefix(while: \.isNumber)
             let name = Int(digits).map { names[$0] ?? "anon_\($0)" } ?? "#"
             result += name + piece[digits.endIndex...]

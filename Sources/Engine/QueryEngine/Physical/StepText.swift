@@ -10,7 +10,7 @@ extension Expression {
         switch kind {
         case .literal(let value): return value.notation
         case .parameter(let name): return "$\(name)"
-        case .variable(let name): return name.hasPrefix("  ") ? "()" : name
+        case .variable(let name): return name.hasPrefix("  ") ? PlanRecorder.reference(toHidden: name) : name
         case .property(let entity, let key, _): return "\(entity.text).\(key)"
         case .list(let elements): return elements.count > 8 ? "[\(elements.count) elements]" : "[\(joined(elements))]"
         case .map(let entries): return "{\(entries.map { "\($0.key): \($0.value.text)" }.joined(separator: ", "))}"

@@ -53,8 +53,8 @@ extension Planner {
         for vertex in graph.vertices { found.add(Variable(name: vertex.name, slot: vertex.slot, type: .node)) }
         for edge in graph.edges { found.add(Variable(name: edge.name, slot: edge.slot, type: .any)) }
         for path in graph.paths { found.add(Variable(name: path.name, slot: path.slot, type: .path)) }
-        scope.removeHidden()
         context.recorder?.name(scope)
+        scope.removeHidden()
     }
 
     /// Checks a MATCH and declares its variables. The planner that it returns adds the steps.
