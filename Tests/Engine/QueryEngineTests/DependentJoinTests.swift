@@ -107,7 +107,7 @@ import Testing
         let query = text + " RETURN p"
         let plan = try graph.plan(query)
         #expect(plan.contains(/Filter (all|none)/) != moves, "\(plan)")
-        #expect(!moves || !plan.contains("as times"), "\(plan)")
+        #expect(!moves || !plan.contains("AS times"), "\(plan)")
         let lines = try graph.sorted(query)
         #expect(try lines == graph.plainLines(query).sorted())
     }

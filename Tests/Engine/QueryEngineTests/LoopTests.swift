@@ -69,7 +69,7 @@ import Testing
         for condition in ["all(n IN \(nodes) WHERE n.i > 8)", "NOT any(n IN \(nodes) WHERE n.c = 'ab')"] {
             let match = "MATCH p = \(pattern) WHERE \(condition)"
             let plan = try graph.lines("EXPLAIN \(match) RETURN b").joined()
-            #expect(plan.contains(" where ") != pattern.contains("*0]"), "\(plan)")
+            #expect(plan.contains("(b) WHERE ") != pattern.contains("*0]"), "\(plan)")
             for result in ["count(*), sum(b.k)", "count(DISTINCT b)"] {
                 try SharedWorkTests.expectPlainAnswer("\(match) RETURN \(result)", graph)
             }
