@@ -320,7 +320,8 @@ import Testing
     func conditionsOnEachHopEndTheWalk(condition: String, result: String) throws {
         let graph = try Self.makeGraph(isChanged: true)
         let query = { (condition: String) in "MATCH p = (a:Q)-[r:R*0..3]->(b) WHERE \(condition) RETURN \(result)" }
-        #expect(try graph.lines("EXPLAIN " + query(condition)).joined().contains("(b) WHERE "))
+        let plan = try graph.plan(query(condition))
+        #expect(plan.contains(/(VarLengthExpand|DistinctWalk).* WHERE/), "\(plan)")
         #expect(try graph.sorted(query(condition)).elementsEqual(graph.sorted(query("[\(condition)][0]"))))
     }
 }
