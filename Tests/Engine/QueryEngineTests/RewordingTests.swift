@@ -24,6 +24,9 @@ import Testing
             "CASE WHEN £ IS NULL THEN §.k > № ELSE §.i = £ END", "№ IN [(§)↔(x) WHERE ¿ | x.i]",
             "§.i IN [x IN range(1, 9) | x * £]", "§ IN COLLECT { MATCH (x:P) WHERE x.i > № RETURN x }",
             "COUNT { MATCH (x:P) WHERE x.c = §.c AND x.i = № } > 4", "EXISTS { MATCH (x:P {rare: §.rare, i: №}) }",
+            "any(x IN §.k WHERE x = №)", "none(x IN £ WHERE §.i = x)", "[(§)→(x) WHERE x.i > № | x.k]",
+            "property_exists(§, rare)", "allReduce(t = 0, x IN [§.i, 3] | t + x, t < №)",
+            "EXISTS { ACYCLIC (§)→(:P {k: №}) }",
         ],
         "‡": [
             "type(r) = 'S'", "'R' = type(r)", "type(r) IN ['R', 'T', 'R']", "type(r) IN ['S', null]", "type(r) <> 'R'",
@@ -58,6 +61,9 @@ import Testing
             "WITH a, b ORDER BY b.i DESC, id(b) WITH a, collect(b)[..2] AS first UNWIND first AS b WITH a, b",
             "CALL () { MATCH (x:P) WHERE x.i = № RETURN max(x.k) AS o } WITH a, b WHERE §.k < o",
             "WITH a MATCH p = (a)⇒(b) WITH a, b WHERE endNode(r).i > startNode(r).i OR last(nodes(p)).k < №",
+            "WITH a MATCH ACYCLIC (a)→(b) WHERE ¿", "MATCH ACYCLIC (a)-[:S]-()→(b)", "FOR x IN [1, 2] WITH a, b",
+            "WITH a MATCH REPEATABLE ELEMENTS (a)-[:S]-{1,2}(b) WHERE ¿ WITH DISTINCT a, b",
+            "WITH a, b, count(*) AS m GROUP BY a, b, §.k WHERE ¿",
             "WITH a, b ORDER BY id(b) WITH a, collect(b)[1..] AS rest UNWIND rest AS b WITH a, b WHERE ¿",
         ],
     ]
