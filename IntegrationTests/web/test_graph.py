@@ -250,7 +250,7 @@ def test_a_slow_query_explains_itself(cluster, open_page):
     page.get_by_role("tab", name="Plan").click()
     expect(page.get_by_text("It reads 20,000 nodes and keeps 1.")).to_be_visible()
     page.get_by_role("button", name="Create this index").click()
-    expect(latest(page).get_by_text("Look into the index")).to_be_visible()
+    expect(latest(page).get_by_text("Look into the index :Part(name)")).to_be_visible()
     assert server.query("SHOW INDEXES YIELD properties") == [[["name"]]]
     began = time.monotonic()
     run(page, "MATCH (p:Part) WHERE p.name = 'part 78' RETURN p")
