@@ -20,10 +20,12 @@ final class Wakening: Sendable {
     }
 
     /// Lets the calling task wait. What ends the query ends the wait.
-    func wait(_ control: ExecutionControl) async {
+    ///
+    /// - Parameter limit: ends the wait too, in nanoseconds of the monotonic clock.
+    func wait(_ control: ExecutionControl, until limit: UInt64? = nil) async {
         control.whenCancelled { [self] in wake() }
         defer { control.whenCancelled(nil) }
-        let timer = control.deadlineNanoseconds.map { deadline in
+        let timer = Self.deadline(of: control, limit).map { deadline in
             Task {
                 let now = monotonicNanoseconds()
                 try? await Task.sleep(nanoseconds: deadline - min(now, deadline))
@@ -41,9 +43,13 @@ final class Wakening: Sendable {
     }
 
     /// The same for the calling thread.
-    func block(_ control: ExecutionControl) {
+    func block(_ control: ExecutionControl, until limit: UInt64? = nil) {
         control.whenCancelled { [self] in wake() }
         defer { control.whenCancelled(nil) }
-        _ = state.wait(untilNanoseconds: control.deadlineNanoseconds) { $0.isAwake ? true : nil }
+        _ = state.wait(untilNanoseconds: Self.deadline(of: control, limit)) { $0.isAwake ? true : nil }
+    }
+
+    private static func deadline(of control: ExecutionControl, _ limit: UInt64?) -> UInt64? {
+        [control.deadlineNanoseconds, limit].compactMap(\.self).min()
     }
 }

@@ -145,7 +145,7 @@ public final class Store: Sendable {
     let populations = Populations()
     let searchMerges = SearchMerges()
     let requests: AppliedRequests
-    let schemaWatch = StoreWatch()
+    package let schemaWatch = StoreWatch()
     /// Tells of transactions that have become readable.
     package let commitWatch = StoreWatch()
     let hooks: Hooks

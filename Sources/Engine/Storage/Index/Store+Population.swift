@@ -29,6 +29,12 @@ extension Store {
         state.view.schema.search[index]?.run?.currentShare ?? populations[index]
     }
 
+    /// Whether an index exists, and cannot be read on this member yet.
+    package func isUnpopulated(_ index: SchemaRuleID) -> Bool { state.view.schema.index(index)?.isComplete == false }
+
+    /// False once the store is closed.
+    package var populatesIndexes: Bool { !populations.isStopped }
+
     /// Whether an index on this member waits to be populated.
     public var isPopulationDue: Bool {
         let schema = state.view.schema

@@ -104,6 +104,10 @@ final class SchemaView: Sendable {
     /// Whether an index waits to be populated, or a constraint for its next state.
     let hasPendingRules: Bool
     let hasUniqueness: Bool
+    /// Whether a uniqueness constraint is in force whose index this member has not populated yet.
+    var hasUnpopulatedConstraint: Bool {
+        hasPendingRules && indexes.contains { $0.enforcesUniqueness && !$0.isComplete }
+    }
     private let hasNodeIndexes: Bool
     private let hasRelationshipIndexes: Bool
     /// By label or type, so that an operation pays only for the rules of its entities.

@@ -45,7 +45,9 @@ extension Transaction {
     /// an early check: the commit makes the complete one.
     package func checkUniqueness(since first: Int) throws(GraphError) {
         // Most transactions write in one statement. Its locks and its commit then use the result of this check.
-        if first == 0, hasWrites { return checkedClaims = (changeCount, try untracked(uniquenessClaims)) }
+        if first == 0, hasWrites, !view.schema.hasUnpopulatedConstraint {
+            return checkedClaims = (changeCount, try untracked(uniquenessClaims))
+        }
         var holders: ContiguousArray<UInt64> = []
         var violation: GraphError?
         forEachUniqueKey(since: first) { index, id, key in
@@ -83,10 +85,12 @@ extension Transaction {
             let before = claims.count
             claims += keys.claims
             if claims.count > before && !index.isComplete {
-                throw GraphError(
+                var error = GraphError(
                     .unavailable,
                     "constraint \"\(index.rule.name)\" cannot be checked yet: its index is still being populated on this member; try again later"
                 )
+                error.awaitedIndex = index.id.rawValue
+                throw error
             }
         }
         // A damaged file reads as empty, and could hide a duplicate.

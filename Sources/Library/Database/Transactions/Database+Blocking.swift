@@ -53,7 +53,7 @@ extension Database {
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         try WritePacing.block(pipeline, waiting)
-        let deadline = retryDeadline()
+        var deadline = retryDeadline()
         var session = try makeSession(waiting, isolation)
         defer { session.release() }
         while true {
@@ -69,6 +69,12 @@ extension Database {
                 // Ids that ran out here are those of a mastership that ended meanwhile.
                 guard case .failed(let error) = error else { continue }
                 try requireNew(requestID)
+                if let wait = PopulationWait(after: error, self, session.cancellation) {
+                    session.release()
+                    try wait.block(waiting)
+                    deadline = retryDeadline()
+                    continue
+                }
                 guard isWorthAnotherTry(error, deadline, session) else { throw error }
                 if let winner = error.conflictingTransaction { try waitUntilAppliedBlocking(winner) }
             }

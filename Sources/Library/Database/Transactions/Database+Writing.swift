@@ -44,7 +44,7 @@ extension Database {
             try requireNotReadOnly()
             try await WritePacing.wait(pipeline, isSmall: isSmall)
         }
-        let deadline = begun?.deadline ?? retryDeadline()
+        var deadline = begun?.deadline ?? retryDeadline()
         var session = if let begun { begun.session } else { try makeSession(.suspending, isolation) }
         defer { session.release() }
         while true {
@@ -75,6 +75,14 @@ extension Database {
                 await tell(pending) { $0.ended(error) }
                 // It may have failed on what the same request did before.
                 try requireNew(requestID)
+                if let wait = PopulationWait(after: error, self, session.cancellation) {
+                    let listed = listWaiting(session)
+                    defer { listed?.close() }
+                    session.release()
+                    try await wait.suspend()
+                    deadline = retryDeadline()
+                    continue
+                }
                 guard isWorthAnotherTry(error, deadline, session) else { throw error }
                 // The next snapshot must contain what won.
                 if let winner = error.conflictingTransaction { try await waitUntilApplied(winner) }

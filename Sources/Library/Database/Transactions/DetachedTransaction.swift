@@ -114,10 +114,17 @@ public final class DetachedTransaction: Sendable {
         // Locks do not prevent every conflict: a new constraint is one. A newer snapshot resolves those that no read sees.
         let deadline = database.retryDeadline()
         while listed != nil, session.isolation != .serializable, case .lost(let error, nil) = attempt,
-            error.code == .conflict, let winner = error.conflictingTransaction, let value = result,
-            monotonicNanoseconds() < deadline
+            let value = result
         {
-            try await database.waitUntilApplied(winner)
+            if let wait = PopulationWait(after: error, database, control) {
+                try await wait.suspend()
+            } else if error.code == .conflict, let winner = error.conflictingTransaction,
+                monotonicNanoseconds() < deadline
+            {
+                try await database.waitUntilApplied(winner)
+            } else {
+                break
+            }
             attempt = await attemptCommit(control) { runner throws(GraphError) in
                 guard try runner.refresh() else { throw GraphError(.conflict, error.message) }
                 return value
