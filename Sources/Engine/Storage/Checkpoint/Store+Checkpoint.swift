@@ -42,6 +42,7 @@ extension Store {
             if isClosed { return checkpointed.transactionID }
             try damage.requireNone()
             defer { backPressure.isCheckpointing = false }
+            let start = monotonicNanoseconds()
             let hasOtherWork = populated != nil || built != nil
             let freezing = applying.withLock { _ in freeze(installing: populated?.rule, evenIfUnchanged: hasOtherWork) }
             guard let (frozen, freshSchema, requests) = freezing else { return checkpointed.transactionID }
@@ -84,6 +85,7 @@ extension Store {
             where !kept.contains(file.name) {
                 file.markObsolete(in: ownership)
             }
+            checkpointMeter.noteCheckpoint(since: start)
             try pruneLogWhileCheckpointing(options.changeRetention)
             return manifest.position.transactionID
         }

@@ -146,6 +146,7 @@ public final class Store: Sendable {
     let searchMerges = SearchMerges()
     let requests: AppliedRequests
     package let schemaWatch = StoreWatch()
+    package let checkpointMeter = CheckpointMeter()
     /// Tells of transactions that have become readable.
     package let commitWatch = StoreWatch()
     let hooks: Hooks

@@ -114,7 +114,19 @@ struct MetricsPage: Sendable {
         page.gauge(
             "martlet_captured_since_transaction", "Last transaction before the oldest captured change",
             changes?.start.rawValue ?? 0)
+        checkpointMetrics(store.checkpointMeter.figures, &page)
         lockMetrics(store.locks.statistics, &page)
+    }
+
+    private func checkpointMetrics(_ checkpoints: CheckpointMeter.Figures, _ page: inout Page) {
+        page.counter("martlet_checkpoints_total", "Checkpoints that were completed", checkpoints.count)
+        page.head("martlet_checkpoint_seconds_total", "counter", "Time that those checkpoints took")
+        page.text += "martlet_checkpoint_seconds_total \(Double(checkpoints.totalNanoseconds) / 1e9)\n"
+        page.head("martlet_last_checkpoint_seconds", "gauge", "Time that the last checkpoint took")
+        page.text += "martlet_last_checkpoint_seconds \(Double(checkpoints.latestNanoseconds) / 1e9)\n"
+        page.gauge(
+            "martlet_last_checkpoint_timestamp_seconds", "When it ended, since 1970; 0 before the first",
+            UInt64(clamping: checkpoints.latestEnd / 1000))
     }
 
     private func healthMetrics(_ status: DatabaseStatus, _ page: inout Page) {
