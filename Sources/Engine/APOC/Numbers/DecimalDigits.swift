@@ -1,10 +1,9 @@
 internal import Glibc
 internal import GraphModel
+internal import ProcedureAPI
 
 /// The magnitude of a finite number in decimal: `0.d₁d₂… × 10^exponent`.
 struct DecimalDigits {
-    enum Rounding { case halfUp, halfEven }
-
     /// From 0 to 9. Neither the first nor the last one is 0, so zero has none.
     private var digits: [UInt8]
     /// How many digits stand before the point. Negative when zeros follow the point.
@@ -53,15 +52,16 @@ struct DecimalDigits {
     /// Multiplies by a power of ten.
     mutating func shift(by power: Int) { if !isZero { exponent += power } }
 
-    mutating func round(toFractionDigits count: Int, _ rounding: Rounding) {
+    /// - Parameter rounding: one of the modes that take the nearest number.
+    mutating func round(toFractionDigits count: Int, _ rounding: RoundingMode) {
         let keptCount = exponent + count
         guard keptCount < digits.count else { return }
         guard keptCount >= 0 else { return self = DecimalDigits(0) }
-        let firstDropped = digits[keptCount]
-        let isTie = firstDropped == 5 && keptCount == digits.count - 1
+        let remainder = RoundingMode.Remainder(
+            firstDigit: Int(digits[keptCount]), hasMore: keptCount < digits.count - 1)
         digits.removeLast(digits.count - keptCount)
-        let staysEven = isTie && rounding == .halfEven && (digits.last ?? 0).isMultiple(of: 2)
-        if firstDropped >= 5, !staysEven { increment() }
+        let isOdd = !(digits.last ?? 0).isMultiple(of: 2)
+        if rounding.roundsAway(remainder, isNegative: false, isLastKeptOdd: isOdd) { increment() }
         normalize()
     }
 

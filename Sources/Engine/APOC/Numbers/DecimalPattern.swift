@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import ProcedureAPI
 
 /// A pattern of Java's `DecimalFormat`, such as `#,##0.00;(#)` or `0.##E0`.
 struct DecimalPattern {

@@ -1,19 +1,9 @@
+internal import ProcedureAPI
+
 /// A decimal number of any length, with the arithmetic of Java's `BigDecimal`: it keeps trailing zeros, so 1.50 + 1 is 2.50.
 ///
 /// The algorithms are those of pencil and paper. Their time is quadratic, so a number has at most ``digitCountMaximum`` digits.
 struct ExactDecimal {
-    enum Rounding: String, CaseIterable {
-        case up = "UP"
-        case down = "DOWN"
-        case ceiling = "CEILING"
-        case floor = "FLOOR"
-        case halfUp = "HALF_UP"
-        case halfDown = "HALF_DOWN"
-        case halfEven = "HALF_EVEN"
-        /// The result must be exact.
-        case unnecessary = "UNNECESSARY"
-    }
-
     /// The least significant first, without leading zeros. Zero has none.
     private typealias Digits = [Int8]
 
@@ -86,7 +76,7 @@ struct ExactDecimal {
     /// The quotient by a number that is not zero. nil if it would have to be rounded, and that is not allowed.
     ///
     /// - Parameter precision: the number of significant digits; 0 for the exact quotient.
-    func divided(by other: ExactDecimal, precision: Int, _ rounding: Rounding) -> ExactDecimal? {
+    func divided(by other: ExactDecimal, precision: Int, _ rounding: RoundingMode?) -> ExactDecimal? {
         // A quotient that ends has at most as many further digits as the divisor has factors 2 or 5: fewer than four a digit.
         let extraCount = precision == 0 ? 4 * other.digits.count : precision + other.digits.count + 1
         var quotient: Digits = []
@@ -111,25 +101,22 @@ struct ExactDecimal {
         return result.rounded(to: precision, rounding)
     }
 
-    /// nil for `unnecessary` if digits would be lost.
+    /// nil if digits would be lost and there is no mode of rounding.
     ///
     /// - Parameter precision: the number of significant digits; 0 for all.
-    func rounded(to precision: Int, _ rounding: Rounding) -> ExactDecimal? {
+    func rounded(to precision: Int, _ rounding: RoundingMode?) -> ExactDecimal? {
         guard precision > 0, digits.count > precision else { return self }
         let dropped = Self.trimmed(digits.dropLast(precision))
         let droppedCount = digits.count - precision
         let kept = Array(digits.suffix(precision))
-        let half = Self.shifted([5], by: droppedCount - 1)
-        let isAwayFromZero: Bool
-        switch rounding {
-        case _ where dropped.isEmpty, .down: isAwayFromZero = false
-        case .unnecessary: return nil
-        case .up: isAwayFromZero = true
-        case .ceiling: isAwayFromZero = !isNegative
-        case .floor: isAwayFromZero = isNegative
-        case .halfUp: isAwayFromZero = !Self.isLess(dropped, half)
-        case .halfDown: isAwayFromZero = Self.isLess(half, dropped)
-        case .halfEven: isAwayFromZero = dropped == half ? !kept[0].isMultiple(of: 2) : Self.isLess(half, dropped)
+        var isAwayFromZero = false
+        if !dropped.isEmpty {
+            guard let rounding else { return nil }
+            let half = Self.shifted([5], by: droppedCount - 1)
+            let remainder: RoundingMode.Remainder =
+                dropped == half ? .half : Self.isLess(dropped, half) ? .belowHalf : .aboveHalf
+            isAwayFromZero = rounding.roundsAway(
+                remainder, isNegative: isNegative, isLastKeptOdd: !kept[0].isMultiple(of: 2))
         }
         let result = ExactDecimal(
             isNegative, Self.sum(kept, [1], factor: isAwayFromZero ? 1 : 0), scale: scale - droppedCount)

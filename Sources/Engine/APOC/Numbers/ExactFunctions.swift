@@ -70,11 +70,14 @@ enum ExactFunctions {
         throw arguments.invalid("`precision` is \(count), and may be \(ExactDecimal.digitCountMaximum) at most")
     }
 
-    private static func mode(_ arguments: Arguments, _ index: Int) throws(GraphError) -> ExactDecimal.Rounding {
+    /// nil when the result must be exact.
+    private static func mode(_ arguments: Arguments, _ index: Int) throws(GraphError) -> RoundingMode? {
         if arguments[index].isNull { return .halfUp }
         let name = try arguments.string(index)
-        if let mode = ExactDecimal.Rounding(rawValue: name) { return mode }
-        let known = ExactDecimal.Rounding.allCases.map(\.rawValue).joined(separator: ", ")
+        let exact = "UNNECESSARY"
+        if name == exact { return nil }
+        if let mode = RoundingMode(rawValue: name) { return mode }
+        let known = (RoundingMode.allCases.map(\.rawValue) + [exact]).joined(separator: ", ")
         throw arguments.invalid("`roundingMode` is one of \(known), not '\(name.prefix(60))'")
     }
 

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import GraphModel
+internal import ProcedureAPI
 
 /// Functions of numbers.
 extension Function {
@@ -109,8 +110,8 @@ extension Function {
         }
         guard values.count > 2 else { return .float(rounded(number, places: precision)) }
         let name = try text("round", values[2])
-        guard let mode = DecimalRounding(rawValue: name.uppercased()) else {
-            let modes = DecimalRounding.allCases.map(\.rawValue).joined(separator: ", ")
+        guard let mode = RoundingMode(rawValue: name.uppercased()) else {
+            let modes = RoundingMode.allCases.map(\.rawValue).joined(separator: ", ")
             throw GraphError(.argumentError, "'\(name)' is no mode of round(); modes are \(modes)")
         }
         return .float(mode.round(number, Int(min(precision, 400))))
@@ -121,7 +122,7 @@ extension Function {
     /// - Parameter places: not negative.
     @inline(__always)
     static func rounded(_ number: Double, places: Int64) -> Double {
-        places == 0 ? halfUp(number) : DecimalRounding.halfUp.round(number, Int(min(places, 400)))
+        places == 0 ? halfUp(number) : RoundingMode.halfUp.round(number, Int(min(places, 400)))
     }
 
     /// Rounds halves up, as Java does. It does not add 0.5 first, because that sum might itself be rounded.
@@ -136,18 +137,10 @@ extension Function {
     }
 }
 
-/// Rounds by the decimal digits with which a number is written, not by its binary value: 1.555 to two places is 1.56.
-private enum DecimalRounding: String, CaseIterable {
-    case up = "UP"
-    case down = "DOWN"
-    case ceiling = "CEILING"
-    case floor = "FLOOR"
-    case halfUp = "HALF_UP"
-    case halfDown = "HALF_DOWN"
-    case halfEven = "HALF_EVEN"
-
+// Rounds by the decimal digits with which a number is written, not by its binary value: 1.555 to two places is 1.56.
+extension RoundingMode {
     /// - Parameter places: the number of digits behind the point; not negative.
-    func round(_ number: Double, _ places: Int) -> Double {
+    fileprivate func round(_ number: Double, _ places: Int) -> Double {
         guard number.isFinite, number != 0 else { return number }
         if let nearest = nearest(number, places) { return nearest }
         var (digits, exponent) = Self.digits(number)
@@ -158,16 +151,8 @@ private enum DecimalRounding: String, CaseIterable {
         let isBeyond = kept >= 0 && digits[(kept + 1)...].contains { $0 != 0 }
         let isExact = kept >= 0 && next == 0 && !isBeyond
         let isOdd = kept > 0 && digits[kept - 1] % 2 == 1
-        let isAway: Bool
-        switch self {
-        case .up: isAway = !isExact
-        case .down: isAway = false
-        case .ceiling: isAway = !isExact && number > 0
-        case .floor: isAway = !isExact && number < 0
-        case .halfUp: isAway = next >= 5
-        case .halfDown: isAway = next > 5 || next == 5 && isBeyond
-        case .halfEven: isAway = next > 5 || next == 5 && (isBeyond || isOdd)
-        }
+        let remainder = Remainder(firstDigit: next, hasMore: isBeyond)
+        let isAway = !isExact && roundsAway(remainder, isNegative: number < 0, isLastKeptOdd: isOdd)
         digits = kept > 0 ? Array(digits[..<kept]) : []
         if isAway {
             var index = digits.count - 1
