@@ -44,6 +44,8 @@ def test_secrets_appear_nowhere(server, tmp_path):
         return "REPLACE USER" in str(seen)
 
     until("the change is listed", sees_a_change)
+    seen.append(admin.cypher("CALL martlet.slowQueries()"))
+    assert "REPLACE USER" in str(seen[-1])
     backup, secret = tmp_path / "backup", server.directory / "graph.db.secret"
     source = f"single://127.0.0.1:{server.backup}"
     for words in [

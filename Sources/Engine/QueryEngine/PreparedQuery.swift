@@ -223,7 +223,7 @@ public final class PreparedQuery: Sendable {
         _ commits: (any PartialCommits)?, _ heldByteCount: inout Int,
         _ onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
-        let start = running.slow.start()
+        let start = monotonicNanoseconds()
         defer {
             running.slow.end(start) { nanoseconds in
                 SlowQueries.Report(

@@ -52,5 +52,20 @@ extension Procedure {
                 ["transactionId", "message"].map { row[$0] ?? .null }
             }
         },
+        Procedure(
+            "martlet.slowQueries",
+            gives: [
+                "query": .string, "elapsedTimeMillis": .integer, "endTime": .string, "username": .string,
+                "clientAddress": .string,
+            ], mode: .dbms,
+            "The last 50 queries on this member that took a second, or as long as martlet.query.log_threshold says."
+        ) { frame, _ in
+            frame.running.slow.latest(for: frame.control.access).map { entry in
+                [
+                    .string(entry.text), .integer(Int64(entry.nanoseconds / 1_000_000)),
+                    .instantText(milliseconds: entry.end), .string(entry.user), .string(entry.clientAddress),
+                ]
+            }
+        },
     ]
 }

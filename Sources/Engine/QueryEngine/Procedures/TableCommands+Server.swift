@@ -96,12 +96,7 @@ extension TableCommand {
 
     private static func row(of entry: RunningQueries.Entry, now: Int64) -> Row {
         let milliseconds = Int64(entry.elapsedNanoseconds / 1_000_000)
-        let start = now - milliseconds
-        let startTime = Value.string(
-            TemporalValue(
-                .dateTime(
-                    seconds: start / 1000, nanoseconds: Int32(start % 1000) * 1_000_000, offsetSeconds: 0, zone: nil))?
-                .description ?? "")
+        let startTime = Value.instantText(milliseconds: now - milliseconds)
         let elapsed =
             TemporalValue(
                 .duration(
