@@ -107,14 +107,27 @@ def test_the_server_view_shows_its_load(site, open_page):
     last = site.ask("hastatus")["applied"]["tx"]
     expect(checkpoints.get_by_role("row", name=f"Last transaction {last}", exact=True)).to_be_visible()
     expect(checkpoints.get_by_role("row", name="martlet.checkpoint.threshold")).to_contain_text("64M")
-    slow = page.get_by_role("region", name="Slow queries")
-    expect(slow).to_contain_text("Queries that take 2s or longer are in the server's log")
+    slow = page.get_by_role("region", name="Query times")
+    expect(slow).to_contain_text("Queries that take 2s or longer are listed below, and in the server's log")
     expect(slow.get_by_role("row", name="Over 0.1 s").get_by_role("cell")).to_have_text(["0", re.compile("^[1-9]")])
     running = page.get_by_role("region", name="Running transactions")
     expect(running.get_by_role("button", name="End")).to_have_count(1)
     expect(page.get_by_role("navigation", name="Management beans")).to_be_hidden()
     page.get_by_text("Management beans of Neo4j 1.8").click()
     expect(page.get_by_role("heading", name="Kernel")).to_be_visible()
+
+
+def test_the_server_view_lists_slow_queries_and_the_last_checkpoint(site, open_page):
+    site.query("CALL dbms.setConfigValue('martlet.query.log_threshold', '100ms')")
+    page = open_page(site, "#/info")
+    slow = page.get_by_role("region", name="Slow queries")
+    site.query("CALL apoc.util.sleep(150) RETURN '<b>late</b>'")
+    expect(slow.get_by_role("row").filter(has_text="'<b>late</b>'")).to_contain_text(re.compile(r"\d m?s$"))
+    site.query("CREATE (:Written)")
+    site.query("CALL db.checkpoint()")
+    checkpoints = page.get_by_role("region", name="Checkpoints")
+    expect(checkpoints.get_by_role("row", name="Checkpoints since the start")).to_contain_text(re.compile(r"[1-9]\d*$"))
+    expect(checkpoints.get_by_role("row", name="It took")).to_contain_text(re.compile(r"\d [µm]?s$"))
 
 
 def test_server_info_shows_every_bean(cluster, open_page):

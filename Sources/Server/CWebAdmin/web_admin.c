@@ -120,6 +120,9 @@ static const unsigned char info_metrics_js[] = {
 static const unsigned char info_running_js[] = {
 #embed "page/info/running.js"
 };
+static const unsigned char info_slow_js[] = {
+#embed "page/info/slow.js"
+};
 static const unsigned char libraries_codemirror_css[] = {
 #embed "page/libraries/codemirror.css"
 };
@@ -244,6 +247,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("info/load.js", info_load_js),
     FILE_AT("info/metrics.js", info_metrics_js),
     FILE_AT("info/running.js", info_running_js),
+    FILE_AT("info/slow.js", info_slow_js),
     FILE_AT("libraries/codemirror.css", libraries_codemirror_css),
     FILE_AT("libraries/codemirror.js", libraries_codemirror_js),
     FILE_AT("libraries/d3-force.js", libraries_d3_force_js),

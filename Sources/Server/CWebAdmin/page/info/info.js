@@ -3,18 +3,20 @@ import { make, put } from "../dom.js";
 import { cypher } from "../server.js";
 import { regularly } from "../status.js";
 import { beanBrowser } from "./attributes.js";
-import { checkpoints, memoryBudget, slowQueries } from "./load.js";
+import { checkpoints, memoryBudget, queryTimes } from "./load.js";
 import { Metrics } from "./metrics.js";
 import { runningTransactions } from "./running.js";
+import { latestSlowQueries } from "./slow.js";
 
 const refreshMilliseconds = 2000;
 
 export function create() {
   const running = runningTransactions();
+  const slow = latestSlowQueries();
   const cards = [
     { title: "Memory budget", describe: memoryBudget, content: make("div", { class: "stack" }) },
     { title: "Checkpoints", describe: checkpoints, content: make("div", { class: "stack" }) },
-    { title: "Slow queries", describe: slowQueries, content: make("div", { class: "stack" }) },
+    { title: "Query times", describe: queryTimes, content: make("div", { class: "stack" }) },
   ];
   const said = make("p", { class: "note bad", role: "alert", hidden: true });
   const beans = beanBrowser();
@@ -35,6 +37,7 @@ export function create() {
       cards.map(({ title, content }) => card(title, content)),
     ),
     card("Running transactions", running.element),
+    card("Slow queries", slow.element),
     background,
   );
   let settings = {};
@@ -56,7 +59,9 @@ export function create() {
     async enter([domain, bean], isNew) {
       if (isNew) {
         const known = readSettings().then(values => (settings = values));
-        end = regularly(refreshMilliseconds, () => Promise.all([known.then(showLoad), running.refresh()]));
+        end = regularly(refreshMilliseconds, () =>
+          Promise.all([known.then(showLoad), running.refresh(), slow.refresh()]),
+        );
       }
       if (domain !== "org.neo4j") return;
       beans.choose(bean);

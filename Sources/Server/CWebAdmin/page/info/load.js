@@ -1,6 +1,6 @@
-// The cards that tell how loaded the server is: its memory budget, its checkpoints, and its slow queries.
+// The cards that tell how loaded the server is: its memory budget, its checkpoints, and the times of its queries.
 import { make } from "../dom.js";
-import { bytes, count, number } from "../format.js";
+import { bytes, count, duration, number, since } from "../format.js";
 
 /** @typedef {import("./metrics.js").Metrics} Metrics */
 /** @typedef {Record<string, string>} Settings values by key; none for a user who may not see them */
@@ -65,9 +65,21 @@ export function checkpoints(metrics, settings) {
       line("Their changes in memory", bytes(metrics.sum("martlet_overlay_bytes"))),
       line("Last transaction", number(applied)),
       line("Last transaction in the store files", number(merged)),
+      line("Checkpoints since the start", number(metrics.sum("martlet_checkpoints_total"))),
+      lastCheckpoint(metrics),
       setting("Due at the latest with", "martlet.checkpoint.threshold"),
       setting("Due at the latest after", "martlet.checkpoint.interval"),
     ),
+  ];
+}
+
+/** @param {Metrics} metrics */
+function lastCheckpoint(metrics) {
+  const endSeconds = metrics.sum("martlet_last_checkpoint_timestamp_seconds");
+  if (!endSeconds) return null;
+  return [
+    line("The last one ended", since(new Date(endSeconds * 1000).toISOString())),
+    line("It took", duration(metrics.sum("martlet_last_checkpoint_seconds") * 1000)),
   ];
 }
 
@@ -75,7 +87,7 @@ export function checkpoints(metrics, settings) {
  * @param {Metrics} metrics
  * @param {Settings} settings
  */
-export function slowQueries(metrics, settings) {
+export function queryTimes(metrics, settings) {
   const histograms = [
     { name: "martlet_bolt_statement_seconds", isCounted: () => true },
     { name: "martlet_http_request_seconds", isCounted: ({ route }) => cypherRoute.test(route) },
@@ -107,16 +119,16 @@ function logAdvice(threshold) {
     return make(
       "p",
       { class: "soft" },
-      "Slow queries are not logged. Set ",
+      "Queries that take a second or longer are listed below. Set ",
       key,
-      " to have them in the server's log, with their plans.",
+      " to choose that time, and to have them in the server's log with their plans.",
     );
   }
   const withUnit = /\d$/.test(threshold) ? `${threshold} ms` : threshold;
   return make(
     "p",
     { class: "soft" },
-    `Queries that take ${withUnit} or longer are in the server's log, with their plans (`,
+    `Queries that take ${withUnit} or longer are listed below, and in the server's log with their plans (`,
     key,
     ").",
   );
