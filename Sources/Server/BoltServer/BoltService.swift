@@ -81,6 +81,7 @@ public final class BoltService: Sendable {
         state.withLock { $0 = State(listener: channel, port: port) }
         database.change { options in
             options.operations.routingTable = { [weak self] in self?.routingTable(reachedAt: $0, zone: $1) }
+            options.operations.connections = { [connections] in connections.listed }
         }
         return port
     }

@@ -12,6 +12,8 @@ package struct ServerOperations: Sendable {
     package var changeSetting: (@Sendable (_ key: String, _ text: String, QueryOrigin?) throws(GraphError) -> Void)?
     /// The table that Bolt gives to a client in a zone that has used an address.
     package var routingTable: (@Sendable (_ address: String?, _ zone: String?) -> RoutingTable?)?
+    /// The open connections of Bolt, in any order.
+    package var connections: (@Sendable () -> [ListedConnection])?
     /// `host:port` of this server's HTTPS.
     package var httpsAddress: String?
     /// Whether SHOW INDEXES has rows for the two LOOKUP indexes of a new Neo4j database.

@@ -6,6 +6,7 @@ internal import HTTPServer
 internal import NIOCore
 internal import QueryEngine
 internal import Security
+internal import Synchronization
 
 /// One client's connection: carries out what its ``BoltSession`` asks for.
 ///
@@ -21,6 +22,8 @@ final class BoltConnection: @unchecked Sendable {
     let batch: LoopBatch
     /// What drivers and logs call it.
     let name: String
+    /// What other threads may know of it.
+    let listing: Mutex<ListedConnection>
 
     /// Nil before the client is there, and once the connection is closed.
     private var context: ChannelHandlerContext?
@@ -75,6 +78,7 @@ final class BoltConnection: @unchecked Sendable {
         self.backend = backend
         batch = backend.batches.batch(of: eventLoop, backend.database)
         self.name = name
+        listing = Mutex(ListedConnection(channel, name: name))
         chunks = ChunkReader(byteCountMaximum: 64 << 10, in: backend.database.context.memory)
     }
 
@@ -235,6 +239,7 @@ final class BoltConnection: @unchecked Sendable {
     private func greet(_ greeting: Greeting) -> BoltSession.Ending? {
         if isPatched(greeting) { form.usesUTC = true }
         notifications = greeting.notifications
+        listing.withLock { $0.userAgent = ListedConnection.shortened(greeting.userAgent) }
         if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
         output.succeed { describe(greeting, &$0) }
         return .done
@@ -266,6 +271,7 @@ final class BoltConnection: @unchecked Sendable {
     func welcome(_ identity: Identity, with greeting: Greeting?) {
         self.identity = identity
         isLoggedOn = true
+        listing.withLock { $0.user = ListedConnection.shortened(identity.user) }
         chunks.byteCountMaximum = backend.messageByteCountMaximum
         output.succeed { writer in
             if let greeting { describe(greeting, &writer) }

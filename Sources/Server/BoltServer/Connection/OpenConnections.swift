@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import QueryEngine
 internal import Synchronization
 
 /// The connections of a listener.
@@ -17,6 +18,10 @@ final class OpenConnections: Sendable {
         }
     }
     private let state = Mutex(State())
+
+    var listed: [ListedConnection] {
+        state.withLock { Array($0.connections.values) }.map { connection in connection.listing.withLock { $0 } }
+    }
 
     func nextName() -> String {
         let number = state.withLock { state in
