@@ -132,3 +132,29 @@ def test_json_that_is_cut_off_or_not_allowed(server, session, imports):
         with pytest.raises(Neo4jError) as error:
             session.run(LOAD, address=address, path="").value()
         assert error.value.code.endswith("ExternalResourceFailed")
+
+
+def test_graph_counts_have_the_form_of_neo4j():
+    with temporary(Instance, {"martlet.reference_node": "false"}) as server:
+        http = server.connect()
+        for text in [
+            "CREATE (a:Person {name: 'a', age: 1})-[:OWNS {since: 1}]->(:Car:Red), (a)-[:OWNS]->(), (:Person {name: 'b', age: 1})",
+            "CREATE INDEX FOR (n:Person) ON (n.age)",
+            "CREATE CONSTRAINT FOR (n:Person) REQUIRE n.name IS NODE KEY",
+            "CREATE FULLTEXT INDEX words FOR ()-[r:OWNS]-() ON EACH [r.note]",
+            "CALL db.awaitIndexes()",
+        ]:
+            http.rows(text)
+        [[section, data]] = http.rows("CALL db.stats.retrieve('graph counts')")
+        status, refusal = http.cypher("CALL db.stats.retrieve('QUERIES')")
+    assert section == "GRAPH COUNTS"
+    assert data["nodes"][0] == {"count": 4}
+    assert {entry["label"]: entry["count"] for entry in data["nodes"][1:]} == {"Person": 2, "Car": 1, "Red": 1}
+    owns = {"relationshipType": "OWNS"}
+    assert data["relationships"][:3] == [{"count": 2}, owns | {"count": 2}, owns | {"count": 2, "startLabel": "Person"}]
+    assert {entry["endLabel"]: entry["count"] for entry in data["relationships"][3:]} == {"Car": 1, "Red": 1}
+    sizes = [(index["properties"], index["totalSize"], index["estimatedUniqueSize"]) for index in data["indexes"]]
+    assert sizes == [(["age"], 2, 1), (["name"], 2, 2), (["note"], None, None)]
+    assert data["indexes"][0]["labels"] == ["Person"] and data["indexes"][2]["relationshipTypes"] == ["OWNS"]
+    assert data["constraints"] == [{"label": "Person", "properties": ["name"], "type": "Node Key"}]
+    assert status == 400 and "GRAPH COUNTS" in refusal

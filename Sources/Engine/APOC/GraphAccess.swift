@@ -29,16 +29,6 @@ extension ProcedureContext {
         return .list(elements)
     }
 
-    /// The labels or types that are in use, in the order of their creation.
-    func counts(_ kind: TokenKind) -> [(name: String, count: Int)] {
-        transaction.names(kind).compactMap { transaction.token(kind, $0) }.sorted().map {
-            (
-                name: transaction.name(kind, $0),
-                count: kind == .label ? transaction.nodeCount(label: $0) : transaction.relationshipCount(type: $0)
-            )
-        }.filter { $0.count > 0 }
-    }
-
     func labels(of node: NodeID) -> [String] { transaction.labels(of: node).map { transaction.name(.label, $0) } }
 
     func type(of relationship: RelationshipRecord) -> String { transaction.name(.relationshipType, relationship.type) }
@@ -115,7 +105,6 @@ extension ProcedureContext {
 }
 
 extension Value {
-    static func count(_ number: Int) -> Value { .integer(Int64(number)) }
 
     /// Of entries with one key, the last gives the value.
     static func merged(_ entries: some Sequence<MapEntry>) -> Value {

@@ -95,6 +95,16 @@ extension ProcedureContext {
         return values
     }
 
+    /// The labels or types that are in use, in the order of their creation.
+    package func counts(_ kind: TokenKind) -> [(name: String, count: Int)] {
+        transaction.names(kind).compactMap { transaction.token(kind, $0) }.sorted().map {
+            (
+                name: transaction.name(kind, $0),
+                count: kind == .label ? transaction.nodeCount(label: $0) : transaction.relationshipCount(type: $0)
+            )
+        }.filter { $0.count > 0 }
+    }
+
     package func forEachNode(label: TokenID? = nil, _ body: (NodeID) -> Void) throws(GraphError) {
         try scan({ transaction.scanNodes(label: label, cursor: &$0, limit: 1024, into: &$1) }) { body(NodeID($0)) }
     }

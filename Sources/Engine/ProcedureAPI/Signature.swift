@@ -116,5 +116,7 @@ extension Value {
         .map(MapValue(entries.map { ($0.key, $0.value) }))
     }
 
+    package static func count(_ number: Int) -> Value { .integer(Int64(number)) }
+
     package static func strings(_ texts: some Sequence<String>) -> Value { .list(texts.map { .string($0) }) }
 }

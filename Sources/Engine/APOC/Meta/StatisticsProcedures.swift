@@ -70,24 +70,11 @@ enum StatisticsProcedures {
         let (transaction, labels, types) = (
             context.transaction, context.counts(.label), context.counts(.relationshipType)
         )
-        // By type, then by label.
-        var (starts, ends) = ([TokenID: [TokenID: Int]](), [TokenID: [TokenID: Int]]())
-        try context.forEachRelationship { _, record in
-            for label in transaction.labels(of: record.start) {
-                starts[record.type, default: [:]][label, default: 0] += 1
-            }
-            for label in transaction.labels(of: record.end) { ends[record.type, default: [:]][label, default: 0] += 1 }
-        }
+        let ends = try EndLabelCounts(context)
         var patterns = types.map { (name: "()-[:\($0)]->()", count: $1) }
-        for (type, counts) in starts {
-            patterns += counts.map {
-                ("(:\(transaction.name(.label, $0)))-[:\(transaction.name(.relationshipType, type))]->()", $1)
-            }
-        }
-        for (type, counts) in ends {
-            patterns += counts.map {
-                ("()-[:\(transaction.name(.relationshipType, type))]->(:\(transaction.name(.label, $0)))", $1)
-            }
+        for (type, _) in types {
+            patterns += ends.starts(of: type).map { ("(:\($0.label))-[:\(type)]->()", $0.count) }
+            patterns += ends.ends(of: type).map { ("()-[:\(type)]->(:\($0.label))", $0.count) }
         }
         return [
             ("labelCount", .count(labels.count)), ("relTypeCount", .count(types.count)),

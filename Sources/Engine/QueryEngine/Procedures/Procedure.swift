@@ -22,7 +22,7 @@ extension Procedure {
         graphProcedures, schemaProcedures, serverProcedures, clientProcedures, maintenanceProcedures, clusterProcedures,
         vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
         pathProcedures, [OperatorCatalog.procedure],
-        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures,
+        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures, [graphCounts],
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     private static let byName = Dictionary((all + searchClauses).map { ($0.name.lowercased(), $0) }) { a, _ in a }
 }
