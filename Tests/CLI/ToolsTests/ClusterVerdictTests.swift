@@ -55,6 +55,20 @@ import Tools
         #expect(text.hasPrefix("writes: stopped, no quorum\n") && text.hasSuffix("next: mend no quorum"), "\(text)")
     }
 
+    @Test(arguments: [
+        ("no_master", 2, "next: ask again in a few seconds"), ("no_master", 1, "next: its own advice"),
+        ("no_store", 2, "next: start the coordinator at c3:"), ("no_store", 3, "next: its own advice"),
+    ])
+    func theNextStepDependsOnTheCoordinators(code: String, answeringCount: Int, expected: String) throws {
+        let coordinators = (1...3).map { #"{"address": "c\#($0)", "answers": \#($0 <= answeringCount)}"# }
+        let pending = """
+            "role": "pending", "writable": false, "coordinators": [\(coordinators.joined(separator: ", "))],
+            "obstacle": {"code": "\(code)", "summary": "stopped", "next_step": "its own advice"}
+            """
+        let text = try verdict(pending, pending, nil).text
+        #expect(text.contains(expected), "\(text)")
+    }
+
     @Test func membersOfAnEarlierReleaseAreJudgedByTheirRoles() throws {
         let slave = #""role": "slave", "master": false"#
         #expect(try verdict(#""role": "master", "master": true"#, slave, slave).isWell)

@@ -60,20 +60,39 @@ package struct ClusterVerdict {
         if let obstacle = (rulers + others).lazy.compactMap({ $0["obstacle"] }).first(where: { $0 != .null }) {
             return Finding(
                 text: ClusterTool.text(ClusterTool.member(obstacle, "summary")),
-                nextStep: ClusterTool.text(ClusterTool.member(obstacle, "next_step")))
+                nextStep: nextStep(against: obstacle))
         }
         return Finding(text: master == nil ? "no master" : "no member serves", nextStep: nil)
+    }
+
+    /// A member's advice, corrected by what the coordinators show.
+    private func nextStep(against obstacle: Value) -> String {
+        let own = ClusterTool.text(ClusterTool.member(obstacle, "next_step"))
+        switch ClusterTool.text(ClusterTool.member(obstacle, "code")) {
+        case "no_master" where 2 * silentCoordinators.count < coordinators.count:
+            return "ask again in a few seconds: a majority of the coordinators answers, so a master can be elected. "
+                + "If none is, \(own)"
+        case "no_store" where master == nil && !silentCoordinators.isEmpty:
+            return "start the coordinator at \(silentCoordinators[0]): a new cluster begins once all of them answer"
+        default:
+            return own
+        }
+    }
+
+    private var coordinators: [Value] { views.lazy.map { $0.list("coordinators") }.first { !$0.isEmpty } ?? [] }
+
+    /// Their addresses.
+    private var silentCoordinators: [String] {
+        coordinators.filter { ClusterTool.member($0, "answers") != .boolean(true) }
+            .map { ClusterTool.text(ClusterTool.member($0, "address")) }
     }
 
     // MARK: Findings
 
     private var findings: [Finding] {
-        let coordinators = views.lazy.map { $0.list("coordinators") }.first { !$0.isEmpty } ?? []
-        return views.flatMap(findings(of:))
-            + coordinators.filter { ClusterTool.member($0, "answers") != .boolean(true) }.map { entry in
-                let address = ClusterTool.text(ClusterTool.member(entry, "address"))
-                return Finding(
-                    text: "coordinator \(address) does not answer", nextStep: "start the coordinator at \(address)")
+        views.flatMap(findings(of:))
+            + silentCoordinators.map { address in
+                Finding(text: "coordinator \(address) does not answer", nextStep: "start the coordinator at \(address)")
             }
     }
 
