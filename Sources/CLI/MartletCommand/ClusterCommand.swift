@@ -43,7 +43,8 @@ struct ClusterCommand: AsyncParsableCommand {
                 valueName: "host:port,…"))
         var etcd: String?
 
-        @Option(name: .customLong("set"), help: "key=value for every member. May be repeated.")
+        @Option(
+            name: .customLong("set"), help: "key=value for every member. May be repeated. A later call needs it again.")
         var settings: [String] = []
 
         func run() async throws {
