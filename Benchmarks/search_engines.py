@@ -1,4 +1,4 @@
-"""The engines of bench_search. Each builds a durable index on one thread; those for vectors with M = 16 and efConstruction = 100."""
+"""The engines of bench_search. Each builds a durable index on one thread; the HNSW ones with M = 16 and efConstruction = 100."""
 
 import json
 import os
@@ -48,6 +48,24 @@ def with_faiss(vectors: np.ndarray, queries: np.ndarray, directory: Path) -> Sea
     index.add(vectors)
     save(lambda path: faiss.write_index(index, path), directory)
     return timed(lambda ef: index.search(queries, 10, params=faiss.SearchParametersHNSW(efSearch=ef))[1].tolist())
+
+
+def with_ivfpq(vectors: np.ndarray, queries: np.ndarray, directory: Path) -> Search:
+    """faiss's IVF-PQ with fast scan. It ranks the best 50 again by their floats. `ef` is the number of lists that it reads."""
+    faiss.omp_set_num_threads(1)
+    count, dimensions = vectors.shape
+    list_count = round(count**0.5)
+    index = faiss.index_factory(dimensions, f"IVF{list_count},PQ{dimensions // 2}x4fs,RFlat")
+    index.k_factor = 5
+    index.train(vectors[: 50 * list_count])
+    index.add(vectors)
+    save(lambda path: faiss.write_index(index, path), directory)
+
+    def run(ef: int) -> list[list[int]]:
+        faiss.extract_index_ivf(index).nprobe = ef
+        return index.search(queries, 10)[1].tolist()
+
+    return timed(run)
 
 
 def with_usearch(vectors: np.ndarray, queries: np.ndarray, directory: Path) -> Search:
