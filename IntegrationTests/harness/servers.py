@@ -122,6 +122,11 @@ class Instance:
             self.process.send_signal(signal_number)
             self.process.wait(120)
 
+    def freeze(self) -> None:
+        """Returns once every thread stands still. On a busy machine some answer requests for a while after the signal."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def log(self):
         with open(f"{self.directory}/console.log", errors="replace") as file:
             return file.read()

@@ -29,5 +29,5 @@ def test_drivers_give_up_a_frozen_master_but_not_a_busy_one(cluster):
     holder.rollback()
     with neo4j.GraphDatabase.driver(f"neo4j://127.0.0.1:{cluster.servers[1].bolt}", telemetry_disabled=True) as driver:
         driver.execute_query("CREATE (:B)")
-        cluster.servers[0].process.send_signal(signal.SIGSTOP)
+        cluster.servers[0].freeze()
         cluster.pool.submit(driver.execute_query, "CREATE (:B)").result(28)
