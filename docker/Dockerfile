@@ -10,7 +10,7 @@ ARG SWIFT_VERSION=6.3
 FROM swift:${SWIFT_VERSION}-bookworm AS build
 RUN apt-get update \
     && apt-get install -y --no-install-recommends libjemalloc-dev libssl-dev libstemmer-dev libutf8proc-dev libzstd-dev \
-        zlib1g-dev \
+        python3 zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -22,6 +22,8 @@ COPY Examples ./Examples
 ARG MARTLET_COMMIT=
 RUN swift build -c release --product martlet
 RUN install -D -s .build/release/martlet /out/martlet
+COPY tools/generate/licences ./tools/generate/licences
+RUN tools/generate/licences --to /out/copyright
 
 FROM debian:bookworm-slim
 RUN apt-get update \
@@ -34,10 +36,11 @@ RUN useradd --uid 7474 --user-group --no-create-home --home-dir /var/lib/neo4j -
 RUN install -d -o martlet -g martlet /import /var/lib/neo4j
 # A named volume takes the mode of its directory, and the container may run as any user.
 RUN install -d -o martlet -g martlet -m 777 /logs /data /var/lib/neo4j/data
-RUN install -d /startup
+RUN install -d /startup /usr/share/doc/martlet
 RUN ln -s /import /logs /usr/local/bin /var/lib/neo4j
 RUN ln -s /usr/local/bin/entrypoint /startup/docker-entrypoint.sh
 COPY --from=build /out/martlet /usr/local/bin/martlet
+COPY --from=build /out/copyright /usr/share/doc/martlet/copyright
 COPY docker/entrypoint docker/neo4j deploy/packaging/neo4j/cypher-shell /usr/local/bin/
 RUN ln -s neo4j /usr/local/bin/neo4j-admin
 

@@ -44,6 +44,8 @@ def build():
     for instruction, rest in STEPS:
         if instruction == "RUN":
             subprocess.run(chroot({}, "sh", "-ec", rest), check=True, stdout=subprocess.DEVNULL, env={"PATH": PATH})
+        elif instruction == "COPY" and rest.startswith("--from=build /out/copyright "):
+            subprocess.run([f"{ROOT}/tools/generate/licences", "--to", f"{IMAGE}{rest.split()[-1]}"], check=True)
         elif instruction == "COPY":
             *sources, target = rest.split()
             for source in [PROGRAM] if sources[0] == "--from=build" else sources:
@@ -108,6 +110,8 @@ class Container:
 
 
 def check_single(net, directory):
+    licences = (IMAGE / "usr/share/doc/martlet/copyright").read_text()
+    assert "swift-nio (LICENSE.txt)" in licences and "Libraries of the web page" in licences
     variables = {"NEO4J_AUTH": SECRETS["auth"], "NEO4J_PLUGINS": '["apoc"]', "NEO4J_dbms_logs_http_enabled": "true"}
     server = Container(net, 5, directory / "single", {"environment": variables})
     server.until_started()

@@ -134,6 +134,8 @@ class Builder:
                 raise Problem(f"there is no stage {name}")
             origin = other.root
             if self.binary and name == "build":
+                if os.path.basename(words[0]) == "copyright":
+                    return say("  passed over: the licences, which only the build of the program knows")
                 if len(words) != 2 or os.path.basename(words[0]) != "martlet":
                     raise Problem("with --binary only the program can come from the stage build")
                 return self.copy(self.binary, words[1])
