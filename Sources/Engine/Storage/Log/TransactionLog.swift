@@ -243,6 +243,8 @@ package final class TransactionLog: Sendable {
             state.withLock { state in
                 state.failure = failure
                 state.isWriting = false
+                // Entries that came meanwhile follow the lost ones. Writing them would report those as durable too.
+                state.pending = []
             }
             state.signal()
             onFailure(failure)
