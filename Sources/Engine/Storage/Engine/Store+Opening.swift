@@ -38,6 +38,7 @@ extension Store {
         logOptions.preallocationByteCount = options.logPreallocationByteCount
         logOptions.syncs = options.syncsLog
         logOptions.retention = options.logRetention
+        logOptions.idleNanoseconds = options.logIdleNanoseconds
         let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount, memory)
         if options.usesLogThread { logOptions.beforeWrite = backPressure.stall(before:) }
         let (log, recovery) = try TransactionLog.open(
@@ -60,7 +61,7 @@ extension Store {
             }
             try store.apply(upTo: header.commitPoint)
         }
-        if options.usesLogThread { log.startThread() }
+        if options.usesLogThread { log.useThread() }
         return store
     }
 

@@ -104,6 +104,8 @@ public final class Store: Sendable {
         public var isReadOnly = false
         /// Whether the log has a thread of its own. Tests on a simulated disk turn it off and call ``flush()`` instead.
         public var usesLogThread = true
+        /// The log's thread ends after it has had nothing to write for so long. The next entry starts another one.
+        package var logIdleNanoseconds: UInt64 = 2_000_000_000
         /// The id for a new store, or the id that an existing store must have. ``StoreID/none`` draws one at random and
         /// accepts every store.
         public var storeID = StoreID.none

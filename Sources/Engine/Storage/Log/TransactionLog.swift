@@ -1,6 +1,5 @@
 internal import FileSystem
 package import GraphModel
-internal import Synchronization
 
 /// The transaction log of a store. Everything else in the store can be derived from it.
 ///
@@ -24,6 +23,8 @@ package final class TransactionLog: Sendable {
         package var syncs = true
         /// Called with the size of each write before it, which it may delay.
         var beforeWrite: (@Sendable (_ byteCount: Int) -> Void)?
+        /// See ``Store/Options/logIdleNanoseconds``.
+        var idleNanoseconds: UInt64 = Store.Options().logIdleNanoseconds
         package init() {}
     }
 
@@ -38,6 +39,12 @@ package final class TransactionLog: Sendable {
         var tail = ReleasingQueue<LogRecord>()
         var tailByteCount = 0
         var isWriting = false
+        /// Whether entries are written without a call of ``TransactionLog/flush()``.
+        var usesThread: Bool = false
+        /// Whether the log's thread runs or has been asked for. With `usesThread`, it holds while anything is pending.
+        var hasThread: Bool = false
+        /// The ``currentThreadNumber()`` of the log's thread.
+        var threadNumber: UInt?
         /// The threads that are going to cut the log as soon as nobody writes.
         var truncationCount = 0
         var isStopping = false
@@ -56,7 +63,6 @@ package final class TransactionLog: Sendable {
     let state: Monitor<State>
     private let onDurable: @Sendable (LogPosition) -> Void
     private let onFailure: @Sendable (GraphError) -> Void
-    private let thread = Mutex<DedicatedThread?>(nil)
 
     init(
         directory: String, fileSystem: any FileSystem, storeID: StoreID, options: Options, files: [LogFile],
@@ -80,36 +86,14 @@ package final class TransactionLog: Sendable {
     /// How long those syncs and their writes have taken in all.
     package var syncNanoseconds: UInt64 { state.withLock { $0.syncNanoseconds } }
 
-    /// Starts the log thread. Tests on a simulated disk do without it and call ``flush()``.
-    package func startThread() {
-        let thread = DedicatedThread(name: "martlet-log") { [self] in
-            while let batch = state.wait({ state -> [LogRecord]? in
-                if state.isWriting { return nil }
-                if state.pending.isEmpty { return state.isStopping || state.failure != nil ? [] : nil }
-                return Self.takeBatch(&state)
-            }) {
-                if batch.isEmpty { return }
-                write(batch)
-            }
-        }
-        self.thread.withLock { $0 = thread }
-    }
-
-    /// Writes what is pending and ends the log thread. From then on the log refuses every change.
-    package func stop() {
-        state.withLock { $0.isStopping = true }
-        state.signal()
-        thread.withLock { thread in
-            thread?.join()
-            thread = nil
-        }
-    }
-
     /// Appends entries, each of which must follow the one before. They are durable once that is reported. With
     /// `wakesThread: false` the caller must call ``writeHere()`` or ``wakeThread()`` next.
     package func append(_ records: [LogRecord], wakesThread: Bool = true) throws(GraphError) {
+        var needsThread = false
+        defer { if needsThread { requestThread() } }
         try state.withLock { state throws(GraphError) in
             try requireOpen(state)
+            needsThread = state.usesThread && !exchange(&state.hasThread, with: true)
             for record in records {
                 guard record.previousChecksum == state.last.checksum,
                     record.position.transactionID == state.last.transactionID.next
@@ -163,7 +147,7 @@ package final class TransactionLog: Sendable {
         }
     }
 
-    private static func takeBatch(_ state: inout State) -> [LogRecord] {
+    static func takeBatch(_ state: inout State) -> [LogRecord] {
         let batch = state.pending
         state.pending = []
         state.isWriting = true
@@ -179,7 +163,7 @@ package final class TransactionLog: Sendable {
         return Int(min((batch.upperBound / stretch + 1) * stretch, allocated) - batch.upperBound)
     }
 
-    private func write(_ batch: [LogRecord]) {
+    func write(_ batch: [LogRecord]) {
         guard let end = batch.last?.position else { return }
         options.beforeWrite?(batch.reduce(0) { $0 + $1.bytes.count })
         do throws(FileError) {
