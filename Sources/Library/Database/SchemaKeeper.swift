@@ -1,10 +1,8 @@
 internal import FileSystem
 internal import GraphModel
 internal import Storage
-internal import Synchronization
 
-/// Populates new indexes and takes constraints through their states, on a thread of its own: work that no request waits
-/// for.
+/// Populates new indexes and takes constraints through their states, in the background: work that no request waits for.
 final class SchemaKeeper: Sendable {
     private struct Control {
         var isStopped = false
@@ -12,9 +10,7 @@ final class SchemaKeeper: Sendable {
         var outcome: Result<TransactionID, GraphError>?
     }
     private let control = Monitor(Control())
-    private let thread = Mutex<DedicatedThread?>(nil)
-    /// Between two looks, in nanoseconds; a look at a store without work reads its schema and nothing else.
-    private static let interval: UInt64 = 50_000_000
+    private let chore: Chore = Chore(.schemaSteps)
     private static let intervalAfterFailure: UInt64 = 5_000_000_000
 
     /// - Parameters:
@@ -25,33 +21,23 @@ final class SchemaKeeper: Sendable {
         _ currentStore: @escaping @Sendable () -> Store?, mayCommit: @escaping @Sendable () -> Bool,
         commit: @escaping @Sendable (CommitRequest) -> Void
     ) {
-        let control = control
-        let started = DedicatedThread(name: "martlet-schema") {
-            lowerThreadPriority()
-            var pause = Self.interval
-            while true {
-                let stopped = control.wait(untilNanoseconds: monotonicNanoseconds() + pause) {
-                    $0.isStopped ? true : nil
+        chore.start(on: currentStore, dozing: .atRest) { store in
+            // A look at a store without work reads its schema and nothing else.
+            (store.isPopulationDue || store.isSchemaStepDue && mayCommit()) && store.failure == nil
+        } _: { [chore, control] store in
+            do throws(GraphError) {
+                if store.isPopulationDue { try store.populateIndexes(isCancelled: { chore.isStopped }) }
+                guard store.isSchemaStepDue, mayCommit(), let step = store.nextSchemaStep() else {
+                    return Chore.nextRound
                 }
-                if stopped ?? false { return }
-                pause = Self.interval
-                guard let store = currentStore(), store.failure == nil else { continue }
-                do throws(GraphError) {
-                    if store.isPopulationDue {
-                        try store.populateIndexes(isCancelled: { control.withLock { $0.isStopped } })
-                    }
-                    if store.isSchemaStepDue, mayCommit(), let step = store.nextSchemaStep() {
-                        try Self.carryOut(step, control, commit)
-                        // The next step can follow at once.
-                        pause = 0
-                    }
-                } catch {
-                    // A conflict is another change of the schema: look again. Anything else needs time to pass.
-                    if error.code != .conflict { pause = Self.intervalAfterFailure }
-                }
+                try Self.carryOut(step, control, commit)
+                // The next step can follow at once.
+                return 0
+            } catch {
+                // A conflict is another change of the schema: look again. Anything else needs time to pass.
+                return error.code == .conflict ? Chore.nextRound : Self.intervalAfterFailure
             }
         }
-        thread.withLock { $0 = started }
     }
 
     private static func carryOut(
@@ -66,15 +52,12 @@ final class SchemaKeeper: Sendable {
         let outcome = control.wait { control -> Result<TransactionID, GraphError>?? in
             control.outcome.map { .some($0) } ?? (control.isStopped ? .some(nil) : nil)
         }
-        if case .failure(let error)?? = outcome { throw error }
+        guard let outcome = outcome.flatMap(\.self) else { throw GraphError(.unavailable, "the database is closed") }
+        _ = try outcome.get()
     }
 
     func stop() {
-        control.withLock { $0.isStopped = true }
-        control.signal()
-        thread.withLock { thread in
-            thread?.join()
-            thread = nil
-        }
+        control.change { $0.isStopped = true }
+        chore.stop()
     }
 }

@@ -364,6 +364,6 @@ public final class Store: Sendable {
         checkpointing.withLock { $0 = true }
         ownership.end()
         lock.withLock { $0 = nil }
-        schemaWatch.wake()
+        for watch in [schemaWatch, commitWatch, locks.waitWatch] { watch.wake() }
     }
 }

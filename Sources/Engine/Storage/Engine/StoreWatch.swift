@@ -32,6 +32,16 @@ package final class StoreWatch: Sendable {
 }
 
 extension Store {
+    /// Whether no checkpoint, no merge and no work on the schema can become due before the next commit.
+    package var isAtRest: Bool {
+        let current = state
+        let isMerged = current.position.transactionID == current.view.base.manifest.position.transactionID
+        return isMerged && !current.view.schema.hasPendingRules && !isSearchMergeDue
+    }
+
+    /// Whether ``close()`` has been called.
+    package var isClosing: Bool { log.state.withLock { $0.isStopping } }
+
     /// Calls `body` once, after the next change of an index or a constraint: one is created or dropped, a constraint
     /// takes a step, an index is populated, or the store is closed. The call may come from a thread that commits wait
     /// for, so `body` must return quickly.

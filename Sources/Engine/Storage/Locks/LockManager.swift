@@ -32,6 +32,8 @@ public final class LockManager: Sendable {
     private let explicitCount = Atomic<Int>(0)
     /// Where this mutex and that of a stripe are both needed, this one is taken first.
     private let state = BriefMutex(State())
+    /// Is woken when a session begins to wait, and when the store is closed.
+    package let waitWatch: StoreWatch = StoreWatch()
     /// The sessions that defer their locks, with what SHOW TRANSACTIONS calls them.
     private let deferring = BriefMutex<[LockSessionID: String]>([:])
     private let hasHadDeferring = Atomic<Bool>(false)
@@ -191,7 +193,9 @@ public final class LockManager: Sendable {
         }
         switch outcome {
         case .granted: break
-        case .waits: waits.add(1, ordering: .relaxed)
+        case .waits:
+            waits.add(1, ordering: .relaxed)
+            waitWatch.wake()
         case .deadlock: deadlocks.add(1, ordering: .relaxed)
         }
         return outcome
@@ -233,6 +237,9 @@ public final class LockManager: Sendable {
             return (granted, own.map { [($0, Self.given(up: session))] } ?? [])
         }
     }
+
+    /// Whether a session waits for a lock.
+    package var hasWaits: Bool { state.withLock { !$0.waits.isEmpty } }
 
     /// Ends all waits that are cancelled or late. Sessions that wait without a thread depend on it, so call it
     /// regularly. Blocked threads watch the clock themselves.

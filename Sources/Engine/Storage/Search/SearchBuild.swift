@@ -91,14 +91,18 @@ extension Store {
         state.view.schema.search.all.filter { $0.run?.isOutdated == true }.map(\.rule.name)
     }
 
+    /// Whether ``mergeSearchIndexes(isCancelled:)`` may find work.
+    package var isSearchMergeDue: Bool { !unsettledSearchIndexes.isEmpty }
+
+    private var unsettledSearchIndexes: [SchemaRule] {
+        state.view.schema.search.all.filter { $0.run?.isSettled.load(ordering: .relaxed) == false }.map(\.rule)
+    }
+
     /// Merges files of search indexes, builds their graphs, and analyzes the text of files with another fingerprint again,
     /// until nothing is due. Call it on a background thread.
     package func mergeSearchIndexes(isCancelled: () -> Bool = { false }) throws(GraphError) {
         try searchMerges.running.withLock { _ throws(GraphError) in
-            func due() -> [SchemaRule] {
-                state.view.schema.search.all.filter { $0.run?.isSettled.load(ordering: .relaxed) == false }.map(\.rule)
-            }
-            while !isCancelled(), !populations.isStopped, case let rules = due(), !rules.isEmpty {
+            while !isCancelled(), !populations.isStopped, case let rules = unsettledSearchIndexes, !rules.isEmpty {
                 // In turns, so that a busy index does not starve the others.
                 for rule in rules { try mergeOnce(rule, isCancelled) }
             }

@@ -6,15 +6,15 @@ internal import Synchronization
 
 /// Prunes captured changes between checkpoints, so that they neither outlive their time nor fill the disk.
 final class ChangeLogKeeper: Sendable {
-    private static let intervalNanoseconds: UInt64 = 5_000_000_000
+    private static let crew: ChoreCrew = ChoreCrew(name: "martlet-changes", intervalNanoseconds: 5_000_000_000)
 
-    private let thread = PeriodicThread(name: "martlet-changes")
+    private let chore: Chore = Chore(ChangeLogKeeper.crew)
     private let budget = Mutex(ChangeLogBudget())
 
     init(_ pipeline: any CommitPipeline, _ logger: Logger) {
-        thread.start { [weak self] in
-            if let store = try? pipeline.readableStore() { self?.look(after: store, logger) }
-            return Self.intervalNanoseconds
+        chore.start(on: { try? pipeline.readableStore() }, when: { $0.keptChanges != nil }) { [weak self] store in
+            self?.look(after: store, logger)
+            return Chore.nextRound
         }
     }
 
@@ -30,7 +30,7 @@ final class ChangeLogKeeper: Sendable {
         }
     }
 
-    func close() { thread.stop() }
+    func close() { chore.stop() }
 }
 
 /// Decides how much room captured changes get, and warns once before each limit takes the oldest.
