@@ -16,6 +16,8 @@ public final class PreparedQuery: Sendable {
     private let idle: IdleExecutions
     private let running: RunningQueries
     private let statistics: GraphStatistics
+    /// The names in its USE clauses.
+    private let usedDatabases: [String]
     /// As clients are shown it: without passwords.
     package let text: String
     private let hasFoundMany = Atomic<Bool>(false)
@@ -108,6 +110,7 @@ public final class PreparedQuery: Sendable {
     ) throws(GraphError) {
         self.running = running
         statistics = options.statistics
+        usedDatabases = query.usedDatabases
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
         self.allowance = allowance
@@ -174,6 +177,7 @@ public final class PreparedQuery: Sendable {
         in transaction: Transaction, parameters: [String: Value], control: ExecutionControl,
         commits: (any PartialCommits)?, onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
+        for name in usedDatabases { try control.requireOwnDatabase(name) }
         if let other = substitute(in: transaction, parameters) {
             return try other.run(
                 in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)
@@ -200,6 +204,7 @@ public final class PreparedQuery: Sendable {
     func run(
         within frame: Frame, _ parameters: [String: Value], onBatch: (ResultBatch) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
+        for name in usedDatabases { try frame.control.requireOwnDatabase(name) }
         if isExplain { return QueryStatistics() }
         if let other = substitute(in: frame.transaction, parameters) {
             return try other.run(within: frame, parameters, onBatch: onBatch)

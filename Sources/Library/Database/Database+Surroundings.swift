@@ -69,6 +69,12 @@ extension Database: QueryHelping {
 }
 
 extension Database: OperatedSurroundings {
+    package var databasesOfServer: [any OperatedSurroundings] { context.databases.all }
+
+    package func database(named name: String) throws(GraphError) -> any OperatedSurroundings {
+        try context.databases.resolve(name)
+    }
+
     package var operations: ServerOperations { options.operations }
 
     package func populatedShare(of index: SchemaRuleID) -> Double {

@@ -88,6 +88,7 @@ public final class Database: Sendable {
     public let engine: QueryEngine
     package let roles: RoleFeed
     package let context: ServerContext
+    let identity: DatabaseIdentity
     var workers: WorkerPool { context.workers }
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
@@ -109,8 +110,12 @@ public final class Database: Sendable {
     }
 
     /// - Parameter context: has the budget with which the pipeline opens its stores.
-    package init(_ pipeline: any CommitPipeline, options: Options, in context: ServerContext) {
+    package init(
+        _ pipeline: any CommitPipeline, options: Options, in context: ServerContext,
+        as identity: DatabaseIdentity = .default
+    ) {
         self.pipeline = pipeline
+        self.identity = identity
         self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
@@ -121,7 +126,7 @@ public final class Database: Sendable {
         engine = QueryEngine(engineOptions)
         roles = clusterMember?.roles ?? RoleFeed(.master)
         currentOptions = BriefMutex(SharedOptions(options))
-        context.add(engine.running)
+        context.databases.add(self)
     }
 
     package convenience init(alone store: Store, options: Options) throws(GraphError) {
@@ -157,7 +162,7 @@ public final class Database: Sendable {
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {
         await pipeline.close()
-        context.remove(engine.running)
+        context.remove(self)
         roles.finish()
         // They refer to this database.
         change { $0.operations = ServerOperations() }

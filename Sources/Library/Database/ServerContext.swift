@@ -3,15 +3,16 @@ package import GraphModel
 package import QueryEngine
 internal import Synchronization
 
-/// What the databases of one server share: the memory budget with its caches, the query threads and the spill directory.
+/// The databases of one server and what they share: the memory budget with its caches, the query threads and the spill
+/// directory.
 ///
 /// A database that a program opens by itself has a context of its own. A context closes with its last database.
 package final class ServerContext: Sendable {
+    package let databases: DatabaseRegistry = DatabaseRegistry()
     package let memory: MemoryBudget
     package let bolt = BoltMetrics()
     let workers: WorkerPool
     private let spillDirectory = AtomicLazyReference<SpillDirectory>()
-    private let databases = Mutex<[RunningQueries]>([])
     private let guardThread = PeriodicThread(name: "martlet-memory", isUrgent: true)
 
     /// - Parameter options: for the threads.
@@ -39,15 +40,10 @@ package final class ServerContext: Sendable {
         }
     }
 
-    private func memoryHolders() -> [MemoryHolder] { databases.withLock { $0 }.flatMap(\.memoryHolders) }
+    private func memoryHolders() -> [MemoryHolder] { databases.all.flatMap(\.engine.running.memoryHolders) }
 
-    func add(_ database: RunningQueries) { databases.withLock { $0.append(database) } }
-
-    func remove(_ database: RunningQueries) {
-        let wasLast = databases.withLock { databases in
-            databases.removeAll { $0 === database }
-            return databases.isEmpty
-        }
+    func remove(_ database: Database) {
+        let wasLast = databases.remove(database)
         if wasLast { close() }
     }
 

@@ -18,6 +18,8 @@ public struct Query: Sendable {
     /// Whether it begins with `CYPHER 25`.
     package var isCypher25 = false
     package var directives: [Directive] = []
+    /// The names in its USE clauses.
+    package var usedDatabases: [String] = []
 
     /// Whether it begins with SHOW TRANSACTIONS or TERMINATE TRANSACTIONS.
     package var managesTransactions: Bool {

@@ -1,12 +1,12 @@
 internal import GraphModel
 
 extension Parser {
-    /// Parses `USE name`, if it comes next. There is one database, so it only checks the name.
+    /// Parses `USE name`, if it comes next. Which names exist is known only when the statement runs.
     mutating func useClause() throws(GraphError) {
         guard dialect == .cypher9, accept(.use) else { return }
         var name = try symbolicName("the name of a database")
         while accept(.dot) { name += "." + (try symbolicName("the name of a database")) }
-        try DatabaseName.require(name)
+        usedDatabases.insert(name)
     }
 
     /// Throws for a command that manages databases, with the code of Neo4j's Community Edition.

@@ -22,6 +22,7 @@ public struct Parser {
     /// The offsets of the SEARCH clauses so far.
     var searchOffsets: [Int] = []
     var directives: [Directive] = []
+    var usedDatabases: Set<String> = []
     var dialect: Dialect
     var isCypher25 = false
     private var meter: GrowthMeter
@@ -172,7 +173,7 @@ public struct Parser {
         guard current.kind == .end else { throw expected("the end of the query") }
         return Query(
             dialect: dialect, mode: mode, statement: statement, source: shown, isCypher25: isCypher25,
-            directives: directives)
+            directives: directives, usedDatabases: usedDatabases.sorted())
     }
 
     private var isAtEnd: Bool {

@@ -4,14 +4,14 @@ package import Storage
 
 extension Change {
     /// The change in Neo4j's form: the columns of `db.cdc.query`, in order.
-    package var row: [(key: String, value: Value)] {
+    package func row(inDatabase name: String) -> [(key: String, value: Value)] {
         [
             ("id", .string(position.description)), ("txId", .integer(Int64(clamping: position.transactionID.rawValue))),
-            ("seq", .integer(Int64(position.sequence))), ("metadata", metadata), ("event", event),
+            ("seq", .integer(Int64(position.sequence))), ("metadata", metadata(inDatabase: name)), ("event", event),
         ]
     }
 
-    private var metadata: Value {
+    private func metadata(inDatabase name: String) -> Value {
         func known(_ text: some StringProtocol) -> Value { text.isEmpty ? .null : .string(String(text)) }
         let store = position.storeID.description
         return .map([
@@ -19,7 +19,7 @@ extension Change {
             "captureMode": .string(mode.name), "connectionType": known(origin.connection.prefix { $0 != "-" }),
             "connectionClient": known(origin.clientAddress), "connectionServer": known(origin.serverAddress),
             "serverId": .string(origin.server.isEmpty ? store : origin.server), "databaseId": .string(store),
-            "databaseName": .string(DatabaseName.standard), "txStartTime": Self.time(origin.startMilliseconds),
+            "databaseName": .string(name), "txStartTime": Self.time(origin.startMilliseconds),
             "txCommitTime": Self.time(commitMilliseconds),
             "txMetadata": origin.metadata.isNull ? .noOptions : origin.metadata,
         ])

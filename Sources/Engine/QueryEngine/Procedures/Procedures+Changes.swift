@@ -30,7 +30,7 @@ extension Procedure {
             "martlet.setCaptureMode", [Parameter("database", .string), Parameter("mode", .string)], gives: [:],
             mode: .schema, needs: .operate, "Does what ALTER DATABASE … SET OPTION txLogEnrichment does."
         ) { frame, arguments throws(GraphError) in
-            try DatabaseName.require(try arguments.string(0))
+            try frame.control.requireOwnDatabase(try arguments.string(0))
             let name = try arguments.string(1)
             guard let mode = CaptureMode.allCases.first(where: { $0.name == name.uppercased() }) else {
                 throw GraphError(.invalidRequest, "txLogEnrichment cannot be \"\(name)\": it is OFF, DIFF or FULL")
@@ -48,10 +48,11 @@ extension Procedure {
         let position = try text.isEmpty ? frame.transaction.currentChange() : ChangePosition(text)
         let store = try frame.store(reaching: position)
         var reader = try ChangeReader(store, behind: position)
+        let database = frame.control.databaseName
         while !reader.hasReached(frame.transaction.snapshotTransactionID) {
             try frame.control.check()
             guard let change = try reader.advance(in: store), selectors.match(change) else { continue }
-            if try !emit(change.row.map(\.value)) { return }
+            if try !emit(change.row(inDatabase: database).map(\.value)) { return }
         }
     }
 }

@@ -8,7 +8,7 @@ extension Procedure {
             "db.info", gives: ["id": .string, "name": .string, "creationDate": .string], "What database this is."
         ) { frame, _ in
             let id = frame.control.surroundings?.servers.first?.databaseID ?? ""
-            return [[.string(id), .string(DatabaseName.standard), .string("")]]
+            return [[.string(id), .string(frame.control.databaseName), .string("")]]
         },
         Procedure(
             "dbms.showCurrentUser", gives: ["username": .string, "roles": .strings, "flags": .strings], mode: .dbms,

@@ -18,23 +18,24 @@ extension Procedure {
             servers(frame).map { server in
                 [
                     .string(server.id), .strings(["bolt://" + server.address]),
-                    .map([DatabaseName.standard: .string(server.role)]), server.tags,
+                    .map([frame.control.databaseName: .string(server.role)]), server.tags,
                 ]
             }
         },
         Procedure(
-            "dbms.cluster.role", [.string("database", DatabaseName.standard)], gives: ["role": .string], mode: .dbms,
+            "dbms.cluster.role", [.string("database", DatabaseName.usual)], gives: ["role": .string], mode: .dbms,
             "The role of this member."
         ) { frame, arguments throws(GraphError) in
-            try DatabaseName.require(arguments.string(0))
-            return servers(frame).filter(\.isLocal).map { [.string($0.role)] }
+            let servers = try frame.control.surroundings(ofDatabase: arguments.string(0))?.servers ?? []
+            return servers.filter(\.isLocal).map { [.string($0.role)] }
         },
         Procedure(
             "dbms.routing.getRoutingTable", [.map("context"), .any("database", .null)],
             gives: ["ttl": .integer, "servers": .maps], mode: .dbms, "The members that write, read and route."
         ) { frame, arguments throws(GraphError) in
-            if !arguments[1].isNull { try DatabaseName.require(arguments.string(1)) }
-            guard let surroundings = frame.control.surroundings as? any OperatedSurroundings else { return [] }
+            let name = arguments[1].isNull ? DatabaseName.usual : try arguments.string(1)
+            guard let surroundings = try frame.control.surroundings(ofDatabase: name) as? any OperatedSurroundings
+            else { return [] }
             let table = try arguments.options(0, frame) { options throws(GraphError) in
                 let address = try options.string("address")
                 let zone = try options.string("zone")
@@ -61,7 +62,7 @@ extension TableCommand {
             "deniedDatabases*": .strings, "modeConstraint*": .string, "version*": .string,
         ], needs: .anyUser,
         rows: { frame, _ in
-            let hosted = Value.strings([DatabaseName.standard, DatabaseName.system])
+            let hosted = Value.strings(frame.control.databases.map(\.name) + [DatabaseName.system])
             return (frame.control.surroundings?.servers ?? []).map { server in
                 [
                     "serverId": .string(server.id), "name": .string(server.id), "address": .string(server.address),

@@ -26,6 +26,14 @@ package struct ServerOperations: Sendable {
 
 /// Surroundings that may be part of a server.
 package protocol OperatedSurroundings: QuerySurroundings {
+    /// The one that clients are told.
+    var name: String { get }
+    /// With this one. The default one comes first.
+    var databasesOfServer: [any OperatedSurroundings] { get }
+    /// One of these. Throws `.databaseNotFound`.
+    func database(named name: String) throws(GraphError) -> any OperatedSurroundings
+    /// What is committed now.
+    func snapshot() throws(GraphError) -> Snapshot
     var operations: ServerOperations { get }
     /// Blocks until this member has merged its recent changes into its files.
     func checkpoint() throws(GraphError)

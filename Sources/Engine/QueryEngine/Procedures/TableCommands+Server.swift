@@ -164,57 +164,6 @@ extension TableCommand {
                 ]
             }
         })
-
-    static let showDatabases = TableCommand(
-        "DATABASES", singular: "DATABASE", ending: .names,
-        gives: [
-            "name": .string, "type": .string, "aliases": .strings, "access": .string, "address": .string,
-            "role": .string, "writer": .boolean, "requestedStatus": .string, "currentStatus": .string,
-            "statusMessage": .string, "default": .boolean, "home": .boolean, "constituents": .strings,
-            "databaseID*": .string, "serverID*": .string, "currentPrimariesCount*": .integer,
-            "currentSecondariesCount*": .integer, "requestedPrimariesCount*": .integer,
-            "requestedSecondariesCount*": .integer, "creationTime*": .zonedDateTime, "lastStartTime*": .zonedDateTime,
-            "lastStopTime*": .zonedDateTime, "store*": .string, "lastCommittedTxn*": .integer,
-            "replicationLag*": .integer, "options*": .map,
-        ],
-        needs: .anyUser,
-        selection: { words in
-            switch words {
-            case "DEFAULT": { $0["default"] == .boolean(true) }
-            case "HOME": { $0["home"] == .boolean(true) }
-            default: nil
-            }
-        },
-        rows: { frame, names in
-            let wanted = names?.map { $0.lowercased() }
-            let servers = frame.control.surroundings?.servers ?? [ServerDescription()]
-            let databases = [DatabaseName.standard, DatabaseName.system]
-            return databases.filter { wanted?.contains($0) ?? true }.flatMap { name in
-                servers.map { row(of: name, on: $0, frame, serverCount: servers.count) }
-            }
-        })
-
-    /// There is one database. Clients ask another one, `system`, for what there is.
-    private static func row(
-        of name: String, on server: ServerDescription, _ frame: Frame, serverCount: Int
-    ) -> Row {
-        let isSystem = name == "system"
-        let capture = frame.transaction.captureMode
-        return [
-            "name": .string(name), "type": .string(isSystem ? "system" : "standard"), "aliases": .strings([]),
-            "access": .string(server.isReadOnly ? "read-only" : "read-write"), "address": .string(server.address),
-            "role": .string("primary"), "writer": .boolean(server.isWriter), "requestedStatus": .string("online"),
-            "currentStatus": .string(server.isOnline ? "online" : "offline"),
-            "statusMessage": .string(server.problem), "default": .boolean(!isSystem), "home": .boolean(!isSystem),
-            "constituents": .strings([]), "databaseID": .string(server.databaseID), "serverID": .string(server.id),
-            "currentPrimariesCount": .integer(Int64(serverCount)), "currentSecondariesCount": .integer(0),
-            "requestedPrimariesCount": .integer(Int64(serverCount)), "requestedSecondariesCount": .integer(0),
-            "store": .string("martlet"),
-            "lastCommittedTxn": .integer(Int64(clamping: frame.transaction.snapshotTransactionID.rawValue)),
-            "replicationLag": .integer(server.lag),
-            "options": isSystem || capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)]),
-        ]
-    }
 }
 
 extension QueryOrigin {

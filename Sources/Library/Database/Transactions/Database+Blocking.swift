@@ -9,7 +9,7 @@ extension Database {
     @available(*, noasync, message: "blocks its thread: use the async close")
     public func closeBlocking() {
         pipeline.closeBlocking()
-        context.remove(engine.running)
+        context.remove(self)
         roles.finish()
     }
 

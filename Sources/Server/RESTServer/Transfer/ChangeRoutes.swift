@@ -106,7 +106,7 @@ private struct ChangeLines: Sendable {
         for _ in 0..<Self.stepCountMaximum {
             if bytes.count >= Self.pieceByteCount || reader.hasReached(last ?? snapshot.snapshotTransactionID) { break }
             guard let change = try reader.advance(in: store), selectors.match(change) else { continue }
-            write(change.row)
+            write(change.row(inDatabase: DatabaseName.standard))
             markTime = 0
         }
         let now = monotonicNanoseconds()

@@ -120,6 +120,7 @@ public final class Server: Sendable {
         let database =
             embedding.database
             ?? Database(assembly.pipeline, options: options, in: ServerContext(memory: memory, options))
+        database.context.databases.nameDefault(configuration.value(Settings.databaseName))
         database.change { options in
             security.complete(&options)
             options.settings = configuration.descriptions

@@ -44,13 +44,13 @@ extension Function {
         relationships, relationships.named("rels"),
         Function(
             "db.nameFromElementId", .graph, ["elementId": .string], .string, "The name of the database.",
-            .unary { value throws(GraphError) in
+            .reading { frame, value throws(GraphError) in
                 let id = try text("db.nameFromElementId", value)
                 guard UInt64(id) ?? ElementID.number(in: id, .node) ?? ElementID.number(in: id, .relationship) != nil
                 else {
                     throw GraphError(.argumentError, "\(value.notation) is no element id")
                 }
-                return .string(DatabaseName.standard)
+                return .string(frame.control.databaseName)
             }),
         Function(
             "keys", .graph, ["entity": [.node, .relationship, .map]], .list,
