@@ -9,7 +9,7 @@ internal import QueryEngine
 internal import Synchronization
 public import Transport
 
-/// The Bolt front end of one database: what drivers speak.
+/// The Bolt front end of a server: what drivers speak.
 ///
 /// One port takes Bolt in the clear and over TLS, both also within a WebSocket, and tells whoever speaks HTTP where to go.
 public final class BoltService: Sendable {
@@ -46,6 +46,7 @@ public final class BoltService: Sendable {
         public init() {}
     }
 
+    /// The default one. Requests may name any other of its server.
     private let database: Database
     private let options: Options
     private let state = Mutex(State())
@@ -80,7 +81,9 @@ public final class BoltService: Sendable {
         let port = channel.localAddress?.port ?? 0
         state.withLock { $0 = State(listener: channel, port: port) }
         database.change { options in
-            options.operations.routingTable = { [weak self] in self?.routingTable(reachedAt: $0, zone: $1) }
+            options.operations.routingTable = { [weak self] address, zone in
+                self.map { $0.routingTable(of: $0.database, reachedAt: address, zone: zone) }
+            }
             options.operations.connections = { [connections] in connections.listed }
         }
         return port
@@ -103,19 +106,20 @@ public final class BoltService: Sendable {
     /// What sets up the channel of each new client.
     private func makePreparation() -> @Sendable (any Channel) throws -> Void {
         let backend = BoltBackend(
-            database: database,
+            defaultDatabase: database,
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit, isBehindProxy: options.routesAtServer,
-            routes: { [weak self] request in
-                self?.routingTable(reachedAt: request.address, zone: request.zone) ?? RoutingTable(alone: "")
+            routes: { [weak self] database, request in
+                self?.routingTable(of: database, reachedAt: request.address, zone: request.zone)
+                    ?? RoutingTable(alone: "")
             })
         return { [options, connections] channel in
             let connection = BoltConnection(channel, backend, name: connections.nextName())
             let detector = ProtocolDetector(
                 connection, options.tlsLevel, options.security, discover: options.discover)
             try channel.pipeline.syncOperations.addHandler(detector)
-            let metrics = backend.database.context.bolt
+            let metrics = backend.context.bolt
             metrics.connectionOpened()
             channel.closeFuture.whenComplete { _ in metrics.connectionClosed() }
             if !connections.add(connection, until: channel.closeFuture, limit: options.connectionCountMaximum) {
@@ -125,7 +129,7 @@ public final class BoltService: Sendable {
     }
 
     /// - Parameter used: the address that the client says it has used.
-    private func routingTable(reachedAt used: String?, zone: String?) -> RoutingTable {
+    private func routingTable(of database: Database, reachedAt used: String?, zone: String?) -> RoutingTable {
         // Behind a proxy, or in a container, only the client of a single server knows how it has come here.
         if options.routesAtServer, let used { return RoutingTable(alone: used) }
         if let table = RoutingTable(of: database.status, zone: zone) { return table }
@@ -154,7 +158,7 @@ public final class BoltService: Sendable {
 
 /// What connections work with.
 struct BoltBackend: Sendable {
-    let database: Database
+    let defaultDatabase: Database
     let waiting = WaitingResults()
     let batches = LoopBatches()
     let messageByteCountMaximum: Int
@@ -164,14 +168,7 @@ struct BoltBackend: Sendable {
     let audit: AuditLog?
     /// Whether routing tables name only the address that the client has used.
     let isBehindProxy: Bool
-    let routes: @Sendable (_ request: RouteRequest) -> RoutingTable
+    let routes: @Sendable (Database, RouteRequest) -> RoutingTable
 
-    /// Whether what is written now has somebody to order it.
-    var hasMaster: Bool { database.hasMaster }
-
-    /// Waits for the next master, for as long as an election may take. A transaction that begins earlier would fail at its
-    /// end, and its driver would pause before it runs it again.
-    func untilMaster() async {
-        if !hasMaster { await database.untilMaster(timeout: 5000) }
-    }
+    var context: ServerContext { defaultDatabase.context }
 }

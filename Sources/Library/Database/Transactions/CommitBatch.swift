@@ -5,7 +5,7 @@ internal import Synchronization
 /// The commits that an event loop has made ready in one turn. They cross to the member's thread as one job, or at a single
 /// database to the log's thread with one signal. Used by one thread, which never waits in it.
 package final class CommitBatch {
-    private let database: Database
+    package let database: Database
     private var requests: [CommitRequest] = []
 
     package init(_ database: Database) { self.database = database }

@@ -13,11 +13,12 @@ extension BoltConnection {
         batch.add(self)
     }
 
-    func takeTurn(_ commits: CommitBatch) {
+    func takeTurn() {
         guard case .briefWrite(let ready)? = awaited else { return }
         // A write is not committed before its client has asked for the result.
         guard hasPipelinedDemand, !ready.control.isCancelled else { return continueElsewhere(ready, after: nil) }
-        backend.database.writeBriefly(ready, keepingEncoder(keepsWritten: true), in: commits) { [self] begun in
+        let commits = batch.commits(to: database)
+        database.writeBriefly(ready, keepingEncoder(keepsWritten: true), in: commits) { [self] begun in
             batch.deliver { [self] in answer(begun) }
         }
     }
@@ -25,7 +26,7 @@ extension BoltConnection {
     private func answer(_ begun: BegunWrite<RecordEncoder>?) {
         // The client has gone.
         guard case .briefWrite(let ready)? = awaited else { return }
-        guard let (encoder, transactionID) = begun.flatMap(backend.database.acknowledged) else {
+        guard let (encoder, transactionID) = begun.flatMap(database.acknowledged) else {
             return continueElsewhere(ready, after: begun)
         }
         awaited = nil
@@ -47,7 +48,7 @@ extension BoltConnection {
     ) throws(GraphError) -> Bool {
         // An earlier statement may still run.
         guard lastStep == nil else { return false }
-        let encoder = try backend.database.runBriefly(statement, control, in: detached) {
+        let encoder = try database.runBriefly(statement, control, in: detached) {
             keepingEncoder(keepsWritten: false)
         }
         if let encoder { answerRun(with: encoder, nil, queryID: queryID) }
@@ -58,7 +59,8 @@ extension BoltConnection {
     func commitBriefly(_ detached: DetachedTransaction, snapshot: TransactionID?) -> Bool {
         guard lastStep == nil else { return false }
         joinsBatches = true
-        return detached.commitBriefly(in: batch.openCommits(), identity.access.requireCommit) { [self] begun in
+        return detached.commitBriefly(in: batch.openCommits(to: database), identity.access.requireCommit) {
+            [self] begun in
             batch.deliver { [self] in answerCommit(of: detached, begun, snapshot: snapshot) }
         }
     }

@@ -36,20 +36,19 @@ extension BoltConnection {
     }
 
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
-        settings = try TransactionSettings(query.transaction)
+        settings = try TransactionSettings(query.transaction, backend.context.databases)
         var statement = Statement(query.text, parameters: query.parameters)
         statement.memory = query.memory
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
-        statement.request.bookmark = query.transaction.bookmark
+        statement.request.bookmark = settings.bookmark[database.id]
         statement.request.isolation = settings.isolation
         statement.request.timeout = query.transaction.timeout
         statement.request.origin = origin(of: query.transaction)
-        let database = backend.database
         guard database.isReady(for: statement.request) else {
             let control = database.makeControl(statement.request)
             statement.control = control
             return start(control, queryID: nil, keepsWritten: true) {
-                [statement] pipe, makeEncoder throws(GraphError) in
+                [database, statement] pipe, makeEncoder throws(GraphError) in
                 try await database.whenEnforced(try await database.query(statement, makeEncoder), pipe)
             }
         }
@@ -62,7 +61,7 @@ extension BoltConnection {
     /// - Parameter begun: a brief try that has not ended the statement.
     func startAlone(_ ready: ReadyStatement, after begun: BegunWrite<RecordEncoder>?) -> BoltSession.Ending? {
         start(ready.control, queryID: nil, keepsWritten: true) {
-            [database = backend.database] pipe, makeEncoder throws(GraphError) in
+            [database] pipe, makeEncoder throws(GraphError) in
             // The statement has run, so the failure of its commit answers PULL.
             if begun?.hasRun == true, let plan = ready.plan { pipe.begin(ResultSummary(plan)) }
             return try await database.whenEnforced(try await database.query(ready, after: begun, makeEncoder), pipe)
@@ -71,7 +70,7 @@ extension BoltConnection {
 
     /// Runs a statement here, if that is known to cost next to nothing; returns any other, with nothing done.
     func runAtOnce(_ statement: Statement, queryID: Int?) throws(GraphError) -> ReadyStatement? {
-        let beginning = try backend.database.beginAtOnce(statement) {
+        let beginning = try database.beginAtOnce(statement) {
             RecordEncoder(form, nil, keepsWritten: false, byteCountMaximum: 0)
         }
         switch beginning {
@@ -101,9 +100,8 @@ extension BoltConnection {
         _ run:
             @escaping @Sendable (RecordPipe, @escaping @Sendable () -> RecordEncoder) async throws(GraphError) -> Run?
     ) -> BoltSession.Ending? {
-        let database = backend.database
         let pipe = RecordPipe(
-            control, backend.waiting, whileBlocked: { database.whileBlocked($0) },
+            control, backend.waiting, whileBlocked: { [database] in database.whileBlocked($0) },
             tellNews: { [weak self, eventLoop] in eventLoop.execute { [weak self] in self?.proceed() } })
         let (form, byteCountMaximum) = (form, database.options.queryByteCountMaximum)
         lastStep = Task(executorPreference: executor) {
@@ -177,7 +175,7 @@ extension BoltConnection {
                 writer.value(Int64(queryID))
             } else if version.tellsDatabase {
                 writer.key("db")
-                writer.string(settings.database)
+                writer.string(settings.databaseName)
             }
         }
     }
@@ -238,7 +236,7 @@ extension BoltConnection {
         let isAlone = results[index].queryID == nil
         removeResult(at: index)
         let nanoseconds = monotonicNanoseconds() - runStart
-        backend.database.context.bolt.statements.record(nanoseconds: nanoseconds)
+        backend.context.bolt.statements.record(nanoseconds: nanoseconds)
         let milliseconds = Int64(nanoseconds / 1_000_000)
         if !isAlone { transaction?.note(summary) }
         var summary = summary
@@ -250,10 +248,10 @@ extension BoltConnection {
             writer.key("t_last")
             writer.value(milliseconds)
             writer.key("db")
-            writer.string(settings.database)
+            writer.string(settings.databaseName)
             if isAlone {
                 writer.key("bookmark")
-                writer.bookmark(summary.transactionID ?? summary.snapshot)
+                writer.string(settings.bookmark.text(after: summary.transactionID ?? summary.snapshot, in: database.id))
             }
         }
         return .done
@@ -270,8 +268,4 @@ extension Database {
         }
         return run
     }
-}
-
-extension PackStreamWriter {
-    mutating func bookmark(_ transactionID: TransactionID) { string(transactionID.bookmark) }
 }

@@ -45,20 +45,27 @@ struct OpenTransaction {
 }
 
 extension BoltConnection {
+    /// As long as an election may take.
+    private static let electionTimeout: Milliseconds = 5000
+
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
         var options = Database.RequestOptions()
-        options.bookmark = request.bookmark
         do throws(GraphError) {
-            settings = try TransactionSettings(request)
-            let mayBegin = backend.database.isReady(for: options) && (request.isReadOnly || backend.hasMaster)
+            settings = try TransactionSettings(request, backend.context.databases)
+            options.bookmark = settings.bookmark[database.id]
+            let mayBegin = database.isReady(for: options) && (request.isReadOnly || database.hasMaster)
             if mayBegin { return try beginAtOnce(request) }
         } catch {
             return .failed(error)
         }
         Task(executorPreference: executor) { [self, options] in
             do throws(GraphError) {
-                try await backend.database.waitUntilReady(for: options)
-                if !request.isReadOnly { await backend.untilMaster() }
+                try await database.waitUntilReady(for: options)
+                // A transaction that begins without a master would fail at its end, and its driver would pause before it
+                // runs it again.
+                if !request.isReadOnly, !database.hasMaster {
+                    await database.untilMaster(timeout: Self.electionTimeout)
+                }
                 // Nobody would end it.
                 if isClosing { return }
                 ended(try beginAtOnce(request))
@@ -70,7 +77,6 @@ extension BoltConnection {
     }
 
     private func beginAtOnce(_ request: TransactionRequest) throws(GraphError) -> BoltSession.Ending {
-        let database = backend.database
         let work: OpenTransaction.Work
         let origin = origin(of: request)
         if let refusal = request.isReadOnly ? .writeInReadMode : database.refusalToWrite {
@@ -95,7 +101,7 @@ extension BoltConnection {
         succeed { writer in
             if version.tellsDatabase {
                 writer.key("db")
-                writer.string(settings.database)
+                writer.string(settings.databaseName)
             }
         }
         return .done
@@ -120,29 +126,29 @@ extension BoltConnection {
             guard let ready = try runAtOnce(statement, queryID: queryID) else { return .done }
             listed.control = ready.control
             return start(ready.control, queryID: queryID, keepsWritten: false) {
-                [backend] _, makeEncoder throws(GraphError) in
-                try await backend.database.query(ready, makeEncoder)
+                [database] _, makeEncoder throws(GraphError) in
+                try await database.query(ready, makeEncoder)
             }
         case .writes(let detached):
             // One statement runs at a time: the rest of what the others give is kept meanwhile.
             for case (_, .running(let pipe)) in results {
-                pipe.gather(byteCountMaximum: backend.database.options.queryByteCountMaximum)
+                pipe.gather(byteCountMaximum: database.options.queryByteCountMaximum)
             }
             let previous = lastStep
             self.transaction?.hasRun = true
-            let control = backend.database.makeControl(statement.request)
+            let control = database.makeControl(statement.request)
             statement.control = control
             if try runBriefly(statement, control, in: detached, queryID: queryID) { return .done }
-            backend.database.chooseLane(for: statement.text, control)
+            database.chooseLane(for: statement.text, control)
             return start(control, queryID: queryID, keepsWritten: false) {
-                [backend, statement] pipe, makeEncoder throws(GraphError) in
+                [database, statement] pipe, makeEncoder throws(GraphError) in
                 await previous?.value
                 let encoder = try await detached.run(control) {
                     !pipe.hasSentRecords
                 } _: { transaction throws(GraphError) -> RecordEncoder? in
                     do throws(GraphError) {
-                        return try backend.database.attending(pipe.control) { () throws(GraphError) in
-                            try backend.database.run(statement, makeEncoder(), in: transaction)
+                        return try database.attending(pipe.control) { () throws(GraphError) in
+                            try database.run(statement, makeEncoder(), in: transaction)
                         }
                     } catch {
                         // The transaction goes on.
@@ -169,7 +175,7 @@ extension BoltConnection {
         results = []
         guard case .writes(let detached) = transaction.work, transaction.hasRun else {
             if case .writes(let detached) = transaction.work { try? detached.rollBack() }
-            answerCommit(transaction.snapshot ?? (try? backend.database.snapshot())?.beginRead().snapshotTransactionID)
+            answerCommit(transaction.snapshot ?? (try? database.snapshot())?.beginRead().snapshotTransactionID)
             return .done
         }
         if transaction.schemaRules == nil, commitBriefly(detached, snapshot: transaction.snapshot) { return nil }
@@ -179,7 +185,6 @@ extension BoltConnection {
             do throws(GraphError) {
                 let result = try await detached.commit(identity.access.requireCommit)
                 if let known = transaction.schemaRules, result.transactionID != nil {
-                    let database = backend.database
                     try await database.untilEnforced(newSince: known, database.makeControl(.init()))
                 }
                 answerCommit(result.transactionID ?? transaction.snapshot)
@@ -195,7 +200,7 @@ extension BoltConnection {
         succeed { writer in
             if let transactionID {
                 writer.key("bookmark")
-                writer.bookmark(transactionID)
+                writer.string(settings.bookmark.text(after: transactionID, in: database.id))
             }
         }
     }

@@ -53,7 +53,7 @@ final class BoltConnection: @unchecked Sendable {
     /// Which notifications the client wants, as it said in its greeting.
     private(set) var notifications = NotificationFilter()
     /// Those of the latest transaction.
-    var settings = TransactionSettings()
+    var settings: TransactionSettings
     /// Results that have rows left, by the number of their query; nil outside of a transaction.
     var results: [(queryID: Int?, result: OpenResult)] = []
     /// What the session has asked for and what waits for news.
@@ -76,11 +76,15 @@ final class BoltConnection: @unchecked Sendable {
         eventLoop = channel.eventLoop
         executor = EventLoopExecutor.of(eventLoop)
         self.backend = backend
-        batch = backend.batches.batch(of: eventLoop, backend.database)
+        batch = backend.batches.batch(of: eventLoop, backend.defaultDatabase)
+        settings = TransactionSettings(backend.defaultDatabase)
         self.name = name
         listing = Mutex(ListedConnection(channel, name: name))
-        chunks = ChunkReader(byteCountMaximum: 64 << 10, in: backend.database.context.memory)
+        chunks = ChunkReader(byteCountMaximum: 64 << 10, in: backend.context.memory)
     }
+
+    /// The one of the latest transaction. Work that may outlive the transaction must capture it.
+    var database: Database { settings.database }
 
     /// Whether the client has nothing open here and waits for nothing.
     var isIdle: Bool { !isDecoding && session?.isIdle ?? true }
@@ -163,7 +167,7 @@ final class BoltConnection: @unchecked Sendable {
                 if message.isLarge {
                     decodeElsewhere(message)
                 } else {
-                    handle(message.event(version, usesUTC: form.usesUTC, in: backend.database.context.memory))
+                    handle(message.event(version, usesUTC: form.usesUTC, in: backend.context.memory))
                 }
             } catch {
                 handle(BoltSession.Event(unreadable: error))
@@ -176,7 +180,7 @@ final class BoltConnection: @unchecked Sendable {
         isDecoding = true
         keepAlive()
         Task.detached { [self, version, usesUTC = form.usesUTC] in
-            let event = message.event(version, usesUTC: usesUTC, in: backend.database.context.memory)
+            let event = message.event(version, usesUTC: usesUTC, in: backend.context.memory)
             eventLoop.execute { [self] in
                 isDecoding = false
                 if !isClosing { proceed(after: event) }
@@ -284,7 +288,7 @@ final class BoltConnection: @unchecked Sendable {
 
     /// Who asks, for whoever looks at what runs.
     func origin(of request: TransactionRequest) -> QueryOrigin {
-        let database = request.database ?? DatabaseName.standard
+        let database = request.database ?? settings.databaseName
         // A transaction may have noted something since.
         if request.metadata == nil, let ownOrigin, ownOrigin.database == database, ownOrigin.metadata == nil {
             return ownOrigin
@@ -300,11 +304,11 @@ final class BoltConnection: @unchecked Sendable {
 
     private func route(_ request: RouteRequest) -> BoltSession.Ending {
         do throws(GraphError) {
-            if let name = request.database { try DatabaseName.require(name) }
-            let table = backend.routes(request)
+            let database = try backend.context.databases.resolve(request.database)
+            let table = backend.routes(database, request)
             output.succeed { writer in
                 writer.key("rt")
-                writer.write(table, database: request.database ?? DatabaseName.standard)
+                writer.write(table, database: request.database ?? database.name)
             }
             return .done
         } catch {
@@ -319,10 +323,10 @@ final class BoltConnection: @unchecked Sendable {
     private func fail(_ error: GraphError) {
         let failure = BoltFailure(settings.attributingTimeout(error))
         output.fail(failure, version)
-        backend.database.context.bolt.failed(with: failure.code)
+        backend.context.bolt.failed(with: failure.code)
         // A driver would try again on this connection for ever. With a new one, the proxy can choose another member.
         let needsAnotherMember = [.noMaster, .noQuorum, .masterChanged].contains(error.code)
-        if backend.isBehindProxy, needsAnotherMember, backend.database.status.isCutOff { isDraining = true }
+        if backend.isBehindProxy, needsAnotherMember, database.status.isCutOff { isDraining = true }
     }
 
     /// Sends records behind what was answered before.

@@ -4,21 +4,23 @@ internal import NIOCore
 internal import Synchronization
 
 /// The brief writes of one event loop. Once the loop has read all its sockets, they run one after the other, and their commits
-/// leave as one job. Their outcomes come back together, too. A lone client waits for nobody.
+/// leave as one job for each database. Their outcomes come back together, too. A lone client waits for nobody.
 ///
 /// The loop works in phases: it reads all sockets, handles all requests, and then writes all sockets. A system call between
 /// two statements would leave the second one with cold caches.
 ///
 /// Each connection has at most one write here, which bounds the queues.
 final class LoopBatch: @unchecked Sendable {
-    // Safety: the variables, and `commits`, are used on `eventLoop` only.
+    // Safety: the variables, and the batches of commits, are used on `eventLoop` only.
 
     private struct Outcomes {
         var handlers: [@Sendable () -> Void] = []
     }
 
     private let eventLoop: any EventLoop
-    private let commits: CommitBatch
+    private let defaultCommits: CommitBatch
+    /// For the other databases that this turn writes to.
+    private var otherCommits: [ObjectIdentifier: CommitBatch] = [:]
     /// The connections whose statements wait for their turn.
     private var waiting: [BoltConnection] = []
     /// Those with requests that are read and not handled.
@@ -28,9 +30,9 @@ final class LoopBatch: @unchecked Sendable {
     private var isEndScheduled = false
     private let outcomes = BriefMutex(Outcomes())
 
-    fileprivate init(_ eventLoop: any EventLoop, _ database: Database) {
+    fileprivate init(_ eventLoop: any EventLoop, _ defaultDatabase: Database) {
         self.eventLoop = eventLoop
-        commits = CommitBatch(database)
+        defaultCommits = CommitBatch(defaultDatabase)
     }
 
     /// Gives a connection a turn. By then the PULL behind its statement has been read.
@@ -57,8 +59,17 @@ final class LoopBatch: @unchecked Sendable {
     }
 
     /// For a commit that is ready now.
-    func openCommits() -> CommitBatch {
+    func openCommits(to database: Database) -> CommitBatch {
         scheduleEnd()
+        return commits(to: database)
+    }
+
+    /// For a connection that has its turn.
+    func commits(to database: Database) -> CommitBatch {
+        if database === defaultCommits.database { return defaultCommits }
+        let key = ObjectIdentifier(database)
+        let commits = otherCommits[key] ?? CommitBatch(database)
+        otherCommits[key] = commits
         return commits
     }
 
@@ -72,8 +83,9 @@ final class LoopBatch: @unchecked Sendable {
                     for connection in exchange(&unhandled, with: []) { connection.handleDeferredRequests() }
                 }
                 isEndScheduled = false
-                for connection in exchange(&waiting, with: []) { connection.takeTurn(commits) }
-                commits.submit()
+                for connection in exchange(&waiting, with: []) { connection.takeTurn() }
+                defaultCommits.submit()
+                for commits in exchange(&otherCommits, with: [:]).values { commits.submit() }
             }
         }
     }
@@ -98,10 +110,10 @@ final class LoopBatch: @unchecked Sendable {
 final class LoopBatches: Sendable {
     private let batches = Mutex<[ObjectIdentifier: LoopBatch]>([:])
 
-    func batch(of eventLoop: any EventLoop, _ database: Database) -> LoopBatch {
+    func batch(of eventLoop: any EventLoop, _ defaultDatabase: Database) -> LoopBatch {
         batches.withLock { batches in
             if let known = batches[ObjectIdentifier(eventLoop)] { return known }
-            let batch = LoopBatch(eventLoop, database)
+            let batch = LoopBatch(eventLoop, defaultDatabase)
             batches[ObjectIdentifier(eventLoop)] = batch
             return batch
         }

@@ -1,22 +1,30 @@
+internal import Database
 internal import FileSystem
 internal import GraphModel
 
-/// What a client has asked for its transaction, as far as it shapes the responses.
+/// Where a client's transaction runs, and what the client has asked for as far as it shapes the responses.
 struct TransactionSettings {
     private(set) var notifications = NotificationFilter()
-    private(set) var database = DatabaseName.standard
+    let database: Database
+    /// As responses call it.
+    private(set) var databaseName: String
+    private(set) var bookmark: Bookmark = Bookmark()
     private(set) var isolation: IsolationLevel?
     /// When the client's own timeout expires, on the monotonic clock.
     private var deadline: UInt64?
 
-    init() {}
+    init(_ database: Database) {
+        self.database = database
+        databaseName = database.name
+    }
 
-    /// Throws `.databaseNotFound`, and `.invalidRequest` for an unknown isolation level.
-    init(_ request: TransactionRequest) throws(GraphError) {
-        if let name = request.database, name != database {
-            try DatabaseName.require(name)
-            if name.lowercased() == DatabaseName.system { database = DatabaseName.system }
+    /// Resolves the database. Throws `.databaseNotFound`, and `.invalidRequest` for an unknown isolation level.
+    init(_ request: TransactionRequest, _ databases: DatabaseRegistry) throws(GraphError) {
+        self.init(try databases.resolve(request.database))
+        if let name = request.database, name != databaseName, name.lowercased() == DatabaseName.system {
+            databaseName = DatabaseName.system
         }
+        bookmark = request.bookmark
         if let level = request.metadata?["martlet.isolation"] {
             let text = if case .string(let name) = level { name.text } else { level.kindName }
             isolation = try IsolationLevel(parsing: text, from: "martlet.isolation in the transaction's metadata")

@@ -140,7 +140,7 @@ extension TransactionRequest {
         if fields.entries.isEmpty { return }
         database = databaseName(try fields.checkedString("db"))
         isReadOnly = try fields.checkedString("mode") == "r"
-        bookmark = try TransactionID(latestOf: try fields.list("bookmarks"))
+        bookmark = try Bookmark(latestOf: try fields.list("bookmarks"))
         if let limit = try fields.checkedInteger("tx_timeout") {
             guard limit >= 0 else {
                 throw GraphError(.argumentError, "\"tx_timeout\" is \(limit): it may not be negative")
@@ -180,7 +180,7 @@ extension RouteRequest {
         let (named, policy) = try (fields.map(0).checkedString("zone"), fields.map(0).checkedString("policy"))
         zone = named ?? policy
         if fields.values.count > 1, case .list(let bookmarks) = fields.values[1] {
-            bookmark = try TransactionID(latestOf: bookmarks.elements)
+            bookmark = try Bookmark(latestOf: bookmarks.elements)
         }
         guard fields.values.count > 2, !fields.values[2].isNull else { return }
         // Version 4.3 has the name alone.

@@ -1,3 +1,4 @@
+package import Database
 package import GraphModel
 internal import NIOCore
 
@@ -70,8 +71,8 @@ package struct Greeting: Sendable {
 package struct TransactionRequest: Sendable {
     package var database: String?
     package var isReadOnly = false
-    /// The latest of the client's bookmarks.
-    package var bookmark: TransactionID?
+    /// Covers all of the client's bookmarks.
+    package var bookmark: Bookmark = Bookmark()
     /// nil: as long as the server lets it.
     package var timeout: Milliseconds?
     /// What the client notes about it, for whoever looks at what runs.
@@ -118,5 +119,5 @@ package struct RouteRequest: Sendable {
     package var database: String?
     /// The address that the client has reached this server by.
     package var address: String?
-    package var bookmark: TransactionID?
+    package var bookmark: Bookmark = Bookmark()
 }
