@@ -21,11 +21,12 @@ extension RESTService {
         // Not before the client has taken the answer: a stop would cut it off.
         defer { if isWork { underWay.end() } }
         let (found, caller) = await identify(head, admitted, connection)
-        var incoming = Incoming(body: RequestBody(in: database.context.memory))
+        var incoming = Incoming(body: RequestBody(in: self.database.context.memory))
         if case .success(let found) = found, found.takesBody { incoming = try await read(head, connection) }
         let origin = Origin(connection: connection, isSecure: isSecure, caller: caller)
         let result = await answer(head, found, incoming, origin)
         audit(head, found, origin, result)
+        let database = (try? found.get().database.get()) ?? database
         let answer: Answer
         switch result {
         case .success(let made):
@@ -41,7 +42,7 @@ extension RESTService {
             if answer.transactionID != nil && !answer.isRepetition { metrics.committedWrites.add() }
             if let logged { options.logRequest?(logged.line(status: answer.status.code, connection)) }
         }
-        try await write(await Compression.packed(answer, for: head), connection)
+        try await write(await Compression.packed(answer, for: head), from: database, connection)
     }
 
     /// Where a request came from.
@@ -62,6 +63,8 @@ extension RESTService {
         /// Nil when the resource does not have this method.
         let route: Resource.Route?
         let takesBody: Bool
+        /// Resolved here, once for the whole request.
+        let database: Result<Database, GraphError>
     }
 
     private func find(_ head: HTTPRequest) -> Result<Found, GraphError> {
@@ -72,9 +75,13 @@ extension RESTService {
                 throw GraphError(.noSuchResource, "there is nothing at \(path): start at /db/data/")
             }
             let route = table.resources[resource].route(head.method)
+            let database = Result { () throws(GraphError) -> Database in
+                guard table.resources[resource].namesDatabase else { return self.database }
+                return try self.database.context.databases.resolve(parameters[0])
+            }
             return Found(
                 resource: resource, target: target, parameters: parameters, route: route,
-                takesBody: route != nil && (head.method == .post || head.method == .put))
+                takesBody: route != nil && (head.method == .post || head.method == .put), database: database)
         }
     }
 
@@ -86,7 +93,10 @@ extension RESTService {
         // Rules also close paths at which there is nothing.
         guard let segments = place?.target.segments ?? (try? Target(head.path))?.segments else { return (found, nil) }
         do throws(GraphError) {
-            return (found, try await access.check(head, segments, connection, needs: place?.route?.privilege))
+            let database = (try? place?.database.get()) ?? database
+            let caller = try await access.check(
+                head, segments, connection, in: database, needs: place?.route?.privilege)
+            return (found, caller)
         } catch {
             return (.failure(error), nil)
         }
@@ -153,7 +163,7 @@ extension RESTService {
             let call = Call(
                 head: head, target: found.target, parameters: found.parameters, body: body, memory: unpacked.memory,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
-                connection: origin.connection)
+                connection: origin.connection, database: found.database)
             if database.reservesReferenceNode, found.target.expectsReferenceNode(head.method) {
                 await database.createReferenceNode()
             }
@@ -246,7 +256,7 @@ extension RESTService {
     // MARK: Writing
 
     /// The status line and the header of an answer.
-    func head(of answer: Answer) -> HTTPResponse {
+    func head(of answer: Answer, from database: Database) -> HTTPResponse {
         var response = HTTPResponse(answer.status)
         response.add(.date, dateHeader.text)
         response.add(.server, Self.serverName)
@@ -268,8 +278,8 @@ extension RESTService {
         return response
     }
 
-    private func write(_ answer: Answer, _ connection: HTTPConnection) async throws {
-        let response = head(of: answer)
+    private func write(_ answer: Answer, from database: Database, _ connection: HTTPConnection) async throws {
+        let response = head(of: answer, from: database)
         switch answer.body {
         case .none: try await connection.answer(response)
         case .bytes(let bytes): try await connection.answer(response, bytes)

@@ -9,7 +9,7 @@ package import Security
 internal import Synchronization
 public import Transport
 
-/// The HTTP front end of one database: the REST API of the manual, status for load balancers, metrics.
+/// The HTTP front end of a server: the REST API of the manual, status for load balancers, metrics.
 ///
 /// A request is read, answered and written on the event loop of its connection; what touches the graph runs on the
 /// database's query threads, but for one entity by its id; status is answered from memory.
@@ -82,6 +82,7 @@ public final class RESTService: Sendable {
         }
     }
 
+    /// The default one. Paths below `/db/{name}` may name any other of its server.
     let database: Database
     let options: Options
     let logger: Logger
@@ -121,7 +122,8 @@ public final class RESTService: Sendable {
         self.options = options
         self.logger = logger
         originGuard = OriginGuard(allowed: options.allowedOrigins)
-        access = RequestAccess(options.authenticator, rules: options.rules, audit: options.audit)
+        access = RequestAccess(
+            options.authenticator, rules: options.rules, audit: options.audit, databases: database.context.databases)
         let draining = DrainingFlag()
         self.draining = draining
         let isDraining: @Sendable () -> Bool = { draining.value.load(ordering: .relaxed) }
@@ -144,15 +146,14 @@ public final class RESTService: Sendable {
             database: database, jobCountMaximum: options.batchJobCountMaximum, table: table, access: access
         ).add(to: &table)
         openTransactions = OpenTransactions(
-            database,
             OpenTransactions.Limits(
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
-        TransactionRoutes(database: database, open: openTransactions).add(to: &table)
-        QueryRoutes(database: database, open: openTransactions, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
+        TransactionRoutes(open: openTransactions).add(to: &table)
+        QueryRoutes(open: openTransactions, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
             to: &table)
-        ExportRoutes(database: database).add(to: &table)
-        ChangeRoutes(database: database, access: access, isDraining: isDraining).add(to: &table)
-        UpsertRoutes(database: database).add(to: &table)
+        ExportRoutes().add(to: &table)
+        ChangeRoutes(access: access, isDraining: isDraining).add(to: &table)
+        UpsertRoutes().add(to: &table)
         StatusRoutes(
             database: database, control: control, isDraining: isDraining, lacksFirstUser: options.lacksFirstUser,
             asksForLogin: options.authenticator != nil

@@ -322,14 +322,14 @@ import Testing
     }
 
     private func withTransactions(
-        countMaximum: Int = 10, _ body: (OpenTransactions, Store, Clock) async throws -> Void
+        countMaximum: Int = 10, _ body: (OpenTransactions, Database, Clock) async throws -> Void
     ) async throws {
         let store = try storeInMemory()
         let database = Database(try SingleDatabase(store))
         let clock = Clock()
         let open = OpenTransactions(
-            database, OpenTransactions.Limits(timeout: 1000, countMaximum: countMaximum), now: { clock.now })
-        try await body(open, store, clock)
+            OpenTransactions.Limits(timeout: 1000, countMaximum: countMaximum), now: { clock.now })
+        try await body(open, database, clock)
         open.close()
         await database.close()
     }
@@ -340,8 +340,9 @@ import Testing
     }
 
     @Test func whatIsLeftAloneIsRolledBack() async throws {
-        try await withTransactions { open, store, clock in
-            let (id, transaction) = try await open.begin(Database.RequestOptions())
+        try await withTransactions { open, database, clock in
+            let store = try database.pipeline.readableStore()
+            let (id, transaction) = try await open.begin(Database.RequestOptions(), in: database)
             try await transaction.run { tx throws(GraphError) in
                 try tx.setProperty("p", to: .integer(1), ofNode: NodeID(0))
             }
@@ -352,36 +353,37 @@ import Testing
             #expect(open.giveBack(id) == 1000)
             clock.advance(999)
             open.expire()
-            _ = try open.use(id)
+            _ = try open.use(id, in: database)
             _ = open.giveBack(id)
             clock.advance(999)
             #expect(store.locks.statistics.lockedCount > 0)
-            _ = try open.use(id)
+            _ = try open.use(id, in: database)
             _ = open.giveBack(id)
             clock.advance(1000)
             open.expire()
             #expect(open.count == 0)
             #expect(store.locks.statistics.lockedCount == 0)
-            #expect(code { () throws(GraphError) in _ = try open.use(id) } == .transactionNotFound)
-            #expect(code { () throws(GraphError) in _ = try open.use(nil) } == .transactionNotFound)
+            #expect(code { () throws(GraphError) in _ = try open.use(id, in: database) } == .transactionNotFound)
+            #expect(code { () throws(GraphError) in _ = try open.use(nil, in: database) } == .transactionNotFound)
         }
     }
 
     @Test func aTransactionServesOneRequestAtATime() async throws {
-        try await withTransactions { open, _, _ in
-            let (id, _) = try await open.begin(Database.RequestOptions())
-            #expect(code { () throws(GraphError) in _ = try open.use(id) } == .transactionConfined)
+        try await withTransactions { open, database, _ in
+            let (id, _) = try await open.begin(Database.RequestOptions(), in: database)
+            #expect(code { () throws(GraphError) in _ = try open.use(id, in: database) } == .transactionConfined)
             _ = open.giveBack(id)
-            _ = try open.use(id)
+            _ = try open.use(id, in: database)
             open.remove(id)
-            #expect(code { () throws(GraphError) in _ = try open.use(id) } == .transactionNotFound)
+            #expect(code { () throws(GraphError) in _ = try open.use(id, in: database) } == .transactionNotFound)
         }
     }
 
     @Test func closingRollsBackAndBeginsNoMore() async throws {
-        try await withTransactions { open, store, _ in
-            let (idle, one) = try await open.begin(Database.RequestOptions())
-            let (busy, two) = try await open.begin(Database.RequestOptions())
+        try await withTransactions { open, database, _ in
+            let store = try database.pipeline.readableStore()
+            let (idle, one) = try await open.begin(Database.RequestOptions(), in: database)
+            let (busy, two) = try await open.begin(Database.RequestOptions(), in: database)
             try await one.run { tx throws(GraphError) in try tx.setProperty("p", to: .integer(1), ofNode: NodeID(0)) }
             try await two.run { tx throws(GraphError) in _ = try tx.createNode() }
             _ = open.giveBack(idle)
@@ -391,7 +393,9 @@ import Testing
             _ = open.giveBack(busy)
             #expect(open.count == 0)
             var refusal: ErrorCode?
-            do { _ = try await open.begin(Database.RequestOptions()) } catch { refusal = (error as? GraphError)?.code }
+            do { _ = try await open.begin(Database.RequestOptions(), in: database) } catch {
+                refusal = (error as? GraphError)?.code
+            }
             #expect(refusal == .unavailable)
         }
     }

@@ -24,6 +24,8 @@ struct Call: Sendable {
     let isStreamed: Bool
     let options: Database.RequestOptions
     let connection: HTTPConnection
+    /// The database that the path names, or else the default one. A route reports a failure in its own form.
+    let database: Result<Database, GraphError>
 
     /// Whether it is a job of a batch: others may still come in the same transaction.
     var isJob: Bool { control != nil }

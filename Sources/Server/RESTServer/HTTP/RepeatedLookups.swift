@@ -46,7 +46,7 @@ final class RepeatedLookups: HTTPShortcut {
             answer.headers.append(HTTPField(name: .vary, value: "Accept-Encoding"))
         }
         service.metrics.record(route: resource, status: answer.status.code, nanoseconds: monotonicNanoseconds() - start)
-        return (service.head(of: answer), body)
+        return (service.head(of: answer, from: service.database), body)
     }
 
     /// Looks the client up only after a change of users. Unchanged users share their memory, so they compare at once.

@@ -11,10 +11,12 @@ struct RequestAccess: Sendable {
     let authenticator: Authenticator?
     let rules: [AccessRule]
     let audit: AuditLog?
+    private let databases: DatabaseRegistry
     /// Whether a rule asks for a role, so that nobody can be let in unseen.
     private let rulesNeedLogin: Bool
 
-    init(_ authenticator: Authenticator?, rules: [AccessRule], audit: AuditLog?) {
+    init(_ authenticator: Authenticator?, rules: [AccessRule], audit: AuditLog?, databases: DatabaseRegistry) {
+        self.databases = databases
         self.authenticator = authenticator
         self.rules = rules
         self.audit = audit
@@ -42,12 +44,13 @@ struct RequestAccess: Sendable {
     /// - Throws: `.unauthorized`, `.forbidden`, `.credentialsExpired`, `.authenticationRateLimit`; `.unavailable` while
     ///   there is no store to ask.
     func check(
-        _ head: HTTPRequest, _ segments: [String], _ connection: HTTPConnection, needs privilege: Privilege?
+        _ head: HTTPRequest, _ segments: [String], _ connection: HTTPConnection, in database: Database,
+        needs privilege: Privilege?
     ) async throws(GraphError) -> QueryOrigin? {
         var origin: QueryOrigin?
         if let authenticator {
             let needsLogin = rulesNeedLogin || (privilege ?? .anybody) > .anybody
-            origin = needsLogin ? try await caller(head, connection, authenticator) : Self.nobody
+            origin = needsLogin ? try await caller(head, connection, authenticator, database.name) : Self.nobody
         }
         let access = origin?.access ?? .unrestricted
         do throws(GraphError) {
@@ -61,7 +64,7 @@ struct RequestAccess: Sendable {
         return origin
     }
 
-    /// What the sender of an earlier request on the connection may do now; nil where only ``check(_:_:_:needs:)`` can
+    /// What the sender of an earlier request on the connection may do now; nil where only ``check(_:_:_:in:needs:)`` can
     /// tell. Unless it expires, it holds for as long as no user changes.
     func present(_ origin: QueryOrigin?, _ connection: HTTPConnection) -> (access: Access, expires: Bool)? {
         guard let authenticator else { return (.unrestricted, false) }
@@ -82,7 +85,7 @@ struct RequestAccess: Sendable {
     func checkRules(_ segments: [String], _ connection: HTTPConnection, _ access: Access) throws(GraphError) {
         if rules.isEmpty { return }
         let path = "/" + segments.joined(separator: "/")
-        let synonyms = Self.synonyms(of: segments)
+        let synonyms = synonyms(of: segments)
         for rule in rules { try rule.check(path: path, synonyms: synonyms, from: connection.clientAddress, access) }
     }
 
@@ -90,31 +93,37 @@ struct RequestAccess: Sendable {
     private static let partsOfNamedDatabase: Set = ["changes", "cluster", "export", "query", "tx", "upsert"]
 
     /// The paths that lead to the same resource by each name of the database.
-    private static func synonyms(of segments: [String]) -> [String] {
+    private func synonyms(of segments: [String]) -> [String] {
         var rest = segments[...]
-        guard rest.popFirst() == "db", let name = rest.popFirst(), DatabaseName.isKnown(name), let part = rest.first
-        else { return [] }
+        guard rest.popFirst() == "db", let name = rest.popFirst(), let part = rest.first else { return [] }
         // Below /db/data the REST API of Neo4j 1.8 has paths of its own.
-        if name == "data", !partsOfNamedDatabase.contains(part) { return [] }
-        return DatabaseName.all.map { "/db/\($0)/" + rest.joined(separator: "/") }
+        if name == "data", !Self.partsOfNamedDatabase.contains(part) { return [] }
+        // Whether a database exists must not matter: it may be created between this check and its use.
+        let defaultNames = databases.defaultNames
+        let names = defaultNames.contains(name) ? defaultNames.all : [name.lowercased()]
+        return names.map { "/db/\($0)/" + rest.joined(separator: "/") }
     }
 
     /// A client of a server that asks nobody for a password.
-    static func anonymous(_ connection: HTTPConnection) -> QueryOrigin { origin(.unrestricted, connection) }
+    static func anonymous(_ connection: HTTPConnection, in database: Database) -> QueryOrigin {
+        origin(.unrestricted, connection, database.name)
+    }
 
     private static let nobody = QueryOrigin(
-        connection: "http", clientAddress: "", user: "", database: DatabaseName.standard, metadata: nil, access: .nobody
+        connection: "http", clientAddress: "", user: "", database: "", metadata: nil, access: .nobody
     )
 
     private func caller(
-        _ head: HTTPRequest, _ connection: HTTPConnection, _ authenticator: Authenticator
+        _ head: HTTPRequest, _ connection: HTTPConnection, _ authenticator: Authenticator, _ databaseName: String
     ) async throws(GraphError) -> QueryOrigin {
         guard let authorization = head.headerFields[.authorization] else { return Self.nobody }
         if let known = connection.memory as? Known,
             equalInConstantTime(known.authorization, authorization),
             let access = try authenticator.access(of: known.login)
         {
-            if access != known.origin.access { known.origin = Self.origin(access, connection) }
+            if access != known.origin.access || databaseName != known.origin.database {
+                known.origin = Self.origin(access, connection, databaseName)
+            }
             return known.origin
         }
         let credentials = try Self.credentials(authorization)
@@ -127,15 +136,15 @@ struct RequestAccess: Sendable {
         }
         guard let access = try authenticator.access(of: login) else { throw Access.unauthorized }
         audit?.record(.login, login.name, connection.clientAddress, nil, "HTTP")
-        let origin = Self.origin(access, connection)
+        let origin = Self.origin(access, connection, databaseName)
         connection.memory = Known(authorization, login, origin)
         return origin
     }
 
-    private static func origin(_ access: Access, _ connection: HTTPConnection) -> QueryOrigin {
+    private static func origin(_ access: Access, _ connection: HTTPConnection, _ databaseName: String) -> QueryOrigin {
         QueryOrigin(
             connection: "http", clientAddress: connection.clientAddress, user: access.user,
-            database: DatabaseName.standard, metadata: nil, access: access, serverAddress: connection.serverAddress)
+            database: databaseName, metadata: nil, access: access, serverAddress: connection.serverAddress)
     }
 
     /// Reads an `Authorization` header. Throws `.unauthorized` for one that says nothing.

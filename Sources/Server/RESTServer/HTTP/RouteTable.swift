@@ -24,6 +24,9 @@ struct Resource: Sendable {
     /// together from the one that answered.
     var isDirectory = false
 
+    /// Whether its first parameter is the name of a database. All other resources belong to the default one.
+    var namesDatabase: Bool { pattern.utf8.starts(with: "/db/{name}/".utf8) }
+
     /// As in ``pattern``, with the slash at the end where there is one.
     var address: String { isDirectory ? pattern + "/" : pattern }
 

@@ -8,16 +8,17 @@ struct QueryRequest {
     /// One, or none.
     private(set) var statements: [StatementInput] = []
     private(set) var options: Database.RequestOptions
+    private(set) var bookmark: Bookmark = Bookmark()
     private(set) var isReadOnly = false
     /// Whether a transaction that this request begins may run `IN TRANSACTIONS`, as one of a single request may.
     private(set) var isImplicit = false
 
-    init(_ call: Call) async throws(GraphError) {
+    init(_ call: Call, to database: Database) async throws(GraphError) {
         let body = try await call.parsedMap()
         var (text, parameters, includesCounters) = ("", [String: Value](), false)
         options = call.options
         options.form = .current
-        options.origin = options.origin ?? RequestAccess.anonymous(call.connection)
+        options.origin = options.origin ?? RequestAccess.anonymous(call.connection, in: database)
         for (key, value) in body.entries where !value.isNull {
             switch (key, value) {
             case ("statement", .string(let statement)): text = statement.text
@@ -25,8 +26,8 @@ struct QueryRequest {
                 parameters = try QueryFormat(call.head.headerFields[.contentType]).read(map).queryParameters()
             case ("includeCounters", .boolean(let flag)): includesCounters = flag
             case ("bookmarks", .list(let list)):
-                options.bookmark = [options.bookmark, try TransactionID(latestOf: list.elements)].compactMap(\.self)
-                    .max()
+                bookmark = try Bookmark(latestOf: list.elements)
+                options.bookmark = [options.bookmark, bookmark[database.id]].compactMap(\.self).max()
             case ("accessMode", _) where ["READ", "WRITE"].contains(value.scalarText.uppercased()):
                 isReadOnly = value.scalarText.uppercased() == "READ"
             case ("maxExecutionTime", .integer(let seconds)) where seconds >= 0:

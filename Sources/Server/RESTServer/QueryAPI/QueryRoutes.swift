@@ -8,7 +8,6 @@ internal import Synchronization
 
 /// Neo4j's Query API: one statement for each request, alone or in a transaction that spans requests.
 struct QueryRoutes: Sendable {
-    let database: Database
     let open: OpenTransactions
     /// Whether errors get the few statuses that Neo4j has for them.
     let hasNeo4jStatuses: Bool
@@ -46,23 +45,28 @@ struct QueryRoutes: Sendable {
             }
         }
         do throws(GraphError) {
-            try DatabaseName.require(call.parameters[0])
+            let database = try call.database.get()
             if call.parameters.count > 1, case let id = UInt64(call.parameters[1]) ?? 0 {
-                held = (id, try open.use(id, by: call.options.access))
+                held = (id, try open.use(id, in: database, by: call.options.access))
             }
-            return action == .rollBack ? Answer(.ok) : try await run(action, call, &held)
+            return action == .rollBack ? Answer(.ok) : try await run(action, call, in: database, &held)
         } catch  where error.committedTransaction == nil {
             return response(to: error)
         }
     }
 
-    private func run(_ action: Action, _ call: Call, _ held: inout Held?) async throws(GraphError) -> Answer {
-        let (request, format) = (try await QueryRequest(call), QueryFormat(call.head.headerFields[.accept]))
+    private func run(_ action: Action, _ call: Call, in database: Database, _ held: inout Held?)
+        async throws(GraphError) -> Answer
+    {
+        let (request, format) = (
+            try await QueryRequest(call, to: database), QueryFormat(call.head.headerFields[.accept])
+        )
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
         }
         if action == .begin {
-            held = try await open.begin(request.options, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
+            held = try await open.begin(
+                request.options, in: database, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
         }
         let control = database.makeControl(request.options)
         let work = StatementBatch(
@@ -102,8 +106,8 @@ struct QueryRoutes: Sendable {
             if let known = work.earlierRules.withLock({ $0 }) {
                 try await database.untilEnforced(newSince: known, control)
             }
-            json.field(
-                "bookmarks", [(answer.transactionID ?? seen ?? request.options.bookmark ?? .zero).bookmark])
+            let latest = answer.transactionID ?? seen ?? request.options.bookmark ?? .zero
+            json.field("bookmarks", [request.bookmark.text(after: latest, in: database.id)])
         }
         json.endObject()
         // One object with the members of both.

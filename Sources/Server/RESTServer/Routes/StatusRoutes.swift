@@ -44,24 +44,22 @@ struct StatusRoutes: Sendable {
         _ name: String, to table: inout RouteTable, _ holds: @escaping @Sendable (Readiness) -> Bool
     ) {
         let handler = Handler.own { call throws(GraphError) in
-            try DatabaseName.require(call.parameters[0])
-            return yes(holds(current.readiness))
+            yes(holds(readiness(try call.database.get().status)))
         }
         table.add("/db/{name}/cluster/" + name, isStatus: true, [(.get, .anybody, handler)])
     }
 
     private func clusterStatus(_ call: Call) throws(GraphError) -> Answer {
-        try DatabaseName.require(call.parameters[0])
         var json = JSONWriter(.compact)
-        writeClusterStatus(database.status, to: &json)
+        writeClusterStatus(try call.database.get().status, to: &json)
         return Answer(.ok, .json, .bytes(json.bytes))
     }
 
     private func statusOfDatabases(_ call: Call) -> Answer {
-        let status = database.status
+        let statuses = database.context.databases.all.map { (name: $0.name, status: $0.status) }
         var json = JSONWriter(.compact)
         json.beginList()
-        for name in [DatabaseName.standard, DatabaseName.system] {
+        for (name, status) in statuses + [(DatabaseName.system, database.status)] {
             json.beginObject()
             json.field("databaseName", name)
             json.field("databaseUuid", status.storeID?.description ?? "")
@@ -93,7 +91,11 @@ struct StatusRoutes: Sendable {
 
     private var current: (status: DatabaseStatus, readiness: Readiness) {
         let status = database.status
-        return (status, Readiness(status, isDraining: isDraining() || lacksFirstUser()))
+        return (status, readiness(status))
+    }
+
+    private func readiness(_ status: DatabaseStatus) -> Readiness {
+        Readiness(status, isDraining: isDraining() || lacksFirstUser())
     }
 
     private func master(_ call: Call) -> Answer { yes(current.readiness.isMaster) }

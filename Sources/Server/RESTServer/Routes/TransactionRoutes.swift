@@ -8,7 +8,6 @@ internal import Storage
 /// Cypher in transactions that may span several requests, as later versions of this API have it. Errors are in the
 /// answer, whose status is 200 or 201 in any case, but for a transaction that is not open.
 struct TransactionRoutes: Sendable {
-    let database: Database
     let open: OpenTransactions
 
     func add(to table: inout RouteTable) {
@@ -34,6 +33,7 @@ struct TransactionRoutes: Sendable {
     /// One request, with where its transactions are.
     private struct Request {
         let call: Call
+        let database: Database
         /// `/db/data/transaction`
         let path: String
         let id: UInt64?
@@ -48,25 +48,25 @@ struct TransactionRoutes: Sendable {
         _ style: Style, _ body: @escaping @Sendable (Request) async throws(GraphError) -> Answer
     ) -> Handler {
         .own { call throws(GraphError) in
+            let database = try call.database.get()
             var parameters = call.parameters[...]
             let path: String
             var later: LaterHeaders?
             var options = call.options
-            options.origin = options.origin ?? RequestAccess.anonymous(call.connection)
+            options.origin = options.origin ?? RequestAccess.anonymous(call.connection, in: database)
             switch style {
             case .transaction: path = "/db/data/transaction"
             case .tx: path = "/db/data/tx"
             case .named:
                 let name = parameters.removeFirst()
-                try DatabaseName.require(name)
                 path = "/db/\(name)/tx"
                 let headers = try LaterHeaders(call.head)
-                options.bookmark = [options.bookmark, headers.bookmark].compactMap { $0 }.max()
+                options.bookmark = [options.bookmark, headers.bookmark[database.id]].compactMap { $0 }.max()
                 later = headers
             }
             return try await body(
                 Request(
-                    call: call, path: path, id: parameters.first.flatMap { UInt64($0) },
+                    call: call, database: database, path: path, id: parameters.first.flatMap { UInt64($0) },
                     showsMetadata: style != .transaction, later: later, options: options))
         }
     }
@@ -74,7 +74,7 @@ struct TransactionRoutes: Sendable {
     private func begin(_ request: Request) async throws(GraphError) -> Answer {
         await answering(request) { work throws(GraphError) in
             let (id, transaction) = try await open.begin(
-                request.options, isReadOnly: request.later?.isReadOnly ?? false)
+                request.options, in: request.database, isReadOnly: request.later?.isReadOnly ?? false)
             return try await step(id, transaction, work, status: .created)
         }
     }
@@ -116,7 +116,7 @@ struct TransactionRoutes: Sendable {
     }
 
     private func use(_ request: Request) throws(GraphError) -> (UInt64, DetachedTransaction) {
-        (request.id ?? 0, try open.use(request.id, by: request.call.options.access))
+        (request.id ?? 0, try open.use(request.id, in: request.database, by: request.call.options.access))
     }
 
     private func step(
@@ -139,7 +139,7 @@ struct TransactionRoutes: Sendable {
         var open: (id: UInt64, timeLeft: Milliseconds)?
         var transactionID: TransactionID?
         /// What later requests of the client wait for.
-        var bookmark: TransactionID?
+        var bookmark: String?
 
         init(status: HTTPResponse.Status = .ok, open: (id: UInt64, timeLeft: Milliseconds)? = nil) {
             self.status = status
@@ -150,7 +150,8 @@ struct TransactionRoutes: Sendable {
         init(committed transactionID: TransactionID?, _ work: StatementBatch, _ request: Request) {
             self.transactionID = transactionID
             guard let later = request.later else { return }
-            bookmark = transactionID ?? (later.bookmark == nil ? nil : work.snapshot)
+            let seen = transactionID ?? (later.bookmark.isEmpty ? nil : work.snapshot)
+            bookmark = seen.map { later.bookmark.text(after: $0, in: request.database.id) }
         }
     }
 
@@ -167,10 +168,11 @@ struct TransactionRoutes: Sendable {
             }
             return reply(request, [], Outcome(), error)
         }
-        let control = database.makeControl(request.options)
+        let control = request.database.makeControl(request.options)
         let isReadOnly = transaction.map { open.isReadOnly($0.id) } ?? false
         let work = StatementBatch(
-            statements, request.options, database, control, isReadOnly: isReadOnly || request.later?.isReadOnly ?? false
+            statements, request.options, request.database, control,
+            isReadOnly: isReadOnly || request.later?.isReadOnly ?? false
         ) { StatementResult($0, request.call, showsMetadata: request.showsMetadata, byteCountMaximum: $1) }
         // Statements whose client has gone would only be in the way of others.
         let client = request.call.connection.client
@@ -212,7 +214,7 @@ struct TransactionRoutes: Sendable {
                 json.endObject()
             }
             json.endList()
-            if let bookmark = outcome.bookmark { json.field("lastBookmarks", [bookmark.bookmark]) }
+            if let bookmark = outcome.bookmark { json.field("lastBookmarks", [bookmark]) }
             json.endObject()
         }
         if outcome.status == .created { answer.location = location }

@@ -4,8 +4,8 @@ internal import HTTPServer
 
 /// What clients of later versions say of a transaction in headers of their own.
 struct LaterHeaders: Sendable {
-    /// The last transaction that they want to see; nil without bookmarks.
-    let bookmark: TransactionID?
+    /// What they want to see.
+    let bookmark: Bookmark
     let isReadOnly: Bool
 
     /// Throws `.invalidRequest` for what is no list or no mode, and `.invalidBookmark`.
@@ -15,9 +15,9 @@ struct LaterHeaders: Sendable {
             guard case .list(let list) = try ClientJSON.parse(Array(text.utf8)) else {
                 throw GraphError(.invalidRequest, "Bookmarks is \(text); it must be a list of strings in JSON")
             }
-            bookmark = try TransactionID(latestOf: list.elements)
+            bookmark = try Bookmark(latestOf: list.elements)
         } else {
-            bookmark = nil
+            bookmark = Bookmark()
         }
         switch fields[.accessMode]?.uppercased() {
         case nil, "WRITE"?: isReadOnly = false

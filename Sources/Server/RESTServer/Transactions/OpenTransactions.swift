@@ -21,6 +21,7 @@ package final class OpenTransactions: Sendable {
 
     private struct Entry {
         let transaction: DetachedTransaction
+        let database: DatabaseID
         /// The user who has begun it; empty while authentication is off.
         let user: String
         /// Whether its client opened it for reading.
@@ -47,7 +48,6 @@ package final class OpenTransactions: Sendable {
         package var expired = 0
     }
 
-    private let database: Database
     package let limits: Limits
     private let now: @Sendable () -> UInt64
     private let state = Mutex(State())
@@ -58,9 +58,8 @@ package final class OpenTransactions: Sendable {
 
     /// - Parameter now: nanoseconds on a clock that never goes back.
     package init(
-        _ database: Database, _ limits: Limits = Limits(), now: @escaping @Sendable () -> UInt64 = monotonicNanoseconds
+        _ limits: Limits = Limits(), now: @escaping @Sendable () -> UInt64 = monotonicNanoseconds
     ) {
-        self.database = database
         self.limits = limits
         self.now = now
     }
@@ -82,7 +81,7 @@ package final class OpenTransactions: Sendable {
     ///   - isImplicit: for ``isImplicit(_:)``.
     /// - Throws: `.overloaded` when too many are open, `.unavailable` after ``close()``, and what beginning throws.
     package func begin(
-        _ request: Database.RequestOptions, isReadOnly: Bool = false, isImplicit: Bool = false
+        _ request: Database.RequestOptions, in database: Database, isReadOnly: Bool = false, isImplicit: Bool = false
     ) async throws(GraphError) -> (id: UInt64, transaction: DetachedTransaction) {
         try state.withLock { state throws(GraphError) in
             if state.isClosed { throw GraphError(.unavailable, "this server is stopping: it begins no transactions") }
@@ -100,7 +99,8 @@ package final class OpenTransactions: Sendable {
                 var id: UInt64
                 repeat { id = .random(in: 1...Self.idMaximum) } while state.entries[id] != nil
                 state.entries[id] = Entry(
-                    transaction: transaction, user: request.access.user, isReadOnly: isReadOnly, isImplicit: isImplicit,
+                    transaction: transaction, database: database.id, user: request.access.user, isReadOnly: isReadOnly,
+                    isImplicit: isImplicit,
                     deadline: .max,
                     isInUse: true)
                 return id
@@ -115,12 +115,15 @@ package final class OpenTransactions: Sendable {
     /// One that is open, in use by the caller from now on.
     ///
     /// - Parameter access: of the client that asks.
-    /// - Throws: `.transactionNotFound` for one that is not or belongs to another user, `.transactionConfined` while
+    /// - Throws: `.transactionNotFound` for one that is not, or belongs to another user or database,
+    ///   `.transactionConfined` while
     ///   another request uses it.
-    package func use(_ id: UInt64?, by access: Access = .unrestricted) throws(GraphError) -> DetachedTransaction {
+    package func use(_ id: UInt64?, in database: Database, by access: Access = .unrestricted) throws(GraphError)
+        -> DetachedTransaction
+    {
         expire()
         return try state.withLock { state throws(GraphError) in
-            guard let id, var entry = state.entries[id], entry.user == access.user else {
+            guard let id, var entry = state.entries[id], entry.user == access.user, entry.database == database.id else {
                 throw GraphError(
                     .transactionNotFound,
                     "there is no such open transaction here: it may have ended, taken longer than \(limits.timeout) between two requests, or be another server's"

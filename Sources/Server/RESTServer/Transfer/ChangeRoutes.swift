@@ -10,14 +10,13 @@ internal import Storage
 
 /// Captured changes as JSON Lines, in an answer that waits for new ones. `docs/using/changes.md` describes the lines.
 struct ChangeRoutes: Sendable {
-    let database: Database
     let access: RequestAccess
     let isDraining: @Sendable () -> Bool
 
     func add(to table: inout RouteTable) { table.add("/db/{name}/changes", [(.get, .operate, .own(answer))]) }
 
     private func answer(_ call: Call) async throws(GraphError) -> Answer {
-        try DatabaseName.require(call.parameters[0])
+        let database = try call.database.get()
         let from = try call.target.parameter("from") ?? "current"
         let wait = try call.target.parameter("wait") ?? "true"
         guard let waits = Bool(wait) else {
@@ -37,7 +36,7 @@ struct ChangeRoutes: Sendable {
                 }
             return ChangeLines(
                 reader: try ChangeReader(database.store(reaching: position), behind: position), selectors: selectors,
-                last: waits ? nil : transaction.snapshotTransactionID, base: call.base)
+                last: waits ? nil : transaction.snapshotTransactionID, base: call.base, databaseName: database.name)
         }
         return Answer(.ok, .jsonLines, .stream { pieces(call.head.method == .head ? nil : lines, call) })
     }
@@ -58,6 +57,7 @@ struct ChangeRoutes: Sendable {
 
     /// Waits until there is something to send. It holds no thread meanwhile.
     private func next(_ lines: inout ChangeLines, _ call: Call) async throws(GraphError) -> [UInt8] {
+        let database = try call.database.get()
         while true {
             if isDraining() { throw GraphError(.unavailable, "this server stops: ask again from the last id") }
             let bytes: [UInt8]
@@ -84,6 +84,7 @@ private struct ChangeLines: Sendable {
     /// The transaction with which the answer ends; nil for an answer without end.
     let last: TransactionID?
     let base: BaseURI
+    let databaseName: String
     /// When the client is to get the reader's position next, in ns of the monotonic clock.
     var markTime: UInt64 = 0
 
@@ -106,7 +107,7 @@ private struct ChangeLines: Sendable {
         for _ in 0..<Self.stepCountMaximum {
             if bytes.count >= Self.pieceByteCount || reader.hasReached(last ?? snapshot.snapshotTransactionID) { break }
             guard let change = try reader.advance(in: store), selectors.match(change) else { continue }
-            write(change.row(inDatabase: DatabaseName.standard))
+            write(change.row(inDatabase: databaseName))
             markTime = 0
         }
         let now = monotonicNanoseconds()

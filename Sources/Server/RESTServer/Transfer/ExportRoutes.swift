@@ -6,16 +6,14 @@ internal import Traversal
 
 /// The whole graph as JSON Lines, from one transaction, while it is read: see ``GraphLines``. What `martlet export` asks for.
 struct ExportRoutes: Sendable {
-    let database: Database
-
     func add(to table: inout RouteTable) {
         table.add("/db/{name}/export", [(.get, .read, .own(export))])
     }
 
     private func export(_ call: Call) async throws(GraphError) -> Answer {
-        try DatabaseName.require(call.parameters[0])
+        let database = try call.database.get()
         let control = database.makeControl(call.options)
-        return try await call.piped(database, control, as: .jsonLines) { [database] pipe throws(GraphError) in
+        return try await call.piped(database, control, as: .jsonLines) { pipe throws(GraphError) in
             try await database.read(call.options) { transaction throws(GraphError) in
                 try database.attending(control) { () throws(GraphError) in
                     var lines = GraphLines(of: transaction) { () throws(GraphError) in

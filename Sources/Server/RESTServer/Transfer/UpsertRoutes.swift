@@ -5,18 +5,16 @@ internal import Transfer
 
 /// Where `martlet import --upsert` sends its rows: see ``UpsertRequest`` and ``GraphUpsert``.
 struct UpsertRoutes: Sendable {
-    let database: Database
-
     func add(to table: inout RouteTable) {
         table.add("/db/{name}/upsert", takesAnyBody: true, [(.post, .write, .own(upsert))])
     }
 
     private func upsert(_ call: Call) async throws(GraphError) -> Answer {
-        try DatabaseName.require(call.parameters[0])
+        let database = try call.database.get()
         let (body, control) = (call.body, database.makeControl(call.options))
         // Rows of many kilobytes are not taken apart on the event loop.
         let request = try await database.compute { Result { () throws(GraphError) in try UpsertRequest(body) } }.get()
-        let result = try await database.write(call.options) { [database] transaction throws(GraphError) in
+        let result = try await database.write(call.options) { transaction throws(GraphError) in
             try database.attending(control) { () throws(GraphError) in try GraphUpsert.run(request, in: transaction) }
         }
         var answer = call.json(.ok) { json in

@@ -33,9 +33,8 @@ extension Settings {
 }
 
 extension Configuration {
-    /// Puts the names that hold for the whole process into force.
-    func applyNames() throws(GraphError) {
-        try DatabaseName.setStandard(value(Settings.databaseName))
+    /// Puts the form of element ids into force, which holds for the whole process.
+    func applyElementIDForm() {
         if value(Settings.elementIDForm) == .neo4j { ElementID.useNeo4jForm() }
     }
 }
