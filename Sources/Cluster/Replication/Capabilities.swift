@@ -33,6 +33,14 @@ final class Capabilities {
     }
 
     func includes(_ member: MemberID) -> Bool { capable[member] != nil }
+    /// Every release that speaks this version of the protocol understands commit tags.
+    private static let versionWithTags: UInt16 = 5
+
+    /// A member that has just started may forward a commit before it has its master's announcement.
+    func understandsTags(_ master: MemberID) -> Bool {
+        includes(master) || isEnabled && engine.core.clusterVersion >= Self.versionWithTags
+    }
+
     private func forget(_ member: MemberID) { capable[member] = nil }
 
     /// The member may come back as another release. But a master that goes on in its epoch is the same process.

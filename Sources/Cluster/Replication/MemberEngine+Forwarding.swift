@@ -8,7 +8,7 @@ extension MemberEngine {
         _ writeSet: [UInt8], lockSession: UInt64, to master: MemberID, _ now: Instant,
         _ done: @escaping CommitWaiters.Completion
     ) {
-        let (id, epoch, isCapable) = (waiters.makeID(), core.followedEpoch, capabilities.includes(master))
+        let (id, epoch, isCapable) = (waiters.makeID(), core.followedEpoch, capabilities.understandsTags(master))
         var inquiry: CommitInquiry?
         // A client with a request id finds the outcome by sending its request again.
         if isCapable, !core.isOptimistic, core.followed == master, let epoch, let store,

@@ -70,4 +70,37 @@ import Testing
         }
         #expect(usesTags ? unknownCount == 0 && (1..<24).contains(committedCount) : unknownCount > 0)
     }
+
+    /// Without its coordinators the slave cannot take the master's announcement. Only the cluster's version tells it of tags.
+    @Test(arguments: [true, false])
+    func aSlaveThatHasJustStartedTagsItsCommits(hasNewestVersion: Bool) throws {
+        var unknownCount = 0
+        for seed in 1...16 as ClosedRange<UInt64> {
+            let (cluster, master) = try cluster(seed: seed) { schedule in
+                schedule.bulkByteCount = 1 << 20
+                schedule.leavesVersionUnset = hasNewestVersion
+            }
+            try #require((cluster.clusterVersion(as: master) >= 5) == hasNewestVersion)
+            let slave = master % 3 + 1
+            let coordinators = [4, 5, 6]
+            cluster.stopClients()
+            cluster.advance(milliseconds: 200)
+            cluster.crashForGood(slave)
+            cluster.cut([slave], from: coordinators)
+            cluster.restart(slave)
+            for _ in 0..<2000 where !cluster.isFollowing(slave) { cluster.advance(milliseconds: 1) }
+            try #require(cluster.isFollowing(slave))
+
+            cluster.setNetworkDelay(milliseconds: 5)
+            cluster.beginWrite(at: slave)
+            cluster.advance(milliseconds: seed)
+            cluster.crashForGood(master)
+            cluster.mend([slave], with: coordinators)
+            cluster.advance(milliseconds: 6000)
+            unknownCount += cluster.unknownOutcomeCount
+            cluster.startClients()
+            #expect(cluster.finish() == nil)
+        }
+        #expect((unknownCount == 0) == hasNewestVersion, "\(unknownCount) outcomes are unknown")
+    }
 }
