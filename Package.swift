@@ -93,6 +93,11 @@ func tests(_ path: String, _ imports: [String], exclude: [String] = [], optimize
 
 // MARK: Targets
 
+/// A program lists these too, or a change in one of them would not build it anew.
+let exportedByMartlet = [
+    "GraphModel", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database", "Martlet",
+]
+
 // Layer by layer: a target depends only on targets before it.
 var targets: [Target] = [
     .target(name: "CMartlet", path: "Sources/Base/CMartlet"),
@@ -217,13 +222,10 @@ var targets: [Target] = [
     .target(name: "CAllocator", path: "Sources/CLI/CAllocator", linkerSettings: [.linkedLibrary("jemalloc")]),
     program("martlet", at: "Sources/CLI/Main", ["MartletCommand", "CAllocator", "CBuildInfo"], linking: oneFile),
 
-    // Built with the tests, so that the pages that quote it stay true. It lists what Martlet exports, too: or a change in
-    // there would not build it anew.
-    program(
-        "EmbeddedExample", at: "Examples/Embedded",
-        ["GraphModel", "LuceneQuery", "Storage", "Cypher", "Traversal", "QueryEngine", "Database", "Martlet"]),
-    program("ClusterExample", at: "Examples/Cluster", ["MartletServer"]),
-    program("PluginsExample", at: "Examples/Plugins", ["MartletServer"]),
+    // Built with the tests, so that the pages that quote them stay true.
+    program("EmbeddedExample", at: "Examples/Embedded", exportedByMartlet),
+    program("ClusterExample", at: "Examples/Cluster", exportedByMartlet + ["MartletServer"]),
+    program("PluginsExample", at: "Examples/Plugins", exportedByMartlet + ["RESTServer", "MartletServer"]),
 ]
 
 targets += [
