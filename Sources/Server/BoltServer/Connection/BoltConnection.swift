@@ -302,20 +302,6 @@ final class BoltConnection: @unchecked Sendable {
         return origin
     }
 
-    private func route(_ request: RouteRequest) -> BoltSession.Ending {
-        do throws(GraphError) {
-            let database = try backend.context.databases.resolve(request.database)
-            let table = backend.routes(database, request)
-            output.succeed { writer in
-                writer.key("rt")
-                writer.write(table, database: request.database ?? database.name)
-            }
-            return .done
-        } catch {
-            return .failed(error)
-        }
-    }
-
     // MARK: Answers
 
     func succeed(_ entries: (inout PackStreamWriter) -> Void = { _ in }) { output.succeed(entries) }

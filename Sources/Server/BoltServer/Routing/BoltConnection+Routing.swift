@@ -1,0 +1,20 @@
+internal import BoltProtocol
+internal import Database
+internal import GraphModel
+
+extension BoltConnection {
+    /// Answers ROUTE.
+    func route(_ request: RouteRequest) -> BoltSession.Ending {
+        do throws(GraphError) {
+            let database = try backend.context.databases.resolve(request.database)
+            let table = backend.routes(database, request)
+            succeed { writer in
+                writer.key("rt")
+                writer.write(table, database: request.database ?? database.name)
+            }
+            return .done
+        } catch {
+            return .failed(error)
+        }
+    }
+}
