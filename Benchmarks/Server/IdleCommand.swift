@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Database
 internal import FileSystem
+internal import Glibc
 internal import GraphModel
 internal import QueryEngine
 internal import Storage
@@ -19,8 +20,6 @@ struct IdleCommand: AsyncParsableCommand {
     @Option(help: "Seconds for which the processor time is measured.")
     var seconds: Int = 10
 
-    /// Longer than the thread of a log lingers.
-    private static let settlingTime: Duration = .seconds(3)
     private static let statements: [String] = [
         "CREATE INDEX FOR (n:Person) ON (n.id)",
         "UNWIND range(1, 10) AS id CREATE (:Person {id: id})",
@@ -32,15 +31,16 @@ struct IdleCommand: AsyncParsableCommand {
         try POSIXFileSystem().createDirectory(dir)
         let context = ServerContext(memory: MemoryBudget(), Database.Options())
         try await add(.default, number: 0, to: context)
-        try await Task.sleep(for: Self.settlingTime)
+        try await untilLogThreadsHaveEnded()
         let alone = ResourceUsage.now(directory: dir)
         let threadCountAlone = try threadCount()
 
         for number in 1...max(1, databases) {
             try await add(.other(DatabaseID(UInt64(number)), name: "tenant-\(number)"), number: number, to: context)
         }
-        try await Task.sleep(for: Self.settlingTime)
+        try await untilLogThreadsHaveEnded()
         let start = ResourceUsage.now(directory: dir)
+        // The interval over which the processor time is measured.
         try await Task.sleep(for: .seconds(seconds))
         let end = ResourceUsage.now(directory: dir)
 
@@ -60,6 +60,19 @@ struct IdleCommand: AsyncParsableCommand {
         let store = try Store.open("\(dir)/\(number)", options: options)
         let database = Database(try SingleDatabase(store), options: Database.Options(), in: context, as: identity)
         for text in Self.statements { _ = try await database.query(Statement(text)) { RowCollector() } }
+    }
+
+    /// The kernel tells nobody of the end of a thread, so this looks again and again.
+    private func untilLogThreadsHaveEnded() async throws {
+        while try POSIXFileSystem().list("/proc/self/task").contains(where: isLogThread) { await Task.yield() }
+    }
+
+    private func isLogThread(_ task: String) -> Bool {
+        guard let file = fopen("/proc/self/task/\(task)/comm", "r") else { return false }
+        defer { fclose(file) }
+        var name = [UInt8](repeating: 0, count: 16)
+        let count = fread(&name, 1, name.count, file)
+        return name[..<count].elementsEqual("martlet-log\n".utf8)
     }
 
     private func threadCount() throws -> Int { try POSIXFileSystem().list("/proc/self/task").count }
