@@ -116,8 +116,7 @@ package final class OpenTransactions: Sendable {
     ///
     /// - Parameter access: of the client that asks.
     /// - Throws: `.transactionNotFound` for one that is not, or belongs to another user or database,
-    ///   `.transactionConfined` while
-    ///   another request uses it.
+    ///   `.transactionConfined` while another request uses it.
     package func use(_ id: UInt64?, in database: Database, by access: Access = .unrestricted) throws(GraphError)
         -> DetachedTransaction
     {
