@@ -26,6 +26,8 @@ struct CommitWaiters {
         var deadline: Instant
         var inquiry: CommitInquiry?
         var repetition: Repetition?
+        /// Whether another master has come since it was sent.
+        var hasOutlivedMaster: Bool = false
     }
     /// What it takes to send a forwarded commit again.
     struct Repetition: Sendable {

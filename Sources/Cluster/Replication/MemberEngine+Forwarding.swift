@@ -137,6 +137,7 @@ extension MemberEngine {
     /// A live old master still answers what it has: it gets the time of a lease for that.
     func shortenForwarded(_ now: Instant) {
         for id in waiters.forwarded.keys {
+            waiters.forwarded[id]?.hasOutlivedMaster = true
             guard !waiters.doubt(id), let waiting = waiters.forwarded[id] else { continue }
             waiters.forwarded[id]?.deadline = min(waiting.deadline, now + options.leaseTime)
         }

@@ -76,12 +76,12 @@ extension MemberEngine {
         for id in waiters.forwarded.keys.sorted() {
             guard let waiting = waiters.forwarded[id], waiting.deadline <= time else { continue }
             waiters.forwarded[id] = nil
+            let reason =
+                waiting.hasOutlivedMaster
+                ? "the master was replaced before it answered"
+                : "the master did not answer within \(options.writeTimeout)"
             waiting.completion(
-                .failure(
-                    GraphError(
-                        .outcomeUnknown,
-                        "the master did not answer within \(options.writeTimeout): the transaction may or may not have been committed"
-                    )))
+                .failure(GraphError(.outcomeUnknown, "\(reason): the transaction may or may not have been committed")))
         }
         for id in waiters.forwardedReserves.keys.sorted() {
             guard let waiting = waiters.forwardedReserves[id], waiting.deadline <= time else { continue }

@@ -103,4 +103,25 @@ import Testing
         }
         #expect((unknownCount == 0) == hasNewestVersion, "\(unknownCount) outcomes are unknown")
     }
+
+    /// As in a rolling restart: the master hands over, and never sees the commit of the member that was restarted before it.
+    @Test(arguments: [true, false])
+    func aCommitThatASwitchoverOvertakesIsToldWhy(hasNewestVersion: Bool) throws {
+        let (cluster, master) = try cluster(seed: 1) { $0.leavesVersionUnset = hasNewestVersion }
+        let slave = master % 3 + 1
+        cluster.stopClients()
+        cluster.advance(milliseconds: 200)
+        cluster.crashForGood(slave)
+        cluster.cut([slave], from: [4, 5, 6])
+        cluster.restart(slave)
+        for _ in 0..<2000 where !cluster.isFollowing(slave) { cluster.advance(milliseconds: 1) }
+
+        cluster.mute([slave], towards: [master])
+        let write = try cluster.beginLargeWrite(at: slave, byteCount: 1, toCounter: true)
+        cluster.switchOver(from: master, to: slave % 3 + 1)
+        cluster.advance(milliseconds: 3000)
+        let error = try #require(write.error)
+        #expect(error.code == (hasNewestVersion ? .masterChanged : .outcomeUnknown))
+        #expect(error.message.contains(hasNewestVersion ? "nothing was applied" : "replaced before it answered"))
+    }
 }

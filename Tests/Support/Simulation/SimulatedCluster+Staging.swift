@@ -10,9 +10,8 @@ package final class LargeWrite: Sendable {
     package var hasEnded: Bool { answer.withLock { $0 != nil } }
     package var isCommitted: Bool { hasEnded && errorCode == nil }
 
-    package var errorCode: ErrorCode? {
-        if case .failure(let error) = answer.withLock({ $0 }) { error.code } else { nil }
-    }
+    package var error: GraphError? { if case .failure(let error) = answer.withLock({ $0 }) { error } else { nil } }
+    package var errorCode: ErrorCode? { error?.code }
 }
 
 extension SimulatedCluster {
