@@ -2,6 +2,10 @@
 package struct DatabaseID: Sendable, Hashable, Comparable {
     /// The database that every installation has.
     package static let `default`: DatabaseID = DatabaseID(0)
+    /// It has the users and the catalog, once there is a second database.
+    package static let system: DatabaseID = DatabaseID(1)
+    /// That of the first database that a client creates.
+    package static let firstCreated: DatabaseID = DatabaseID(2)
 
     package let rawValue: UInt64
 

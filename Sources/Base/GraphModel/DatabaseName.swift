@@ -1,35 +1,38 @@
-/// The names by which clients mean the default database of a server.
-package struct DefaultDatabaseNames: Sendable {
-    private static let builtIn: [String] = ["data", DatabaseName.usual, "graph.db"]
-
-    /// The one that clients are told, in lower case.
-    package let standard: String
-
-    package init(standard: String = DatabaseName.usual) { self.standard = standard }
-
-    /// All of them, in lower case.
-    package var all: [String] {
-        Self.builtIn + [DatabaseName.system] + (Self.builtIn.contains(standard) ? [] : [standard])
-    }
-
-    package func contains(_ name: String) -> Bool {
-        if name == standard || Self.builtIn.contains(name) { return true }
-        return [standard, DatabaseName.usual, DatabaseName.system].contains(name.lowercased())
-    }
-
-    /// The error for a name that no database has.
-    ///
-    /// - Parameter hasOthers: whether the server has more than the default database.
-    package func notFound(_ name: String, hasOthers: Bool = false) -> GraphError {
-        let names = all.filter { $0 != DatabaseName.system }.joined(separator: ", ")
-        let advice = hasOthers ? "SHOW DATABASES lists those that exist" : "There is one, with the names \(names)"
-        return GraphError(.databaseNotFound, "Database does not exist: there is no database \"\(name)\". \(advice)")
-    }
-}
-
+/// The rules for names of databases, which are those of Neo4j.
 package enum DatabaseName {
-    /// Clients ask it which databases there are. It is another name of the default database.
-    package static let system = "system"
+    /// Has the users and the catalog. Until there is a second database, it is another name of the default one.
+    package static let system: String = "system"
     /// The name of the default database, unless the operator chooses another.
-    package static let usual = "neo4j"
+    package static let usual: String = "neo4j"
+
+    private static let characterCounts: ClosedRange<Int> = 3...63
+    /// `/db/manage/` is a path of the REST API.
+    private static let reserved: String = "manage"
+
+    /// The name of a new database, in lower case. Throws `.argumentError` for one that no database may have.
+    package static func checked(_ text: String) throws(GraphError) -> String {
+        if let problem = problem(of: text) {
+            let shown = text.prefix(characterCounts.upperBound + 1)
+            throw GraphError(.argumentError, "\"\(shown)\" cannot be the name of a database: \(problem)")
+        }
+        return text.lowercased()
+    }
+
+    private static func problem(of text: String) -> String? {
+        func isLetterOrDigit(_ character: Character?) -> Bool {
+            character.map { $0.isASCII && ($0.isLetter || $0.isNumber) } ?? false
+        }
+        guard text.allSatisfy({ isLetterOrDigit($0) || $0 == "." || $0 == "-" }) else {
+            return "use only ASCII letters, digits, dots and dashes"
+        }
+        guard characterCounts.contains(text.count) else {
+            return "use \(characterCounts.lowerBound) to \(characterCounts.upperBound) characters"
+        }
+        guard isLetterOrDigit(text.first), isLetterOrDigit(text.last) else {
+            return "begin and end with a letter or a digit"
+        }
+        let name = text.lowercased()
+        if name.hasPrefix(system) { return "names that begin with \(system) are reserved" }
+        return name == reserved ? "it is reserved" : nil
+    }
 }

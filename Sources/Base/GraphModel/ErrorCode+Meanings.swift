@@ -22,7 +22,7 @@ extension ErrorCode {
         (.constraintNameExists, "Another constraint has the same name"),
         (.indexDropFailed, "`DROP INDEX` names no index"),
         (.constraintDropFailed, "`DROP CONSTRAINT` names no constraint"),
-        (.unsupportedAdministration, "The command needs several databases; a server has one"),
+        (.unsupportedAdministration, "This server does not manage several databases. The message says why"),
         (.constraintCreationFailed, "What is in the database breaks the new constraint, which is not kept"),
         (.schemaRuleNotFound, "There is no such index or constraint"),
         (.indexMissing, "`START` names an index that does not exist"),
@@ -38,6 +38,9 @@ extension ErrorCode {
             "A statement writes in a session or transaction for reading, or within a procedure that only reads"
         ),
         (.databaseNotFound, "There is no database of this name"),
+        (.databaseExists, "There is a database of this name already"),
+        (.databaseLimit, "The server has as many databases as dbms.max_databases allows"),
+        (.databaseNotStarted, "The store of the database cannot be created or opened. The message says why"),
         (.unauthorized, "Log in first; or the name or the password is wrong, or the user is suspended"),
         (.authorizationExpired, "The user or the password has changed since the connection logged in. Log in again"),
         (.credentialsExpired, "The password must be changed: `ALTER CURRENT USER SET PASSWORD FROM … TO …`"),

@@ -108,6 +108,13 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
 
     public static let databaseNotFound = ErrorCode(
         "Neo.ClientError.Database.DatabaseNotFound", httpStatus: 404, legacyException: "NotFoundException")
+    public static let databaseExists: ErrorCode = ErrorCode(
+        "Neo.ClientError.Database.ExistingDatabaseFound", httpStatus: 409, legacyException: "BadInputException")
+    public static let databaseLimit: ErrorCode = ErrorCode(
+        "Neo.DatabaseError.Database.DatabaseLimitReached", httpStatus: 409,
+        legacyException: "OperationFailureException")
+    public static let databaseNotStarted: ErrorCode = ErrorCode(
+        "Neo.DatabaseError.Database.UnableToStartDatabase", httpStatus: 500, legacyException: "StoreFailureException")
 
     // Who may do what
     /// The client has to log on, or could not: nobody learns whether the name or the password was wrong.
