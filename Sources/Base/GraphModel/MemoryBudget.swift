@@ -22,6 +22,7 @@ package final class MemoryBudget: Sendable {
     private let byUse = Dictionary(uniqueKeysWithValues: Use.allCases.map { ($0, Counter()) })
     private let refusals = Atomic(0)
     private let exhausted = Atomic(false)
+    private let unmergedStores: Atomic<Int> = Atomic(0)
 
     package init(limit: Int = .max) { maximum = Atomic(limit) }
 
@@ -34,6 +35,9 @@ package final class MemoryBudget: Sendable {
     package func byteCount(of use: Use) -> Int { byUse[use]?.value.load(ordering: .relaxed) ?? 0 }
     package var refusalCount: Int { refusals.load(ordering: .relaxed) }
     package var isUnderPressure: Bool { byteCount > limit / 2 || isExhausted }
+
+    /// The stores whose unmerged changes take a granule or more.
+    package var unmergedStoreCount: Int { unmergedStores.load(ordering: .relaxed) }
 
     /// The most that all work of clients may hold together.
     package var clientLimit: Int { limit - limit / 4 }
@@ -64,6 +68,8 @@ package final class MemoryBudget: Sendable {
         byUse[use]?.value.add(count, ordering: .relaxed)
         return true
     }
+
+    fileprivate func countUnmergedStores(_ change: Int) { unmergedStores.add(change, ordering: .relaxed) }
 
     fileprivate func refuse(_ count: Int) -> GraphError {
         if isExhausted { return refuseWhileExhausted() }
@@ -119,7 +125,8 @@ package final class MemoryReservation: Sendable {
         let change = rounded - byteCount
         if change == 0 { return true }
         guard budget.add(change, to: use, upTo: bound()) else { return false }
-        size.add(change, ordering: .relaxed)
+        let (before, after) = size.add(change, ordering: .relaxed)
+        if use == .unmergedChanges { budget.countUnmergedStores(after.signum() - before.signum()) }
         return true
     }
 }

@@ -10,6 +10,8 @@ internal import Synchronization
 ///
 /// One large transaction may exceed the limit by itself, and its checkpoint takes long. Meanwhile small commits go on, until
 /// they have used up an allowance.
+///
+/// The stores of a server share one budget. Together they get what one of them would get alone, in equal parts.
 final class BackPressure: Sendable {
     private static let stallNanoseconds: UInt64 = 1_000_000_000
 
@@ -48,7 +50,21 @@ final class BackPressure: Sendable {
     /// All that the next checkpoint has to work through.
     var backlogByteCount: Int { byteCount + searchBacklogByteCount }
 
-    var isSaturated: Bool { backlogByteCount >= limit }
+    var isSaturated: Bool { backlogByteCount >= limit || exceedsShare(ofEighths: 3) }
+
+    /// Whether a checkpoint is due for the sake of the other stores.
+    var crowdsOthers: Bool { exceedsShare(ofEighths: 1) }
+
+    /// Whether several stores fill so many eighths of the budget, and this one has its equal part of those or more. At least
+    /// one of them has.
+    private func exceedsShare(ofEighths eighthCount: Int) -> Bool {
+        let budget = reservation.budget
+        let storeCount = budget.unmergedStoreCount
+        guard storeCount > 1 else { return false }
+        let sharedLimit = budget.limit / 8 * eighthCount
+        let share = max(sharedLimit / storeCount, MemoryReservation.granule)
+        return byteCount >= share && budget.byteCount(of: .unmergedChanges) >= sharedLimit
+    }
 
     var holdsBackSmallCommits: Bool {
         isSaturated && backlogByteCount - frozenBacklog.load(ordering: .relaxed) >= allowance

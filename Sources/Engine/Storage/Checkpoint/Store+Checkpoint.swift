@@ -7,7 +7,9 @@ extension Store {
     static let checkpointSliceByteCount = 128 << 10
 
     /// Whether the overlay has grown enough for the next checkpoint.
-    public var isCheckpointDue: Bool { !options.isReadOnly && backlogByteCount >= options.checkpointByteCount }
+    public var isCheckpointDue: Bool {
+        !options.isReadOnly && (backlogByteCount >= options.checkpointByteCount || backPressure.crowdsOthers)
+    }
 
     /// Roughly the time that readers have lost to unmerged changes since the last checkpoint.
     package var readerLoss: Milliseconds { state.view.base.readerLoss.time }
