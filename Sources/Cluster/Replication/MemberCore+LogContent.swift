@@ -11,7 +11,7 @@ extension LogContent {
         case .users: 3
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
-        case .analyzerVersions: 6
+        case .analyzerVersions, .databases: 6
         }
     }
 }

@@ -12,6 +12,8 @@ package struct Access: Sendable, Equatable {
     private let standing: Standing
     /// The name of the account; empty for a sender without one.
     package let user: String
+    /// See ``Account/home``.
+    package private(set) var home: String?
     /// A check that tests leave out.
     private var omitted: AccessCheck?
 
@@ -32,6 +34,7 @@ package struct Access: Sendable, Equatable {
             account.isSuspended
                 ? .nobody : .user(account.roles.max(), mustChangePassword: account.mustChangePassword),
             user: account.name)
+        home = account.home
     }
 
     /// What the same user may do now, for work that commits more than once. A store without accounts has no say.

@@ -12,6 +12,8 @@ package struct Account: Sendable, Equatable {
     package var isSuspended = false
     package var roles: Set<Role> = []
     package var tokens: [AccessToken] = []
+    /// The database of sessions that name none, in lower case; nil for the default one. It need not exist.
+    package var home: String?
 
     package init(
         _ name: String, password: PasswordHash, mustChangePassword: Bool, isSuspended: Bool = false,

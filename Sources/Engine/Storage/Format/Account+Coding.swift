@@ -6,19 +6,24 @@ internal import Security
 extension Account {
     private static let mustChangePasswordFlag: UInt8 = 1
     private static let isSuspendedFlag: UInt8 = 2
+    private static let hasHomeFlag: UInt8 = 4
 
     func encode(into writer: inout ByteWriter) {
         writer.write(string: name)
         writer.write(string: password.text)
         writer.write(passwordID)
-        writer.write(
-            (mustChangePassword ? Self.mustChangePasswordFlag : 0) | (isSuspended ? Self.isSuspendedFlag : 0))
+        var flags: UInt8 = 0
+        if mustChangePassword { flags |= Self.mustChangePasswordFlag }
+        if isSuspended { flags |= Self.isSuspendedFlag }
+        if home != nil { flags |= Self.hasHomeFlag }
+        writer.write(flags)
         writer.write(roles.reduce(UInt8(0)) { $0 | 1 << $1.rawValue })
         writer.write(UInt32(tokens.count))
         for token in tokens {
             writer.write(token.expiresAt)
             writer.write(data: token.digest)
         }
+        if let home { writer.write(string: home) }
     }
 
     init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -31,7 +36,7 @@ extension Account {
         let flags: UInt8 = try reader.read()
         let mask: UInt8 = try reader.read()
         let roles = Set(Role.allCases.filter { mask & 1 << $0.rawValue != 0 })
-        guard flags <= Self.mustChangePasswordFlag | Self.isSuspendedFlag,
+        guard flags <= Self.mustChangePasswordFlag | Self.isSuspendedFlag | Self.hasHomeFlag,
             roles.reduce(UInt8(0), { $0 | 1 << $1.rawValue }) == mask
         else {
             throw MalformedBytes(offset: reader.offset - 2, detail: "a user has flags or roles that are not known here")
@@ -45,6 +50,7 @@ extension Account {
             stored: name, password: password, passwordID: passwordID,
             mustChangePassword: flags & Self.mustChangePasswordFlag != 0,
             isSuspended: flags & Self.isSuspendedFlag != 0, roles: roles, tokens: tokens)
+        if flags & Self.hasHomeFlag != 0 { home = try reader.readString() }
     }
 }
 

@@ -56,6 +56,10 @@ package enum Command: Sendable, Equatable {
     case setCaptureMode(CaptureMode)
     /// The bytes of a ``ChangeNote``, which only readers of changes decode. It is the last command of its transaction.
     indirect case noteChanges(ArraySlice<UInt8>)
+    /// Adds an entry to the catalog, or replaces the one with its id.
+    indirect case setDatabase(DatabaseEntry)
+    case forgetDatabase(DatabaseID)
+    case setStoreRole(StoreRole)
 
     package static let provisionalBit: TokenID = 0x8000_0000
 
@@ -69,6 +73,7 @@ package enum Command: Sendable, Equatable {
         case noteRequest, compareGraphs
         case setAccount, dropAccount
         case setCaptureMode, noteChanges
+        case setDatabase, forgetDatabase, setStoreRole
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -160,6 +165,15 @@ package enum Command: Sendable, Equatable {
             tag(.noteChanges)
             writer.write(UInt32(bytes.count))
             writer.write(raw: bytes)
+        case .setDatabase(let entry):
+            tag(.setDatabase)
+            entry.encode(into: &writer)
+        case .forgetDatabase(let id):
+            tag(.forgetDatabase)
+            writer.write(id.rawValue)
+        case .setStoreRole(let role):
+            tag(.setStoreRole)
+            writer.write(role.rawValue)
         }
     }
 
@@ -248,6 +262,9 @@ package enum Command: Sendable, Equatable {
         case .dropAccount: return .dropAccount(name: try reader.readString())
         case .setCaptureMode: return .setCaptureMode(try CaptureMode(&reader))
         case .noteChanges: return .noteChanges(try reader.readRaw(reader.readCount(minimumByteCountOfElement: 1)))
+        case .setDatabase: return .setDatabase(try DatabaseEntry(&reader))
+        case .forgetDatabase: return .forgetDatabase(DatabaseID(try reader.read()))
+        case .setStoreRole: return .setStoreRole(try StoreRole(&reader))
         }
     }
 
@@ -279,7 +296,7 @@ package enum Command: Sendable, Equatable {
         switch self {
         case .createToken, .deleteNode, .deleteRelationship, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
-            .setAccount, .dropAccount, .setCaptureMode, .noteChanges:
+            .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole:
             return self
         case .createNode(let id, let labels, let properties):
             return .createNode(id, labels: labels.map { map(.label, $0) }, properties: keys(properties))

@@ -14,11 +14,15 @@ package enum LogContent: Comparable, Sendable {
     case segmentFormat3
     /// Full-text indexes whose analyzer is not of version 1.
     case analyzerVersions
+    /// The catalog, the roles of stores, and home databases.
+    case databases
 }
 
 extension Command {
     var content: LogContent {
         switch self {
+        case .setDatabase, .forgetDatabase, .setStoreRole: .databases
+        case .setAccount(let account) where account.home != nil: .databases
         case .setAccount, .dropAccount: .users
         case .setCaptureMode, .noteChanges: .capturedChanges
         case .createSchemaRule(let rule) where rule.variant.storedAnalyzerVersion != nil: .analyzerVersions
@@ -35,6 +39,7 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
+        if Catalog(of: self).role != .standard { return .databases }
         if state.view.schema.schema.hasAnalyzerVersions { return .analyzerVersions }
         if state.view.base.manifest.hasFormat3 { return .segmentFormat3 }
         if state.view.schema.schema.hasVariants { return .schemaVariants }

@@ -47,6 +47,10 @@ struct CommandText {
             "set user \(quoted(account.name)): \(account.roles.sorted().map(\.name).joined(separator: ", "))\(account.isSuspended ? ", suspended" : "")"
         case .dropAccount(let name): "drop user \(quoted(name))"
         case .setCaptureMode(let mode): "capture changes: \(mode.name)"
+        case .setDatabase(let entry):
+            "set database \(entry.id.rawValue) \(quoted(entry.name)): \(entry.state)\(entry.isReadOnly ? ", read-only" : "")"
+        case .forgetDatabase(let id): "forget database \(id.rawValue)"
+        case .setStoreRole(let role): "set the role of the store: \(role)"
         case .noteChanges(let bytes): "note for readers of changes, \(bytes.count) bytes"
         case .noteRequest(let id): "request \(quoted(id.text))"
         case .setAutoIndexing(let entity, let settings):

@@ -117,6 +117,20 @@ package struct LogArchive {
     /// The last transaction before the first one that the master ordered after a time, in ms since 1970. Throws
     /// `.logPruned` unless the archive has both.
     package func transaction(at time: Int64) throws(GraphError) -> TransactionID {
+        guard let found = try search(for: time) else {
+            throw GraphError(
+                .logPruned,
+                "\(directory) has no entry up to \(timestampText(time)): name a later time, or one generation")
+        }
+        if found.isFollowed { return found.id }
+        throw GraphError(
+            .logPruned,
+            "\(directory) does not tell what followed \(found.id) of \(timestampText(found.time)): name that transaction, or an earlier time"
+        )
+    }
+
+    /// The archive's last transaction up to a time, and whether it has the next one too; nil when it has none so early.
+    package func search(for time: Int64) throws(GraphError) -> (id: TransactionID, time: Int64, isFollowed: Bool)? {
         var following: TransactionID?
         let names = try names()
         // Halves the files first, because opening one may mean a download.
@@ -140,13 +154,8 @@ package struct LogArchive {
                 isPassed = isPassed || header.wallClockMilliseconds > time
                 if !isPassed { (found, foundTime) = (header.position.transactionID, header.wallClockMilliseconds) }
             }
-            if isPassed || following == found.next { return found }
-            throw GraphError(
-                .logPruned,
-                "\(directory) does not tell what followed \(found) of \(timestampText(foundTime)): name that transaction, or an earlier time"
-            )
+            return (found, foundTime, isPassed || following == found.next)
         }
-        throw GraphError(
-            .logPruned, "\(directory) has no entry up to \(timestampText(time)): name a later time, or one generation")
+        return nil
     }
 }

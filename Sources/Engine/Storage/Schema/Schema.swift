@@ -6,7 +6,7 @@ extension Command {
     var changesSchema: Bool {
         switch self {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
-            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode:
+            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole:
             true
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
@@ -37,6 +37,7 @@ struct Schema: Sendable, Equatable {
     private var relationshipAutoIndexing = AutoIndexing()
     var accounts = Accounts()
     var capture = ChangeCapture()
+    var catalog: Catalog = Catalog()
 
     init() {}
 
@@ -124,6 +125,11 @@ struct Schema: Sendable, Equatable {
             }
             accounts.remove(name)
         case .setCaptureMode(let mode): capture.mode = mode
+        case .setDatabase(let entry): try catalog.set(entry)
+        case .forgetDatabase(let id): catalog.forget(id)
+        case .setStoreRole(let role):
+            catalog.setRole(role)
+            if role == .handedOver { accounts = Accounts() }
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
             .compareGraphs, .noteChanges:
@@ -131,7 +137,7 @@ struct Schema: Sendable, Equatable {
         }
     }
 
-    /// Writes everything but the users and the capture of changes, for which a manifest has places of their own.
+    /// Writes everything but the users, the capture of changes and the catalog, for which a manifest has places of their own.
     func encode(into writer: inout ByteWriter) {
         writer.write(nextID)
         writer.write(UInt32(rules.count))

@@ -22,6 +22,7 @@ package struct SchemaChangeList {
                 let index = before.manualIndex(id).map { "\"\($0.name)\"" }
                 descriptions.append("dropped named index \(index ?? "of the same transaction")")
             case .setCaptureMode(let mode): descriptions.append("set txLogEnrichment to \(mode.name)")
+            case .setDatabase(let entry): descriptions.append("set database \"\(entry.name)\" to \(entry.state)")
             default: break
             }
         }

@@ -13,6 +13,7 @@ extension Transaction {
     /// Changes the users. Like all changes of the schema it is refused as a conflict when another one was faster.
     package func changeAccounts(_ body: (inout Accounts) throws(GraphError) -> Void) throws(GraphError) {
         try requireWritable()
+        try view.schema.schema.catalog.role.requireAdministration()
         var schema = currentSchema
         let before = schema.accounts
         var after = before

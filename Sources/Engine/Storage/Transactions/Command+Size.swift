@@ -22,7 +22,8 @@ extension Command {
         return switch self {
         case .createToken(_, _, let name), .setSchemaRuleState(_, _, let name): 16 + name.utf8.count
         case .createSchemaRule(let rule): 32 + rule.name.utf8.count + 4 * rule.keys.count
-        case .dropSchemaRule, .dropManualIndex, .compareGraphs, .setCaptureMode: 16
+        case .dropSchemaRule, .dropManualIndex, .compareGraphs, .setCaptureMode, .forgetDatabase, .setStoreRole: 16
+        case .setDatabase(let entry): 64 + entry.name.utf8.count + entry.seed.utf8.count
         case .noteChanges(let bytes): 5 + bytes.count
         case .createManualIndex(let index):
             32 + index.name.utf8.count

@@ -120,7 +120,7 @@ extension Sequencer {
         case .removeFromManualIndex(let id, _, _, _): try requireManualIndex(id, writeSet, &indexes.created)
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setAccount,
-            .dropAccount, .setCaptureMode, .noteChanges:
+            .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole:
             break
         case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel:

@@ -17,7 +17,8 @@ package import GraphModel
 /// A write set has the oldest version that can hold it, because older masters refuse later ones: 8 for
 /// versions of analyzers, 7 for schema variants, 6 for captured changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 8
+    static let formatVersion: UInt8 = 9
+    private static let formatVersionWithAnalyzers: UInt8 = 8
     private static let formatVersionWithVariants: UInt8 = 7
     private static let formatVersionWithChanges: UInt8 = 6
     private static let formatVersionWithUsers: UInt8 = 5
@@ -156,14 +157,16 @@ package struct WriteSet: Sendable {
         case .users: formatVersionWithUsers
         case .capturedChanges: formatVersionWithChanges
         case .schemaVariants, .segmentFormat3: formatVersionWithVariants
-        case .analyzerVersions: formatVersion
+        case .analyzerVersions: formatVersionWithAnalyzers
+        case .databases: formatVersion
         }
     }
 
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
         switch bytes.first {
-        case formatVersion: .analyzerVersions
+        case formatVersion: .databases
+        case formatVersionWithAnalyzers: .analyzerVersions
         case formatVersionWithVariants: .schemaVariants
         case formatVersionWithChanges: .capturedChanges
         case formatVersionWithUsers: .users
