@@ -1,4 +1,6 @@
 internal import GraphModel
+internal import Security
+internal import Storage
 
 // What a statement knows of the databases of its server. An engine outside of a database stands for a default one.
 extension ExecutionControl {
@@ -7,8 +9,20 @@ extension ExecutionControl {
     /// The name of the database in which the statement runs.
     var databaseName: String { ownDatabase?.name ?? DatabaseName.usual }
 
-    /// The default one comes first.
-    var databases: [any OperatedSurroundings] { ownDatabase?.databasesOfServer ?? [] }
+    var administration: (any ServerAdministration)? { ownDatabase?.administration }
+
+    var policy: DatabasePolicy { administration?.policy ?? DatabasePolicy() }
+
+    /// The users of the server. A transaction in the database that has them also sees its own changes.
+    func accounts(in transaction: Transaction) throws(GraphError) -> Accounts {
+        guard let ownDatabase, !ownDatabase.holdsAdministration else { return transaction.accounts }
+        return try ownDatabase.administration.accounts()
+    }
+
+    /// Throws unless the statement runs in the database that has the users and the catalog.
+    func requireAdministration() throws(GraphError) {
+        if ownDatabase?.holdsAdministration == false { throw .outsideSystem }
+    }
 
     /// What is around the database that a statement names. Throws `.databaseNotFound`.
     func surroundings(ofDatabase name: String) throws(GraphError) -> (any QuerySurroundings)? {
@@ -23,7 +37,7 @@ extension ExecutionControl {
         guard try surroundings(ofDatabase: name) === surroundings else {
             throw GraphError(
                 .invalidRequest,
-                "the statement names the database \"\(name)\", but runs in \"\(databaseName)\": send it in a session for \"\(name)\""
+                "the statement names the database \"\(name)\", but runs in \"\(databaseName)\": send it in a session for \"\(name)\", or as the first statement of its transaction"
             )
         }
     }

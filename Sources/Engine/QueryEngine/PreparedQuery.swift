@@ -49,13 +49,17 @@ public final class PreparedQuery: Sendable {
         return plan.columns.isEmpty ? .writes : .readsAndWrites
     }
 
-    /// Whether the plan may be kept for the next time. One with a password may not.
-    var isCacheable: Bool { !plan.changesAccounts }
+    /// Whether the plan may be kept for the next time. One with a password may not, nor one that a server may refuse to plan.
+    var isCacheable: Bool { !changesSystem }
 
     /// Whether it changes users or the schema.
     package var changesAdministration: Bool { (plan.changesAccounts || plan.changesSchema) && !isExplain }
-    /// Whether it may change a user or a role.
-    package var changesAccounts: Bool { plan.changesAccounts }
+    /// Whether it may change a user, a role or the catalog.
+    package var changesSystem: Bool { plan.changesAccounts || plan.databaseCommand?.changesCatalog == true }
+    /// Whether it writes the graph or its schema, or has a clause that reads them.
+    package var usesGraph: Bool { plan.usesGraph }
+    /// Whether a USE clause names `system`.
+    package var usesSystem: Bool { usedDatabases.contains { $0.lowercased() == DatabaseName.system } }
 
     /// What a client needs to run the query. New names, which it may introduce, come on top of that.
     package var privilege: Privilege { plan.privilege }
@@ -177,7 +181,8 @@ public final class PreparedQuery: Sendable {
         in transaction: Transaction, parameters: [String: Value], control: ExecutionControl,
         commits: (any PartialCommits)?, onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
-        for name in usedDatabases { try control.requireOwnDatabase(name) }
+        if plan.databaseCommand?.changesCatalog == true { try control.policy.requireCommands() }
+        for name in usedDatabases where !changesSystem { try control.requireOwnDatabase(name) }
         if let other = substitute(in: transaction, parameters) {
             return try other.run(
                 in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)

@@ -106,17 +106,24 @@ public final class QueryEngine: Sendable {
 
     private let cache = BriefMutex(Cache())
     /// The queries that run now.
-    public let running = RunningQueries()
+    public let running: RunningQueries
+    private let generations: PlanGenerations
     private let generationCapacity: Int
     private let options: Options
     private let allowance: IdleAllowance
 
-    public init(_ options: Options = Options()) {
+    public convenience init(_ options: Options = Options()) { self.init(options, beside: nil) }
+
+    /// - Parameter other: an engine of the same server, with which this one shares the memory for plans.
+    package init(_ options: Options, beside other: QueryEngine?) {
         var options = options
         options.statistics = GraphStatistics()
         self.options = options
         allowance = IdleAllowance(countMaximum: options.idleExecutionCountMaximum)
         generationCapacity = max(1, options.planCacheCapacity / 2)
+        running = RunningQueries(beside: other?.running)
+        generations = other?.generations ?? PlanGenerations(byteCountMaximum: options.planCacheByteCountMaximum)
+        generations.add(self)
     }
 
     /// - Parameter planCacheCapacity: the most plans that are kept. When the cache is full, the less recently used half
@@ -164,6 +171,7 @@ public final class QueryEngine: Sendable {
         }
         // The idle executions of old queries must not use up the allowance for new ones.
         if let crowded { dropIdleExecutions(of: crowded) }
+        generations.ageIfFull()
         return prepared
     }
 
@@ -182,6 +190,14 @@ public final class QueryEngine: Sendable {
     public func prepared(_ text: String, dialect: Dialect, over transaction: Transaction) -> PreparedQuery? {
         guard text.utf8.count <= options.cachedTextByteCountMaximum else { return nil }
         return known(Key(text, dialect), transaction)
+    }
+
+    func agePlans() {
+        // The dropped plans are freed outside of the lock.
+        _ = cache.withLock { cache in
+            let aged = Cache(old: cache.young)
+            return exchange(&cache, with: aged)
+        }
     }
 
     /// Returns how many there were.
@@ -204,6 +220,8 @@ public final class QueryEngine: Sendable {
             try control?.check()
             try memory.resize(to: byteCount)
         }
+        // Before any other refusal, because applications go by this one.
+        if query.databaseCommand?.changesCatalog == true { try control?.policy.requireCommands() }
         func plan() throws(GraphError) -> PreparedQuery {
             let prepared = try PreparedQuery(query, over: transaction, options, running, allowance)
             if text.utf8.count > options.cachedTextByteCountMaximum, let reservation = memory.reservation {
@@ -240,6 +258,7 @@ public final class QueryEngine: Sendable {
             cache = Cache(old: cache.young)
         }
         cache.youngByteCount += query.byteCount
+        generations.count(byteCount: query.byteCount)
         cache.young[key] = query
         cache.latest[key.place] = (key, query)
     }

@@ -1,4 +1,5 @@
 internal import FileSystem
+package import GraphModel
 package import Security
 package import Storage
 internal import Synchronization
@@ -30,18 +31,21 @@ public final class RunningQueries: Sendable {
         var isActive = true
     }
 
+    private final class Numbers: Sendable {
+        private let last: Atomic<UInt64> = Atomic(0)
+
+        func next() -> UInt64 { last.wrappingAdd(1, ordering: .relaxed).newValue }
+    }
+
     private struct State {
-        var last: UInt64 = 0
+        let numbers: Numbers
         /// There is one for each thread and each commit under way, so a search through them is short.
         var queries: ContiguousArray<Running> = []
         var transactions: [UInt64: Open] = [:]
 
         func index(of number: UInt64) -> Int? { queries.lastIndex { $0.number == number } }
 
-        mutating func nextNumber() -> UInt64 {
-            last += 1
-            return last
-        }
+        func nextNumber() -> UInt64 { numbers.next() }
 
         /// The number of the control's statement, unless that runs already: a query within it gets one of its own.
         mutating func claimNumber(for control: ExecutionControl) -> UInt64 {
@@ -61,11 +65,19 @@ public final class RunningQueries: Sendable {
     private struct Open {
         weak var transaction: ListedTransaction?
     }
-    private let state = BriefMutex(State())
+    private let numbers: Numbers
+    private let state: BriefMutex<State>
     /// Those that took long.
-    public let slow = SlowQueries()
+    public let slow: SlowQueries
 
-    public init() {}
+    public convenience init() { self.init(beside: nil) }
+
+    /// The databases of a server share the names of queries, and the list of the slow ones.
+    init(beside other: RunningQueries?) {
+        numbers = other?.numbers ?? Numbers()
+        slow = other?.slow ?? SlowQueries()
+        state = BriefMutex(State(numbers: numbers))
+    }
 
     /// Runs `body`, and lists the query while it runs.
     public func tracking<R, Failure: Error>(
@@ -112,7 +124,7 @@ public final class RunningQueries: Sendable {
 
     static func name(_ number: UInt64) -> String { "query-\(number)" }
 
-    func nextNumber() -> UInt64 { state.withLock { $0.nextNumber() } }
+    func nextNumber() -> UInt64 { numbers.next() }
 
     func add(_ transaction: ListedTransaction) {
         state.withLock { $0.transactions[transaction.number] = Open(transaction: transaction) }
@@ -151,6 +163,13 @@ public final class RunningQueries: Sendable {
         query?.control.cancel()
         open?.transaction?.terminate()
         return query != nil || open != nil
+    }
+
+    /// Cancels all queries, and rolls all transactions back.
+    package func terminateAll(because reason: GraphError) {
+        let state = state.withLock { $0 }
+        for query in state.queries { query.control.cancel(because: reason) }
+        for open in state.transactions.values { open.transaction?.terminate(because: reason) }
     }
 
     /// The queries and open transactions of clients that have not been told to end.

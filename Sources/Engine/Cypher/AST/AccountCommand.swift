@@ -11,6 +11,8 @@ public struct AccountCommand: Sendable {
         public var mustChangePassword: Bool?
         public var isSuspended: Bool?
         package var name: Text?
+        package var home: Text?
+        package var removesHome: Bool = false
     }
 
     public enum Action: Sendable {

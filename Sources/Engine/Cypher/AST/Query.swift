@@ -20,6 +20,8 @@ public struct Query: Sendable {
     package var directives: [Directive] = []
     /// The names in its USE clauses.
     package var usedDatabases: [String] = []
+    /// Set for the commands that manage databases. Their statement is the call of a procedure.
+    package var databaseCommand: DatabaseCommand?
 
     /// Whether it begins with SHOW TRANSACTIONS or TERMINATE TRANSACTIONS.
     package var managesTransactions: Bool {

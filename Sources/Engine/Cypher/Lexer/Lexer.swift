@@ -37,6 +37,16 @@ struct Lexer {
         return tokens
     }
 
+    /// The first tokens of a query. They end early with the query, and at what is no token.
+    static func firstTokens(_ count: Int, of source: [UInt8]) -> [Token] {
+        source.withUnsafeBufferPointer { bytes in
+            var lexer = Lexer(bytes, source)
+            var tokens: [Token] = []
+            while tokens.count < count, let token = try? lexer.next(), token.kind != .end { tokens.append(token) }
+            return tokens
+        }
+    }
+
     @inline(__always)
     private func peek(_ ahead: Int = 0) -> UInt8 { index + ahead < bytes.count ? bytes[index + ahead] : 0 }
 

@@ -24,7 +24,11 @@ extension Dialect {
             let start = tokens.firstIndex(where: { $0.keyword != .explain && $0.keyword != .profile })
         else { return .cypher9 }
         switch tokens[start].keyword {
-        case .start: return .cypher18
+        case .start:
+            // In Cypher 1.8, `=` follows the first name.
+            let next = Array(tokens[start...].dropFirst().prefix(2))
+            let startsDatabase = next.first?.keyword == .database && next.last?.kind != .equal
+            return startsDatabase ? .cypher9 : .cypher18
         // A version decides for itself. Options without one are of later languages.
         case .cypher: return tokens[start...].dropFirst().first?.kind == .word ? .cypher9 : .cypher18
         case .create:

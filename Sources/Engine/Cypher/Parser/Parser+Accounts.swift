@@ -152,6 +152,12 @@ extension Parser {
     /// `SET PASSWORD 'secret' CHANGE NOT REQUIRED SET STATUS ACTIVE`
     private mutating func settings(_ texts: inout [Expression]) throws(GraphError) -> AccountCommand.Settings {
         var settings = AccountCommand.Settings()
+        if accept(.remove) {
+            try expect("HOME")
+            try expect(.database)
+            settings.removesHome = true
+            guard isNext(.set) else { return settings }
+        }
         var isInAuth = false
         repeat {
             try expect(.set)
@@ -177,9 +183,8 @@ extension Parser {
                 settings.isSuspended = isWord("SUSPENDED")
                 guard acceptWord("SUSPENDED") || acceptWord("ACTIVE") else { throw expected("ACTIVE or SUSPENDED") }
             } else if acceptWord("HOME") {
-                // There is one database, so it is everybody's.
                 try expect(.database)
-                _ = try symbolicName("the name of a database")
+                settings.home = Self.add(try databaseName(), to: &texts)
             } else {
                 throw expected("PASSWORD, STATUS or HOME DATABASE")
             }

@@ -1,47 +1,156 @@
 internal import GraphModel
 
+// USE, and the commands that manage databases, in Neo4j's syntax.
 extension Parser {
     /// Parses `USE name`, if it comes next. Which names exist is known only when the statement runs.
     mutating func useClause() throws(GraphError) {
         guard dialect == .cypher9, accept(.use) else { return }
-        var name = try symbolicName("the name of a database")
-        while accept(.dot) { name += "." + (try symbolicName("the name of a database")) }
-        usedDatabases.insert(name)
+        usedDatabases.insert(try dottedName())
     }
 
-    /// Throws for a command that manages databases, with the code of Neo4j's Community Edition.
-    func refuseDatabaseCommand() throws(GraphError) {
-        guard isNext(.create) || isNext(.drop) || isNext(.start) || isWord("STOP") else { return }
-        var count = isNext(.or, 1) && isWord("REPLACE", 2) ? 3 : 1
-        if isWord("COMPOSITE", count) { count += 1 }
-        guard isNext(.database, count) || isWord("ALIAS", count), isName(count + 1) || isNext(.dollar, count + 1) else {
-            return
-        }
+    /// Parses a command as the call of the procedure behind it; nil when another statement begins here.
+    mutating func databaseCommand() throws(GraphError) -> (command: DatabaseCommand, body: QueryBody)? {
+        guard dialect == .cypher9, current.kind == .word else { return nil }
+        let offset = current.start
+        let replaces = isNext(.create) && isNext(.or, 1) && isWord("REPLACE", 2)
+        let verbLength = replaces ? 3 : 1
+        guard let verb = DatabaseCommand(rawValue: text(current).uppercased() + " DATABASE") else { return nil }
+        try refuseAliasOrComposite(at: verbLength)
+        // ALTER DATABASE also takes a string, or any other expression.
+        guard isNext(.database, verbLength), verb == .alter || isDatabaseName(verbLength + 1) else { return nil }
+        position += verbLength + 1
+        let name = isDatabaseName(0) ? try databaseName() : try expression()
+        let (command, others) = try clauses(of: verb, replaces: replaces)
+        let call = ProcedureCall(
+            name: command.procedureName(waits: try waitClause()), arguments: [name] + others, yields: nil,
+            offset: offset)
+        let body = QueryBody(
+            branches: [[Clause(kind: .call(call), offset: offset)]], unionIsDistinct: true, offset: offset,
+            text: text(from: offset))
+        return (command, body)
+    }
+
+    private func refuseAliasOrComposite(at count: Int) throws(GraphError) {
+        let isComposite = isWord("COMPOSITE", count) && isNext(.database, count + 1)
+        guard isComposite || isWord("ALIAS", count) && isDatabaseName(count + 1) else { return }
         throw .syntax(
-            "Unsupported administration command: a server has one database; start another server for a second one",
+            "Unsupported administration command: there are neither aliases nor composite databases; name a database itself",
             at: current.start, in: sourceWithoutStrings, code: .unsupportedAdministration)
     }
 
-    /// Parses `ALTER DATABASE name SET OPTION txLogEnrichment mode`, or `… REMOVE OPTION txLogEnrichment`, as a call of
-    /// the procedure behind it; nil when another statement begins here.
-    mutating func alterDatabase() throws(GraphError) -> QueryBody? {
-        guard dialect == .cypher9, isWord("ALTER"), isNext(.database, 1) else { return nil }
-        let offset = current.start
-        func literal(_ text: String) -> Expression { Expression(.literal(.string(text)), at: offset) }
-        position += 2
-        let isName = current.kind == .word || current.kind == .quotedName
-        let database = try isName ? literal(symbolicName("the name of a database")) : expression()
-        _ = try acceptIfExists()
+    // MARK: What follows the name
+
+    private typealias Call = (command: DatabaseCommand, arguments: [Expression])
+
+    private mutating func clauses(of verb: DatabaseCommand, replaces: Bool) throws(GraphError) -> Call {
+        switch verb {
+        case .create: return (verb, try creation(replaces: replaces))
+        case .drop: return (verb, [literal(.boolean(try acceptIfExists())), literal(.boolean(try destroysData()))])
+        case .undrop: return (verb, [accept(.as) ? try databaseName() : literal(.null)])
+        case .start, .stop: return (verb, [])
+        case .alter, .setOption: return try alteration()
+        }
+    }
+
+    /// `[IF NOT EXISTS] [[SET] TOPOLOGY …] [OPTIONS {…}]`
+    private mutating func creation(replaces: Bool) throws(GraphError) -> [Expression] {
+        let ifNotExists = isNext(.if)
+        if ifNotExists {
+            if replaces { throw fail("OR REPLACE and IF NOT EXISTS contradict each other: leave one out") }
+            position += 1
+            try expect(.not)
+            try expect(.exists)
+        }
+        if isNext(.set), isWord("TOPOLOGY", 1) { position += 1 }
+        let copies = acceptWord("TOPOLOGY") ? try topology() : [literal(.null), literal(.null)]
+        let options = acceptWord("OPTIONS") ? try primary() : literal(.null)
+        return [literal(.boolean(ifNotExists)), literal(.boolean(replaces)), options] + copies
+    }
+
+    /// `[RESTRICT | CASCADE ALIASES] [DESTROY [DATA]]`
+    private mutating func destroysData() throws(GraphError) -> Bool {
+        if isWord("CASCADE"), isWord("ALIAS", 1) || isWord("ALIASES", 1) { position += 2 }
+        _ = acceptWord("RESTRICT")
+        if isWord("DUMP") {
+            throw fail("DUMP DATA is not offered: run martlet backup --database first. UNDROP DATABASE undoes a DROP")
+        }
+        guard acceptWord("DESTROY") else { return false }
+        _ = acceptWord("DATA")
+        return true
+    }
+
+    /// `[IF EXISTS]`, and then either the option `txLogEnrichment`, or access and topology.
+    private mutating func alteration() throws(GraphError) -> Call {
+        let ifExists = literal(.boolean(try acceptIfExists()))
+        if isNext(.remove) || isWord("OPTION", 1) { return (.setOption, [try captureMode(), ifExists]) }
+        var isReadOnly = Value.null
+        var copies = [literal(.null), literal(.null)]
+        repeat {
+            try expect(.set)
+            if acceptWord("TOPOLOGY") {
+                copies = try topology()
+            } else if isWord("ACCESS"), isWord("READ", 1), isWord("ONLY", 2) || isWord("WRITE", 2) {
+                isReadOnly = .boolean(isWord("ONLY", 2))
+                position += 3
+            } else {
+                throw expected("ACCESS READ ONLY, ACCESS READ WRITE or TOPOLOGY, or OPTION txLogEnrichment by itself")
+            }
+        } while isNext(.set)
+        return (.alter, [ifExists, literal(isReadOnly)] + copies)
+    }
+
+    /// `SET OPTION txLogEnrichment mode` or `REMOVE OPTION txLogEnrichment`
+    private mutating func captureMode() throws(GraphError) -> Expression {
         let isRemoval = accept(.remove)
         if !isRemoval { try expect(.set) }
         guard acceptWord("OPTION"), acceptWord("TXLOGENRICHMENT") else { throw expected("OPTION txLogEnrichment") }
-        let mode = isRemoval ? literal("OFF") : try expression()
-        // The statement always waits for its commit.
-        _ = acceptWord("WAIT") || acceptWord("NOWAIT")
-        let call = ProcedureCall(
-            name: "martlet.setCaptureMode", arguments: [database, mode], yields: nil, offset: offset)
-        return QueryBody(
-            branches: [[Clause(kind: .call(call), offset: offset)]], unionIsDistinct: true, offset: offset,
-            text: text(from: offset))
+        return isRemoval ? literal(.string("OFF")) : try expression()
     }
+
+    /// `n PRIMARIES m SECONDARIES`, in any order. Returns both numbers, with null for one that is left out.
+    private mutating func topology() throws(GraphError) -> [Expression] {
+        var primaries: Expression?
+        var secondaries: Expression?
+        repeat {
+            guard isNext(.integer) || isNext(.dollar) else { throw expected("a number of copies") }
+            let count = try primary()
+            if primaries == nil, acceptWord("PRIMARY") || acceptWord("PRIMARIES") {
+                primaries = count
+            } else if secondaries == nil, acceptWord("SECONDARY") || acceptWord("SECONDARIES") {
+                secondaries = count
+            } else {
+                throw expected("PRIMARIES or SECONDARIES, each once")
+            }
+        } while isNext(.integer) || isNext(.dollar)
+        return [primaries ?? literal(.null), secondaries ?? literal(.null)]
+    }
+
+    /// `WAIT [n [SECONDS]]` or `NOWAIT`. Returns whether it says WAIT. A command waits for its effect in any case.
+    private mutating func waitClause() throws(GraphError) -> Bool {
+        if acceptWord("NOWAIT") { return false }
+        guard acceptWord("WAIT") else { return false }
+        if accept(.integer) { _ = acceptWord("SEC") || acceptWord("SECOND") || acceptWord("SECONDS") }
+        return true
+    }
+
+    // MARK: Names
+
+    private func isDatabaseName(_ count: Int) -> Bool { isName(count) || isNext(.dollar, count) }
+
+    /// A name or a parameter.
+    mutating func databaseName() throws(GraphError) -> Expression {
+        if isNext(.dollar) { return try primary() }
+        let offset = current.start
+        let name = try dottedName()
+        if isNext(.minus) { throw fail("put a name with dashes between back-quotes") }
+        return Expression(.literal(.string(name)), at: offset)
+    }
+
+    private mutating func dottedName() throws(GraphError) -> String {
+        var name = try symbolicName("the name of a database")
+        while accept(.dot) { name += "." + (try symbolicName("the name of a database")) }
+        return name
+    }
+
+    private func literal(_ value: Value) -> Expression { Expression(.literal(value), at: current.start) }
 }

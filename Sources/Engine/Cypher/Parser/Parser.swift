@@ -156,9 +156,9 @@ public struct Parser {
         let statement: Query.Statement
         var shown = source
         try useClause()
-        try refuseDatabaseCommand()
-        if let body = try alterDatabase() {
-            statement = .query(body)
+        let managing = try databaseCommand()
+        if let managing {
+            statement = .query(managing.body)
         } else if let command = try accountCommand() {
             statement = .accounts(command)
             shown = sourceWithoutStrings
@@ -173,7 +173,7 @@ public struct Parser {
         guard current.kind == .end else { throw expected("the end of the query") }
         return Query(
             dialect: dialect, mode: mode, statement: statement, source: shown, isCypher25: isCypher25,
-            directives: directives, usedDatabases: usedDatabases.sorted())
+            directives: directives, usedDatabases: usedDatabases.sorted(), databaseCommand: managing?.command)
     }
 
     private var isAtEnd: Bool {

@@ -22,6 +22,7 @@ private final class AccountChangeOperator: Operator {
 
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         frame.batch = batch
+        try frame.control.requireAdministration()
         let transaction = frame.transaction
         switch plan.action {
         case .create(let user, let settings, let ifNotExists, let replaces):
@@ -35,18 +36,21 @@ private final class AccountChangeOperator: Operator {
             let password = try settings.password.map { index throws(GraphError) in
                 try hash(index, settings.isEncrypted)
             }
+            let home = try home(in: settings)
             try transaction.changeAccounts { accounts throws(GraphError) in
                 try accounts.change(name) { account in
+                    if home != nil || settings.removesHome { account.home = home }
                     if let password { account.setPassword(password, mustChange: account.mustChangePassword) }
                     if let mustChange = settings.mustChangePassword { account.mustChangePassword = mustChange }
                     if let isSuspended = settings.isSuspended { account.isSuspended = isSuspended }
                 }
                 // As after a new password, logins and tokens of the old name end.
                 if let newName = try settings.name.map(text), let old = accounts[name] {
-                    try accounts.create(
-                        Account(
-                            newName, password: old.password, mustChangePassword: old.mustChangePassword,
-                            isSuspended: old.isSuspended, roles: old.roles))
+                    var renamed = try Account(
+                        newName, password: old.password, mustChangePassword: old.mustChangePassword,
+                        isSuspended: old.isSuspended, roles: old.roles)
+                    renamed.home = old.home
+                    try accounts.create(renamed)
                     try accounts.drop(name)
                 }
             }
@@ -74,6 +78,14 @@ private final class AccountChangeOperator: Operator {
             throw GraphError(.typeError, "a username, a role or a password is a string, not \(value.kindName)")
         }
         return text.text
+    }
+
+    /// Until there is a catalog, the one database is everybody's home, and earlier releases can read the users.
+    private func home(in settings: AccountCommand.Settings) throws(GraphError) -> String? {
+        guard let index = settings.home, Catalog(of: frame.transaction).role != .standard else { return nil }
+        let name = try text(index)
+        let isOfDefault = frame.control.administration?.defaultNames.contains(name) ?? false
+        return isOfDefault ? name.lowercased() : try DatabaseName.checked(name)
     }
 
     private func roles(_ names: [AccountCommand.Text]) throws(GraphError) -> Set<Role> {
@@ -125,9 +137,10 @@ private final class AccountChangeOperator: Operator {
         guard let password = settings.password else {
             throw GraphError(.argumentError, "user '\(name)' needs a password")
         }
-        let account = try Account(
+        var account = try Account(
             name, password: try hash(password, settings.isEncrypted),
             mustChangePassword: settings.mustChangePassword ?? true, isSuspended: settings.isSuspended ?? false)
+        account.home = try home(in: settings)
         try frame.transaction.changeAccounts { accounts throws(GraphError) in
             if exists && replaces { try accounts.change(name) { $0 = account } } else { try accounts.create(account) }
         }

@@ -48,7 +48,7 @@ extension Frame {
         try control.access.require(plan.privilege, at: .innerStatement)
         // The text around it would show the password, and the audit log would miss the change.
         guard plan.isCacheable else {
-            throw GraphError(.argumentError, "a procedure cannot change users: send the command by itself")
+            throw GraphError(.argumentError, "a procedure cannot change users or databases: send the command by itself")
         }
         if plan.changesGraph {
             guard mayWrite, !transaction.isReadOnly else { throw .writeWithinReading }

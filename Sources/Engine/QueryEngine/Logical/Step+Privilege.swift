@@ -27,6 +27,8 @@ extension Step {
         case .accounts(let action, _): return action.privilege
         }
     }
+
+    var isGraphClause: Bool { if case .call = self { false } else { privilege > .anyUser } }
 }
 
 extension AccountCommand.Action {

@@ -47,6 +47,9 @@ struct Plan: Sendable {
     let needsCommits: Bool
     let changesSchema: Bool
     let changesAccounts: Bool
+    let databaseCommand: DatabaseCommand?
+    /// Whether it writes the graph or its schema, or has a clause that reads them.
+    let usesGraph: Bool
     /// What a client needs to run the plan.
     let privilege: Privilege
     /// The operators as EXPLAIN and PROFILE show them.
@@ -82,6 +85,9 @@ struct Plan: Sendable {
         notifications = logical.context.notifications.filter { !logical.isWrite || !$0.subject.isUnknownName }
         (commitsParts, needsCommits) = (logical.context.commitsParts, logical.context.needsCommits)
         changesAccounts = logical.steps.contains { if case .accounts = $0 { true } else { false } }
+        databaseCommand = logical.context.query.databaseCommand
+        let isAdministration = changesAccounts || databaseCommand != nil
+        usesGraph = !isAdministration && (logical.isWrite || logical.steps.contains(where: \.isGraphClause))
         privilege = max(logical.steps.privilege, logical.context.privilege)
         changesSchema = logical.steps.contains { step in
             switch step {

@@ -18,38 +18,43 @@ enum AccountTables {
 
     // MARK: Users
 
-    static func users(_ frame: Frame) -> [[Value]] { frame.transaction.accounts.all.map(row) }
+    static func accounts(_ frame: Frame) throws(GraphError) -> Accounts {
+        try frame.control.accounts(in: frame.transaction)
+    }
+
+    static func users(_ frame: Frame) throws(GraphError) -> [[Value]] { try accounts(frame).all.map(row) }
 
     /// No row where nobody has logged on.
-    static func currentUser(_ frame: Frame) -> [[Value]] {
-        frame.transaction.accounts[frame.control.access.user].map { [row($0)] } ?? []
+    static func currentUser(_ frame: Frame) throws(GraphError) -> [[Value]] {
+        try accounts(frame)[frame.control.access.user].map { [row($0)] } ?? []
     }
 
     private static func row(_ account: Account) -> [Value] {
         [
             .string(account.name), .list(account.roles.sorted().map { .string($0.name) }),
-            .boolean(account.mustChangePassword), .boolean(account.isSuspended), .null,
+            .boolean(account.mustChangePassword), .boolean(account.isSuspended),
+            account.home.map { .string($0) } ?? .null,
         ]
     }
 
     // MARK: Roles
 
     /// - Parameter onlyPopulated: whether roles that nobody has are left out.
-    static func roles(_ frame: Frame, onlyPopulated: Bool) -> [[Value]] {
-        Role.allCases.filter { !onlyPopulated || !members($0, frame).isEmpty }.map { [.string($0.name)] }
+    static func roles(of accounts: Accounts, onlyPopulated: Bool) -> [[Value]] {
+        Role.allCases.filter { !onlyPopulated || !members($0, accounts).isEmpty }.map { [.string($0.name)] }
     }
 
     /// A row for each user of a role; one without a user for a role that nobody has.
-    static func members(_ frame: Frame, onlyPopulated: Bool) -> [[Value]] {
+    static func members(of accounts: Accounts, onlyPopulated: Bool) -> [[Value]] {
         Role.allCases.flatMap { role -> [[Value]] in
-            let members = members(role, frame)
+            let members = members(role, accounts)
             if members.isEmpty { return onlyPopulated ? [] : [[.string(role.name), .null]] }
             return members.map { [.string(role.name), .string($0)] }
         }
     }
 
-    private static func members(_ role: Role, _ frame: Frame) -> [String] {
-        frame.transaction.accounts.all.filter { $0.roles.contains(role) }.map(\.name)
+    private static func members(_ role: Role, _ accounts: Accounts) -> [String] {
+        accounts.all.filter { $0.roles.contains(role) }.map(\.name)
     }
 
     // MARK: Privileges
@@ -132,6 +137,8 @@ enum AccountTables {
     /// The roles of the users with these names, or of the client's own user when there is no name.
     static func roles(ofUsers names: [Value], _ frame: Frame) throws(GraphError) -> [Role] {
         let own = frame.control.access.user
+        // Without logins everybody may do everything. Applications ask that only of the enterprise edition.
+        if names.isEmpty, own.isEmpty, frame.control.policy.edition == .enterprise { return [.admin] }
         var roles: Set<Role> = []
         for name in names.isEmpty ? [.string(own)] : names {
             guard case .string(let text) = name else {
@@ -139,7 +146,7 @@ enum AccountTables {
             }
             // What others may do is for those to know who manage users.
             if text.text != own { try frame.control.access.require(.manageUsers, at: .otherUser) }
-            roles.formUnion(frame.transaction.accounts[text.text]?.roles ?? [])
+            roles.formUnion(try accounts(frame)[text.text]?.roles ?? [])
         }
         return roles.sorted()
     }
@@ -150,30 +157,30 @@ extension Procedure {
     static let accountProcedures: [Procedure] = [
         Procedure(
             "dbms.security.showUsers", gives: AccountTables.userFields, mode: .dbms, needs: .manageUsers, "All users."
-        ) { frame, _ in AccountTables.users(frame) },
+        ) { frame, _ throws(GraphError) in try AccountTables.users(frame) },
         Procedure(
             "dbms.security.showUsersWithAuth", [],
             Field.list(AccountTables.userFields) + Field.list(["provider": .string, "auth": .map]), .dbms,
             needs: .manageUsers, "All users, with how they log in.",
-            .rows { frame, _ in
-                AccountTables.users(frame).map {
+            .rows { frame, _ throws(GraphError) in
+                try AccountTables.users(frame).map {
                     $0 + [.string("native"), .map(["password": .string("***"), "changeRequired": $0[2]])]
                 }
             }),
         Procedure(
             "dbms.security.showCurrentUser", gives: AccountTables.userFields, mode: .dbms, "Who has logged in."
-        ) { frame, _ in AccountTables.currentUser(frame) },
+        ) { frame, _ throws(GraphError) in try AccountTables.currentUser(frame) },
         Procedure(
             "dbms.security.showRoles", [Parameter("onlyPopulated", .boolean)], gives: AccountTables.roleFields,
             mode: .dbms, needs: .manageUsers, "All roles, or those that somebody has."
         ) { frame, arguments throws(GraphError) in
-            AccountTables.roles(frame, onlyPopulated: try arguments.boolean(0))
+            AccountTables.roles(of: try AccountTables.accounts(frame), onlyPopulated: try arguments.boolean(0))
         },
         Procedure(
             "dbms.security.showMembers", [Parameter("onlyPopulated", .boolean)], gives: AccountTables.memberFields,
             mode: .dbms, needs: .manageUsers, "The users of each role."
         ) { frame, arguments throws(GraphError) in
-            AccountTables.members(frame, onlyPopulated: try arguments.boolean(0))
+            AccountTables.members(of: try AccountTables.accounts(frame), onlyPopulated: try arguments.boolean(0))
         },
         Procedure(
             "dbms.security.showRolePrivileges", [Parameter("roles", .strings)], gives: AccountTables.privilegeFields,

@@ -22,7 +22,10 @@ extension Procedure {
         graphProcedures, schemaProcedures, serverProcedures, clientProcedures, maintenanceProcedures, clusterProcedures,
         vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
         pathProcedures, [OperatorCatalog.procedure],
-        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures, [graphCounts],
+        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures,
+        [graphCounts, listDatabases],
     ].flatMap { $0 }.sorted { $0.name < $1.name }
-    private static let byName = Dictionary((all + searchClauses).map { ($0.name.lowercased(), $0) }) { a, _ in a }
+    /// Those behind clauses and commands, which SHOW PROCEDURES leaves out.
+    private static let unlisted: [Procedure] = searchClauses + databaseCommands
+    private static let byName = Dictionary((all + unlisted).map { ($0.name.lowercased(), $0) }) { a, _ in a }
 }

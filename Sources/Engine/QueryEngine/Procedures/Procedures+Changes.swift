@@ -1,4 +1,5 @@
 internal import ProcedureAPI
+internal import Cypher
 package import GraphModel
 internal import Security
 package import Storage
@@ -27,15 +28,15 @@ extension Procedure {
             Field.list(["id": .string, "txId": .integer, "seq": .integer, "metadata": .map, "event": .map]), .read,
             needs: .operate, "The changes after an id that fit one of the selectors.", .stream(readChanges)),
         Procedure(
-            "martlet.setCaptureMode", [Parameter("database", .string), Parameter("mode", .string)], gives: [:],
-            mode: .schema, needs: .operate, "Does what ALTER DATABASE … SET OPTION txLogEnrichment does."
+            DatabaseCommand.setOption.rawValue, [.string("database"), .string("mode"), .boolean("ifExists", false)],
+            gives: [:], mode: .schema, needs: .operate, "Does what ALTER DATABASE … SET OPTION txLogEnrichment does."
         ) { frame, arguments throws(GraphError) in
-            try frame.control.requireOwnDatabase(try arguments.string(0))
-            let name = try arguments.string(1)
-            guard let mode = CaptureMode.allCases.first(where: { $0.name == name.uppercased() }) else {
-                throw GraphError(.invalidRequest, "txLogEnrichment cannot be \"\(name)\": it is OFF, DIFF or FULL")
+            let ifExists = try arguments.boolean(2)
+            do throws(GraphError) { try frame.control.requireOwnDatabase(try arguments.string(0)) } catch {
+                if ifExists, error.code == .databaseNotFound { return [] }
+                throw error
             }
-            try frame.transaction.setCaptureMode(mode)
+            try frame.transaction.setCaptureMode(CaptureMode(named: arguments.string(1)))
             return []
         },
     ]

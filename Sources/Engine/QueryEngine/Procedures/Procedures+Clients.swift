@@ -13,9 +13,9 @@ extension Procedure {
         Procedure(
             "dbms.showCurrentUser", gives: ["username": .string, "roles": .strings, "flags": .strings], mode: .dbms,
             "Who has logged in."
-        ) { frame, _ in
+        ) { frame, _ throws(GraphError) in
             let name = frame.control.origin?.user ?? ""
-            let roles = frame.transaction.accounts[name]?.roles.sorted().map(\.name) ?? []
+            let roles = try AccountTables.accounts(frame)[name]?.roles.sorted().map(\.name) ?? []
             return [[.string(name), .strings(roles), .strings([])]]
         },
         Procedure(

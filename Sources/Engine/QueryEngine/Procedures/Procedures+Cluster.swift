@@ -33,7 +33,7 @@ extension Procedure {
             "dbms.routing.getRoutingTable", [.map("context"), .any("database", .null)],
             gives: ["ttl": .integer, "servers": .maps], mode: .dbms, "The members that write, read and route."
         ) { frame, arguments throws(GraphError) in
-            let name = arguments[1].isNull ? DatabaseName.usual : try arguments.string(1)
+            let name = arguments[1].isNull ? frame.control.access.home ?? DatabaseName.usual : try arguments.string(1)
             guard let surroundings = try frame.control.surroundings(ofDatabase: name) as? any OperatedSurroundings
             else { return [] }
             let table = try arguments.options(0, frame) { options throws(GraphError) in
@@ -62,7 +62,8 @@ extension TableCommand {
             "deniedDatabases*": .strings, "modeConstraint*": .string, "version*": .string,
         ], needs: .anyUser,
         rows: { frame, _ in
-            let hosted = Value.strings(frame.control.databases.map(\.name) + [DatabaseName.system])
+            let open = frame.control.administration?.listed.filter { $0.database != nil } ?? []
+            let hosted = Value.strings(open.map(\.entry.name))
             return (frame.control.surroundings?.servers ?? []).map { server in
                 [
                     "serverId": .string(server.id), "name": .string(server.id), "address": .string(server.address),

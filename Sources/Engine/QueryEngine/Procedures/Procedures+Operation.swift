@@ -28,9 +28,10 @@ package struct ServerOperations: Sendable {
 package protocol OperatedSurroundings: QuerySurroundings {
     /// The one that clients are told.
     var name: String { get }
-    /// With this one. The default one comes first.
-    var databasesOfServer: [any OperatedSurroundings] { get }
-    /// One of these. Throws `.databaseNotFound`.
+    var administration: any ServerAdministration { get }
+    /// Whether this database has the users and the catalog of its server.
+    var holdsAdministration: Bool { get }
+    /// A database of the same server. Throws `.databaseNotFound`, and `.unavailable` for one that is not open.
     func database(named name: String) throws(GraphError) -> any OperatedSurroundings
     /// What is committed now.
     func snapshot() throws(GraphError) -> Snapshot

@@ -9,7 +9,9 @@ extension Procedure {
         Procedure(
             "dbms.components", gives: ["name": .string, "versions": .strings, "edition": .string], mode: .dbms,
             "What clients may take this server for."
-        ) { _, _ in [[.string("Neo4j Kernel"), .strings([neo4jVersion]), .string("community")]] },
+        ) { frame, _ in
+            [[.string("Neo4j Kernel"), .strings([neo4jVersion]), .string(frame.control.policy.edition.rawValue)]]
+        },
         Procedure(
             "dbms.procedures",
             gives: ["name": .string, "description": .string, "mode": .string, "signature": .string], mode: .dbms,

@@ -25,61 +25,79 @@ extension TableCommand {
         },
         rows: { frame, names in
             let wanted = names?.map { $0.lowercased() }
-            let shown = ShownDatabase.all(seenFrom: frame).filter { wanted?.contains($0.name) ?? true }
+            let shown = ShownDatabase.all(seenFrom: frame) { wanted?.contains($0) ?? true }
             return shown.flatMap { database in database.servers.map(database.row) }
         })
 }
 
 /// What SHOW DATABASES tells of one database. It has a row for each server.
 private struct ShownDatabase {
-    var name: String
-    var isDefault: Bool
-    let servers: [ServerDescription]
+    let entry: DatabaseEntry
+    let isHome: Bool
+    private(set) var servers: [ServerDescription]
     /// nil while the database cannot be read here.
     let lastCommitted: TransactionID?
-    var capture: CaptureMode
+    let capture: CaptureMode
 
-    private init(_ name: String, isDefault: Bool, _ servers: [ServerDescription], reading transaction: Transaction?) {
-        self.name = name
-        self.isDefault = isDefault
-        self.servers = servers
+    private init(_ listed: ListedDatabase, seenFrom frame: Frame) {
+        let own = frame.control.surroundings
+        let isOwn = listed.database === own
+        let transaction = isOwn ? frame.transaction : try? listed.database?.snapshot().beginRead()
+        entry = listed.entry
         lastCommitted = transaction?.snapshotTransactionID
-        capture = transaction?.captureMode ?? .off
+        capture = entry.id == .system ? .off : transaction?.captureMode ?? .off
+        servers = listed.database?.servers ?? own?.servers ?? [ServerDescription()]
+
+        let home = frame.control.access.home ?? DatabaseName.usual
+        let names = frame.control.administration?.defaultNames ?? DefaultDatabaseNames()
+        let isAtDefault = home != DatabaseName.system && names.contains(home)
+        isHome = isAtDefault ? entry.id == .default : entry.name == home
+
+        guard listed.database == nil, !isOwn else { return }
+        for index in servers.indices {
+            servers[index].databaseID = ""
+            servers[index].isOnline = false
+            servers[index].isWriter = false
+            servers[index].isReadOnly = entry.isReadOnly
+            servers[index].problem = listed.problem ?? ""
+        }
     }
 
     /// The default database, the others, and `system`.
-    static func all(seenFrom frame: Frame) -> [ShownDatabase] {
-        let own = frame.control.surroundings
-        var all = frame.control.databases.enumerated().map { index, database in
-            let transaction = database === own ? frame.transaction : try? database.snapshot().beginRead()
-            return ShownDatabase(database.name, isDefault: index == 0, database.servers, reading: transaction)
-        }
-        if all.isEmpty {
-            let servers = own?.servers ?? [ServerDescription()]
-            all = [ShownDatabase(DatabaseName.usual, isDefault: true, servers, reading: frame.transaction)]
-        }
-        var system = all[0]
-        system.name = DatabaseName.system
-        system.isDefault = false
-        system.capture = .off
-        return all + [system]
+    static func all(seenFrom frame: Frame, where isWanted: (_ name: String) -> Bool) -> [ShownDatabase] {
+        let listed = frame.control.administration?.listed ?? withoutServer
+        let named = listed.filter { $0.entry.id == .default || $0.entry.holdsName }
+        return named.filter { isWanted($0.entry.name) }.map { ShownDatabase($0, seenFrom: frame) }
     }
+
+    private static let withoutServer: [ListedDatabase] = [
+        DatabaseEntry(.default, name: DatabaseName.usual, .online),
+        DatabaseEntry(.system, name: DatabaseName.system, .online),
+    ].map { ListedDatabase($0, nil, problem: nil, directory: nil) }
 
     func row(on server: ServerDescription) -> TableCommand.Row {
         let serverCount: Value = .integer(Int64(servers.count))
         let lastCommitted: Value = lastCommitted.map { .integer(Int64(clamping: $0.rawValue)) } ?? .null
         let options: Value = capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)])
+        let current = server.isOnline ? "online" : entry.state == .creating ? "starting" : "offline"
         return [
-            "name": .string(name), "type": .string(name == DatabaseName.system ? "system" : "standard"),
+            "name": .string(entry.name), "type": .string(entry.id == .system ? "system" : "standard"),
             "aliases": .strings([]), "access": .string(server.isReadOnly ? "read-only" : "read-write"),
             "address": .string(server.address), "role": .string("primary"), "writer": .boolean(server.isWriter),
-            "requestedStatus": .string("online"), "currentStatus": .string(server.isOnline ? "online" : "offline"),
-            "statusMessage": .string(server.problem), "default": .boolean(isDefault), "home": .boolean(isDefault),
+            "requestedStatus": .string(entry.state == .stopped ? "offline" : "online"),
+            "currentStatus": .string(current), "statusMessage": .string(server.problem),
+            "default": .boolean(entry.id == .default), "home": .boolean(isHome),
             "constituents": .strings([]), "databaseID": .string(server.databaseID), "serverID": .string(server.id),
             "currentPrimariesCount": serverCount, "currentSecondariesCount": .integer(0),
             "requestedPrimariesCount": serverCount, "requestedSecondariesCount": .integer(0),
+            "creationTime": Self.instant(entry.createdAt), "lastStartTime": Self.instant(entry.startedAt),
+            "lastStopTime": Self.instant(entry.stoppedAt),
             "store": .string("martlet"), "lastCommittedTxn": lastCommitted, "replicationLag": .integer(server.lag),
             "options": options,
         ]
+    }
+
+    private static func instant(_ milliseconds: Int64) -> Value {
+        milliseconds > 0 ? .instant(milliseconds: milliseconds) : .null
     }
 }

@@ -89,10 +89,17 @@ extension TableCommand {
         needs: .anyUser,
         rows: { frame, names in
             let now = wallClockMilliseconds()
-            return frame.running.list(for: frame.control.access).filter { names?.contains($0.name) ?? true }.map {
-                row(of: $0, now: now)
-            }
+            return entries(seenFrom: frame).filter { names?.contains($0.name) ?? true }.map { row(of: $0, now: now) }
         })
+
+    private static func runningQueries(_ frame: Frame) -> [RunningQueries] {
+        frame.control.administration?.runningQueries ?? [frame.running]
+    }
+
+    /// Those of all databases that the client may see: by database, and then the oldest first.
+    private static func entries(seenFrom frame: Frame) -> [RunningQueries.Entry] {
+        runningQueries(frame).flatMap { $0.list(for: frame.control.access) }
+    }
 
     private static func row(of entry: RunningQueries.Entry, now: Int64) -> Row {
         let milliseconds = Int64(entry.elapsedNanoseconds / 1_000_000)
@@ -133,10 +140,10 @@ extension TableCommand {
                 throw GraphError(
                     .syntaxError, "TERMINATE TRANSACTIONS needs the transactionId that SHOW TRANSACTIONS gives")
             }
-            let running = frame.running.list(for: frame.control.access)
+            let running = entries(seenFrom: frame)
             return names.map { name in
                 let user = running.first { $0.name == name }.map { $0.origin?.user ?? "" }
-                let isFound = frame.running.terminate(name, by: frame.control.access)
+                let isFound = runningQueries(frame).contains { $0.terminate(name, by: frame.control.access) }
                 return [
                     "transactionId": .string(name), "username": user.map { .string($0) } ?? .null,
                     "message": .string(isFound ? "Transaction terminated." : "Transaction not found."),

@@ -1,0 +1,22 @@
+/// A command that manages a database. Each case says which arguments its procedure gets.
+package enum DatabaseCommand: String, Sendable, CaseIterable {
+    /// Name, IF NOT EXISTS, OR REPLACE, options, primaries, secondaries.
+    case create = "CREATE DATABASE"
+    /// Name, IF EXISTS, DESTROY DATA.
+    case drop = "DROP DATABASE"
+    /// Name, new name.
+    case undrop = "UNDROP DATABASE"
+    /// Name.
+    case start = "START DATABASE"
+    /// Name.
+    case stop = "STOP DATABASE"
+    /// Name, IF EXISTS, READ ONLY, primaries, secondaries.
+    case alter = "ALTER DATABASE"
+    /// Name, mode, IF EXISTS. It changes the store of that database, not the catalog.
+    case setOption = "martlet.setCaptureMode"
+
+    package var changesCatalog: Bool { self != .setOption }
+
+    /// With WAIT, a command that changes the catalog returns a row.
+    package func procedureName(waits: Bool) -> String { waits && changesCatalog ? rawValue + " WAIT" : rawValue }
+}

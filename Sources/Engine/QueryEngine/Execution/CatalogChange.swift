@@ -1,0 +1,201 @@
+internal import GraphModel
+internal import Storage
+
+/// What CREATE, DROP, UNDROP, START, STOP and ALTER DATABASE do to the catalog. They touch no file: after the commit, the
+/// server opens and closes stores as the catalog says.
+///
+/// A command that finds the catalog as it should be writes the entry again if that is not in force yet. So its commit, too,
+/// waits for the effect, and tries again what has failed.
+struct CatalogChange {
+    /// The OPTIONS of CREATE DATABASE.
+    struct Options {
+        fileprivate var seed: String = ""
+        fileprivate var captureMode: CaptureMode?
+
+        init(_ map: MapValue) throws(GraphError) {
+            for (key, value) in map.entries {
+                guard case .string(let string) = value else {
+                    throw GraphError(.argumentError, "the option \(key) is a string, not \(value.kindName)")
+                }
+                switch key.lowercased() {
+                case "seeduri": seed = string.text
+                case "txlogenrichment": captureMode = try CaptureMode(named: string.text)
+                // Neo4j 5 asks for it beside seedURI.
+                case "existingdata" where string.text == "use": break
+                default:
+                    throw GraphError(
+                        .argumentError,
+                        "the option \(key): \"\(string.text)\" is not offered; there are seedURI and txLogEnrichment")
+                }
+            }
+        }
+    }
+
+    /// The default database and `system`.
+    private static let builtInCount: Int = 2
+
+    private let writer: CatalogWriter
+    private let server: any ServerAdministration
+    /// In milliseconds since 1970.
+    private let now: Int64
+
+    init(in transaction: Transaction, _ control: ExecutionControl, now: Int64) throws(GraphError) {
+        try control.policy.requireCommands()
+        try control.requireAdministration()
+        guard let server = control.administration else { throw .outsideSystem }
+        self.server = server
+        self.now = now
+        writer = CatalogWriter(transaction)
+    }
+
+    // MARK: Commands
+
+    func create(_ text: String, _ options: Options, ifNotExists: Bool, replaces: Bool) throws(GraphError) {
+        if text.lowercased() == server.defaultNames.standard, !replaces {
+            if ifNotExists { return }
+            throw Self.exists(text)
+        }
+        let name = try newName(text)
+        if let existing = writer.catalog[named: name] {
+            if ifNotExists { return try confirm(existing) }
+            guard replaces else { throw Self.exists(name) }
+            try drop(name, ifExists: false, destroys: false)
+        }
+        try requireRoom(for: name)
+        if !options.seed.isEmpty { try server.requireSeed(options.seed) }
+        var entry = DatabaseEntry(max(writer.catalog.nextID, try server.firstUnusedID()), name: name, .creating)
+        entry.createdAt = now
+        entry.startedAt = now
+        entry.seed = options.seed
+        entry.captureMode = options.captureMode
+        try writer.set(entry)
+    }
+
+    func drop(_ name: String, ifExists: Bool, destroys: Bool) throws(GraphError) {
+        try requireNotBuiltIn(name, "dropped")
+        if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
+        var entry = try entry(named: name)
+        let keepTime = Int64(clamping: server.policy.keepTime.rawValue)
+        // One that is being created has nothing yet that could be missed.
+        let isKept = !destroys && keepTime > 0 && entry.state != .creating
+        entry.state = isKept ? .dropped : .destroyed
+        entry.stoppedAt = now
+        entry.keptUntil = isKept ? now + min(keepTime, .max - now) : now
+        try writer.set(entry)
+    }
+
+    /// Brings back the database of this name that was dropped last.
+    func undrop(_ name: String, as text: String) throws(GraphError) {
+        let dropped = writer.catalog.entries.filter { $0.state == .dropped && $0.name == name.lowercased() }
+        guard var entry = dropped.max(by: { ($0.stoppedAt, $0.id) < ($1.stoppedAt, $1.id) }) else {
+            throw GraphError(
+                .databaseNotFound,
+                "no files of a dropped database \"\(name)\" are kept: CALL martlet.listDatabases() lists those that are"
+            )
+        }
+        entry.name = try newName(text)
+        if writer.catalog[named: entry.name] != nil {
+            throw GraphError(
+                .databaseExists, "another database has the name \"\(entry.name)\" now: choose a free one with AS")
+        }
+        try requireRoom(for: entry.name)
+        entry.state = .online
+        entry.startedAt = now
+        entry.keptUntil = 0
+        try writer.set(entry)
+    }
+
+    func start(_ name: String) throws(GraphError) {
+        if server.defaultNames.contains(name) { return }
+        var entry = try entry(named: name)
+        guard entry.state == .stopped else { return try confirm(entry) }
+        entry.state = .online
+        entry.startedAt = now
+        try writer.set(entry)
+    }
+
+    func stop(_ name: String) throws(GraphError) {
+        try requireNotBuiltIn(name, "stopped")
+        var entry = try entry(named: name)
+        if entry.state == .creating {
+            throw GraphError(.unavailable, "the database \"\(entry.name)\" is being created: try again, or drop it")
+        }
+        guard entry.state == .online else { return try confirm(entry) }
+        entry.state = .stopped
+        entry.stoppedAt = now
+        try writer.set(entry)
+    }
+
+    /// - Parameter isReadOnly: nil leaves the access as it is.
+    func alter(_ name: String, ifExists: Bool, isReadOnly: Bool?) throws(GraphError) {
+        var entry: DatabaseEntry
+        if name.lowercased() == DatabaseName.system {
+            throw GraphError(.argumentError, "the database system cannot be altered: name another one")
+        } else if server.defaultNames.contains(name) {
+            entry = writer.catalog[.default] ?? DatabaseEntry(.default, name: "", .online)
+        } else {
+            if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
+            entry = try self.entry(named: name)
+        }
+        guard let isReadOnly, isReadOnly != entry.isReadOnly else { return try confirm(entry) }
+        entry.isReadOnly = isReadOnly
+        try writer.set(entry)
+    }
+
+    private func confirm(_ entry: DatabaseEntry) throws(GraphError) {
+        if !server.isInForce(entry) { try writer.set(entry) }
+    }
+
+    // MARK: Names
+
+    private func entry(named name: String) throws(GraphError) -> DatabaseEntry {
+        guard let entry = writer.catalog[named: name.lowercased()] else {
+            throw server.defaultNames.notFound(name, hasOthers: true)
+        }
+        return entry
+    }
+
+    private func newName(_ text: String) throws(GraphError) -> String {
+        let name = try DatabaseName.checked(text)
+        guard !server.defaultNames.contains(name) else {
+            throw GraphError(
+                .argumentError,
+                "\"\(name)\" is a name of the default database, which cannot be created or replaced: choose another name"
+            )
+        }
+        return name
+    }
+
+    private func requireNotBuiltIn(_ name: String, _ change: String) throws(GraphError) {
+        guard server.defaultNames.contains(name) else { return }
+        throw GraphError(
+            .argumentError,
+            "\"\(name)\" cannot be \(change): the default database and system are always online. Keep such data in another database"
+        )
+    }
+
+    private func requireRoom(for name: String) throws(GraphError) {
+        let maximum = server.policy.countMaximum
+        guard writer.catalog.namedCount + Self.builtInCount >= maximum else { return }
+        throw GraphError(
+            .databaseLimit,
+            "there is no room for \"\(name)\": dbms.max_databases is \(maximum). Drop a database, or raise that")
+    }
+
+    private static func exists(_ name: String) -> GraphError {
+        GraphError(
+            .databaseExists,
+            "Failed to create the specified database '\(name)': Database name or alias already exists. IF NOT EXISTS accepts that"
+        )
+    }
+}
+
+extension CaptureMode {
+    /// Throws `.invalidRequest` for an unknown name.
+    init(named name: String) throws(GraphError) {
+        guard let mode = Self.allCases.first(where: { $0.name == name.uppercased() }) else {
+            throw GraphError(.invalidRequest, "txLogEnrichment cannot be \"\(name)\": it is OFF, DIFF or FULL")
+        }
+        self = mode
+    }
+}

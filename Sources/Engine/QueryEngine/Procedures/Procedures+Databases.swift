@@ -1,0 +1,78 @@
+internal import Cypher
+internal import FileSystem
+internal import GraphModel
+internal import ProcedureAPI
+internal import Storage
+
+// The procedures behind the commands that change the catalog. ``DatabaseCommand`` names their arguments.
+extension Procedure {
+    static let databaseCommands: [Procedure] = [
+        command(
+            .create,
+            [
+                .boolean("IF NOT EXISTS"), .boolean("OR REPLACE"), .map("OPTIONS"), .any("PRIMARIES"),
+                .any("SECONDARIES"),
+            ]
+        ) { change, name, arguments throws(GraphError) in
+            try requireOneCopy(primaries: arguments[4], secondaries: arguments[5])
+            let options = try CatalogChange.Options(arguments.map(3))
+            try change.create(name, options, ifNotExists: arguments.boolean(1), replaces: arguments.boolean(2))
+        },
+        command(.drop, [.boolean("IF EXISTS"), .boolean("DESTROY DATA")]) {
+            change, name, arguments throws(GraphError) in
+            try change.drop(name, ifExists: arguments.boolean(1), destroys: arguments.boolean(2))
+        },
+        command(.undrop, [.string("AS")]) { change, name, arguments throws(GraphError) in
+            try change.undrop(name, as: arguments[1].isNull ? name : arguments.string(1))
+        },
+        command(.start, []) { change, name, _ throws(GraphError) in try change.start(name) },
+        command(.stop, []) { change, name, _ throws(GraphError) in try change.stop(name) },
+        command(.alter, [.boolean("IF EXISTS"), .any("READ ONLY"), .any("PRIMARIES"), .any("SECONDARIES")]) {
+            change, name, arguments throws(GraphError) in
+            try requireOneCopy(primaries: arguments[3], secondaries: arguments[4])
+            let isReadOnly = arguments[2].isNull ? nil : try arguments.boolean(2)
+            try change.alter(name, ifExists: arguments.boolean(1), isReadOnly: isReadOnly)
+        },
+    ].flatMap(\.self)
+
+    static let listDatabases: Procedure = Procedure(
+        "martlet.listDatabases",
+        gives: ["id": .integer, "name": .string, "state": .string, "directory": .string, "keptUntil": .string],
+        mode: .dbms, needs: .operate, "The databases with their directories, also those that are dropped."
+    ) { frame, _ in
+        (frame.control.administration?.listed ?? []).map { listed -> [Value] in
+            let entry = listed.entry
+            return [
+                .integer(Int64(clamping: entry.id.rawValue)), .string(entry.name), .string("\(entry.state)"),
+                listed.directory.map { .string($0) } ?? .null,
+                entry.state == .dropped ? .instantText(milliseconds: entry.keptUntil) : .null,
+            ]
+        }
+    }
+
+    private typealias Work = @Sendable (CatalogChange, _ name: String, Arguments) throws(GraphError) -> Void
+
+    /// The forms without and with WAIT. The commit waits for the effect, and fails the statement if that does not come.
+    private static func command(_ command: DatabaseCommand, _ others: [Parameter], _ work: @escaping Work)
+        -> [Procedure]
+    {
+        let outcome = Field.list(["address": .string, "state": .string, "message": .string, "success": .boolean])
+        return [false, true].map { waits in
+            let body = Body.rows { frame, arguments throws(GraphError) in
+                let change = try CatalogChange(in: frame.transaction, frame.control, now: wallClockMilliseconds())
+                try work(change, try arguments.string(0), arguments)
+                let servers = waits ? frame.control.surroundings?.servers ?? [] : []
+                return servers.map { [.string($0.address), .string("CaughtUp"), .string("caught up"), .boolean(true)] }
+            }
+            return Procedure(
+                command.procedureName(waits: waits), [.string("name")] + others, waits ? outcome : [], .schema,
+                needs: .operate, "", body)
+        }
+    }
+
+    private static func requireOneCopy(primaries: Value, secondaries: Value) throws(GraphError) {
+        if primaries.isNull || primaries == .integer(1), secondaries.isNull || secondaries == .integer(0) { return }
+        throw GraphError(
+            .argumentError, "a server that stands alone has one copy of a database: say TOPOLOGY 1 PRIMARY, or nothing")
+    }
+}
