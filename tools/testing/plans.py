@@ -64,7 +64,7 @@ def everything() -> list[Stage]:
         *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
+        *map(suite, ["shell", "drivers", "databases", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [
@@ -80,6 +80,7 @@ def soak() -> list[Stage]:
     suites = ["SimulationTests", "LongModelTests", "DifferentialTests|SnapshotRefreshTests", "BoltServerTests"]
     suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests"]
     sanitized = "ConcurrencyTests|VectorTests/random|ParallelTests|SearchModelTests/fullText|BackgroundWorkTests"
+    sanitized += "|DatabaseCommandTests"
     sanitize = f"swift test -c release --sanitize=thread --scratch-path .build-tsan --filter {sanitized}"
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [

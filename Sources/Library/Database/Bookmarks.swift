@@ -24,6 +24,15 @@ package struct Bookmark: Sendable {
 
     package var isEmpty: Bool { ofDefault == nil && ofOthers.isEmpty }
 
+    var namesOtherDatabases: Bool { !ofOthers.isEmpty }
+
+    /// So that a bookmark does not grow with each database that there has been.
+    func without(_ isGone: (DatabaseID) -> Bool) -> Bookmark {
+        var rest = self
+        rest.ofOthers = ofOthers.filter { !isGone($0.key) }
+        return rest
+    }
+
     /// The transaction that a request to this database must wait for; nil for none.
     package subscript(database: DatabaseID) -> TransactionID? { database == .default ? ofDefault : ofOthers[database] }
 

@@ -5,8 +5,8 @@ internal import Synchronization
 
 // Read-only mode and drains.
 extension Database {
-    /// By this server's setting, or by the mode of its cluster.
-    package var isReadOnly: Bool { sharedOptions.all.isReadOnly || isClusterReadOnly }
+    /// By this server's setting, by the mode of its cluster, or by its own access.
+    package var isReadOnly: Bool { sharedOptions.all.isReadOnly || isClusterReadOnly || isAccessReadOnly }
 
     private var isClusterReadOnly: Bool { clusterMember?.isReadOnly.load(ordering: .relaxed) ?? false }
 

@@ -48,7 +48,7 @@ public struct Statement: Sendable {
 
 /// A statement whose bookmark is applied here, with its plan if the cache has one.
 package struct ReadyStatement: Sendable {
-    let statement: Statement
+    package let statement: Statement
     package let control: ExecutionControl
     package let plan: PreparedQuery?
 }
@@ -258,6 +258,7 @@ extension Database {
         do throws(GraphError) {
             let access = control.access
             try access.require(query.privilege, at: .statement)
+            try requireGraph(for: query, from: control.origin)
             var consumer = consume consumer
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
             consumer.prepare(for: query)

@@ -69,7 +69,9 @@ extension Database: QueryHelping {
 }
 
 extension Database: OperatedSurroundings {
-    package var databasesOfServer: [any OperatedSurroundings] { context.databases.all }
+    package var administration: any ServerAdministration { context.databases }
+
+    package var holdsAdministration: Bool { id == (context.databases.system == nil ? .default : .system) }
 
     package func database(named name: String) throws(GraphError) -> any OperatedSurroundings {
         try context.databases.resolve(name)

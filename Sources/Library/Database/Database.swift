@@ -80,15 +80,24 @@ public final class Database: Sendable {
         fileprivate init(_ all: Options) { self.all = all }
     }
 
+    /// What the databases of a server have in common.
+    private final class Common: Sendable {
+        let options: BriefMutex<SharedOptions>
+        let boltAddress: Mutex<String> = Mutex("")
+
+        init(_ options: Options) { self.options = BriefMutex(SharedOptions(options)) }
+    }
+
     public let pipeline: any CommitPipeline
     /// The same pipeline, by its kind.
     let clusterMember: ClusterMember?
     let single: SingleDatabase?
-    private let currentOptions: BriefMutex<SharedOptions>
+    private let common: Common
     public let engine: QueryEngine
     package let roles: RoleFeed
     package let context: ServerContext
     let identity: DatabaseIdentity
+    let hasReadOnlyAccess: Atomic<Bool>
     var workers: WorkerPool { context.workers }
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
@@ -97,11 +106,10 @@ public final class Database: Sendable {
     package let writingTransactions = WritingTransactions()
     /// Steps of detached transactions that are under way.
     let detachedSteps = Atomic<Int>(0)
-    private let boltAddressState = Mutex("")
     /// Where clients reach a database that stands alone for Bolt, `host:port`; empty where that is nowhere.
     public var boltAddress: String {
-        get { boltAddressState.withLock { $0 } }
-        set { boltAddressState.withLock { $0 = newValue } }
+        get { common.boltAddress.withLock { $0 } }
+        set { common.boltAddress.withLock { $0 = newValue } }
     }
 
     public convenience init(_ pipeline: any CommitPipeline, options: Options = Options()) {
@@ -109,23 +117,40 @@ public final class Database: Sendable {
         self.init(pipeline, options: options, in: ServerContext(memory: memory, options))
     }
 
+    /// The default database of a server.
+    ///
     /// - Parameter context: has the budget with which the pipeline opens its stores.
-    package init(
-        _ pipeline: any CommitPipeline, options: Options, in context: ServerContext,
-        as identity: DatabaseIdentity = .default
+    package convenience init(_ pipeline: any CommitPipeline, options: Options, in context: ServerContext) {
+        self.init(pipeline, Common(options), in: context, as: .default, sharingWith: nil, isAccessReadOnly: false)
+    }
+
+    /// Another database of the same server. Both have the same ``options``, also after a ``change(_:)``.
+    package convenience init(
+        _ pipeline: any CommitPipeline, beside other: Database, as identity: DatabaseIdentity,
+        isAccessReadOnly: Bool = false
+    ) {
+        self.init(
+            pipeline, other.common, in: other.context, as: identity, sharingWith: other.engine,
+            isAccessReadOnly: isAccessReadOnly)
+    }
+
+    private init(
+        _ pipeline: any CommitPipeline, _ common: Common, in context: ServerContext, as identity: DatabaseIdentity,
+        sharingWith otherEngine: QueryEngine?, isAccessReadOnly: Bool
     ) {
         self.pipeline = pipeline
+        self.common = common
+        hasReadOnlyAccess = Atomic(isAccessReadOnly)
         self.identity = identity
         self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
         var engineOptions = QueryEngine.Options()
-        engineOptions.extensions = options.operations.extensions
+        engineOptions.extensions = common.options.withLock { $0.all.operations.extensions }
         engineOptions.planCacheByteCountMaximum = min(
             engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
-        engine = QueryEngine(engineOptions)
+        engine = QueryEngine(engineOptions, beside: otherEngine)
         roles = clusterMember?.roles ?? RoleFeed(.master)
-        currentOptions = BriefMutex(SharedOptions(options))
         context.databases.add(self)
     }
 
@@ -136,7 +161,7 @@ public final class Database: Sendable {
     /// As they are now: see ``change(_:)``.
     public var options: Options { sharedOptions.all }
 
-    var sharedOptions: SharedOptions { currentOptions.withLock { $0 } }
+    var sharedOptions: SharedOptions { common.options.withLock { $0 } }
 
     package var defaultIsolation: IsolationLevel { sharedOptions.all.isolation }
 
@@ -144,11 +169,12 @@ public final class Database: Sendable {
     public func change(_ body: (inout Options) -> Void) {
         var options = options
         body(&options)
-        currentOptions.withLock { $0 = SharedOptions(options) }
+        common.options.withLock { $0 = SharedOptions(options) }
     }
 
     public var status: DatabaseStatus {
         var status = pipeline.status
+        if isAccessReadOnly { status.isReadOnly = true }
         if sharedOptions.all.isReadOnly {
             status.isReadOnly = true
             status.obstacle = status.obstacle ?? .readOnlySetting
@@ -165,7 +191,7 @@ public final class Database: Sendable {
         context.remove(self)
         roles.finish()
         // They refer to this database.
-        change { $0.operations = ServerOperations() }
+        if id == .default { change { $0.operations = ServerOperations() } }
     }
 
     /// Runs `body`, which waits for somebody outside, on a query thread without making other queries wait with it.

@@ -127,19 +127,21 @@ package struct StoreDirectory: Sendable {
         guard let name = try fileSystem.list(parent).first(where: { $0.hasPrefix(discardedPrefix) }) else {
             return false
         }
-        let directory = parent + "/" + name
+        try removePart(of: parent + "/" + name)
+        return true
+    }
+
+    /// Removes some files of a directory, and itself after the last one.
+    func removePart(of directory: String) throws(FileError) {
         var byteCount: UInt64 = 0
         for name in try fileSystem.list(directory) {
             let file = try fileSystem.open(directory + "/" + name, .readOnly)
             byteCount += try file.byteCount()
             file.close()
             try fileSystem.remove(directory + "/" + name)
-            if byteCount >= Self.removalByteCount {
-                try fileSystem.syncDirectory(directory)
-                return true
-            }
+            if byteCount >= Self.removalByteCount { return try fileSystem.syncDirectory(directory) }
         }
+        try fileSystem.syncDirectory(directory)
         try fileSystem.remove(directory)
-        return true
     }
 }

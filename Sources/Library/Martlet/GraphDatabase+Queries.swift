@@ -13,7 +13,7 @@ extension GraphDatabase {
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) throws(GraphError) -> QueryResult {
         let statement = Statement(text, dialect: dialect, parameters: parameters)
-        return try database.collectBlocking(statement).result
+        return try destination(of: statement).collectBlocking(statement).result
     }
 
     /// The same on a thread of the database.
@@ -22,7 +22,7 @@ extension GraphDatabase {
         _ text: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9
     ) async throws(GraphError) -> QueryResult {
         let statement = Statement(text, dialect: dialect, parameters: parameters)
-        return try await database.query(statement) { ValueCollector() }.consumer.result
+        return try await destination(of: statement).query(statement) { ValueCollector() }.consumer.result
     }
 
     /// Runs a query in an open transaction. It sees all that the transaction sees, including what that has written.
@@ -55,7 +55,7 @@ extension GraphDatabase {
         let statement = Statement(text, dialect: dialect, parameters: parameters)
         return try withoutActuallyEscaping(body) { body in
             try thrown.rethrow { () throws(GraphError) in
-                try database.queryBlocking(statement) { RowVisitor(thrown, body) }.consumer.statistics
+                try destination(of: statement).queryBlocking(statement) { RowVisitor(thrown, body) }.consumer.statistics
             }
         }
     }
@@ -69,7 +69,8 @@ extension GraphDatabase {
         let thrown = ThrownError()
         let statement = Statement(text, dialect: dialect, parameters: parameters)
         return try await thrown.rethrow { () async throws(GraphError) in
-            try await database.query(statement) { SendableRowVisitor(thrown, body) }.consumer.statistics
+            try await destination(of: statement).query(statement) { SendableRowVisitor(thrown, body) }.consumer
+                .statistics
         }
     }
 }

@@ -12,7 +12,9 @@ import Testing
         options.logPreallocationByteCount = 4096
         options.memory = context.memory
         let store = try Store.open("store", fileSystem: CrashableFileSystem(), options: options)
-        return Database(try SingleDatabase(store), options: .init(), in: context, as: identity)
+        let pipeline = try SingleDatabase(store)
+        if case .default = identity { return Database(pipeline, options: .init(), in: context) }
+        return Database(pipeline, beside: try context.databases.resolve(nil), as: identity)
     }
 
     private func withDatabases(_ body: (_ home: Database, _ shop: Database) async throws -> Void) async throws {

@@ -13,6 +13,8 @@ extension Database {
         roles.finish()
     }
 
+    package var hasTransactionOnThisThread: Bool { TransactionScope.current(of: self) != nil }
+
     /// Runs `body` over a snapshot on this thread. Inside a write transaction of this thread it reads in that one.
     public func readBlocking<R>(_ body: (Transaction) throws(GraphError) -> R) throws(GraphError) -> R {
         if let scope = TransactionScope.current(of: self) { return try body(try scope.openTransaction()) }
@@ -112,6 +114,7 @@ extension Database {
         writingTransactions.commit(session)
         if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
         ready.events?.afterCommit(transactionID)
+        if let entries = ready.events?.catalogEntries, !entries.isEmpty { try putIntoForce(entries) }
         return transactionID
     }
 

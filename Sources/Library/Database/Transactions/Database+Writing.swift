@@ -183,6 +183,7 @@ extension Database {
             guard let transactionID else { return (value, nil) }
             if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
             await tell(pending) { $0.afterCommit(transactionID) }
+            if let entries = pending?.catalogEntries, !entries.isEmpty { try await putIntoForceAside(entries) }
             return (value, transactionID)
         case .lost(let error, let pending):
             await tell(pending) { $0.ended(error) }
@@ -236,7 +237,7 @@ enum TryFailure: Error {
 extension Database {
     /// What every write is refused with; nil where they are not.
     public var refusalToWrite: GraphError? {
-        guard sharedOptions.all.isReadOnly else { return refusalOfCluster }
+        guard sharedOptions.all.isReadOnly else { return refusalOfCluster ?? refusalOfAccess }
         return GraphError(.readOnly, "this database is read-only (read_only=true): nothing can be changed in it")
     }
 

@@ -32,7 +32,7 @@ final class StatementParts: PartialCommits {
             transaction.locks?.cancellation = control
             try body(transaction)
             // The user may have lost a role, or been suspended, since the statement began.
-            let access = control.access.renewed(from: try database.pipeline.readableStore().accounts)
+            let access = control.access.renewed(from: try database.context.databases.accounts())
             try access.require(max(privilege, transaction.usedPrivilege), at: .commit)
             try access.requireNames(of: transaction, at: .namesOfPart)
             transaction.hasHiddenSchemaChanges = !SchemaChangeList(of: transaction).descriptions.isEmpty

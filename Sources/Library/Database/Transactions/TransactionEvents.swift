@@ -64,10 +64,11 @@ final class TransactionEvents: Sendable {
         }
     }
 
-    /// Asks all handlers about a transaction that is about to be committed; nil when there are none.
+    /// Asks all handlers about a transaction that is about to be committed; nil when nothing has to follow its commit.
     func beforeCommit(_ transaction: Transaction) throws(GraphError) -> PendingEvents? {
-        if isEmpty { return nil }
-        var pending = PendingEvents(data: transaction.changes())
+        let entries = CatalogWriter(transaction).writtenEntries
+        if isEmpty, entries.isEmpty { return nil }
+        var pending = PendingEvents(data: transaction.changes(), catalogEntries: entries)
         for (_, handler) in state.withLock({ $0.handlers }) {
             let failure: GraphError
             do {
@@ -93,8 +94,8 @@ final class TransactionEvents: Sendable {
 struct PendingEvents: Sendable {
     let data: TransactionData
     var calls: [(handler: any TransactionEventHandler, state: (any Sendable)?)] = []
-
-    init(data: TransactionData) { self.data = data }
+    /// What the transaction writes into the catalog. Its client is answered once that is in force.
+    let catalogEntries: [DatabaseEntry]
 
     func afterCommit(_ transactionID: TransactionID) {
         for call in calls { call.handler.afterCommit(data, transactionID: transactionID, state: call.state) }

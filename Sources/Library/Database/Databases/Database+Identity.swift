@@ -1,0 +1,87 @@
+internal import FileSystem
+package import GraphModel
+internal import QueryEngine
+internal import Storage
+internal import Synchronization
+
+/// Which of its server's databases one is.
+package enum DatabaseIdentity: Sendable {
+    /// It has the registry's ``DatabaseRegistry/defaultNames``.
+    case `default`
+    case system
+    case other(DatabaseID, name: String)
+}
+
+// A database as one of several.
+extension Database {
+    package var id: DatabaseID {
+        switch identity {
+        case .default: .default
+        case .system: .system
+        case .other(let id, _): id
+        }
+    }
+
+    /// The one that clients are told.
+    package var name: String {
+        switch identity {
+        case .default: context.databases.defaultNames.standard
+        case .system: DatabaseName.system
+        case .other(_, let name): name
+        }
+    }
+
+    /// What ALTER DATABASE … SET ACCESS has said, or a setting that names this database.
+    var isAccessReadOnly: Bool {
+        get { hasReadOnlyAccess.load(ordering: .acquiring) }
+        set { hasReadOnlyAccess.store(newValue, ordering: .releasing) }
+    }
+
+    var refusalOfAccess: GraphError? {
+        guard isAccessReadOnly else { return nil }
+        let isBySetting = id != .default && context.databases.keeper?.hosting.isReadOnlyBySetting(name) == true
+        let remedy =
+            isBySetting
+            ? "server.databases.read_only or default_to_read_only says so"
+            : "ALTER DATABASE … SET ACCESS READ WRITE changes that"
+        return GraphError(.readOnly, "the database \"\(name)\" is read-only: \(remedy)")
+    }
+
+    /// The bookmark for the answer to a request that brought one, and has made or seen a transaction here.
+    package func bookmark(after transactionID: TransactionID, carrying brought: Bookmark) -> String {
+        guard brought.namesOtherDatabases else { return brought.text(after: transactionID, in: id) }
+        let catalog = context.databases.catalog
+        let living = brought.without { other in
+            other >= .firstCreated && other < catalog.nextID && catalog[other]?.holdsName != true
+        }
+        return living.text(after: transactionID, in: id)
+    }
+
+    /// Throws `.semanticError` in `system`, which has no graph.
+    package func requireGraph() throws(GraphError) { if id == .system { throw Self.systemHasNoGraph } }
+
+    /// The same for a statement. With the enterprise edition it also holds while `system` is a name of the default database.
+    func requireGraph(for query: PreparedQuery, from origin: QueryOrigin?) throws(GraphError) {
+        guard query.usesGraph else { return }
+        try requireGraph()
+        let saysSystem = query.usesSystem || origin?.database == DatabaseName.system
+        if saysSystem, id == .default, context.databases.policy.edition == .enterprise { throw Self.systemHasNoGraph }
+    }
+
+    private static let systemHasNoGraph: GraphError = GraphError(
+        .semanticError,
+        "the database system has users and databases, but no graph: name another database in the session, or with USE")
+
+    /// Waits until the server has done what a committed transaction has written into the catalog.
+    func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) { try context.databases.keeper?.settle(entries) }
+
+    /// The same on a thread of its own, because the query threads may refuse work, and this has to be done.
+    func putIntoForceAside(_ entries: [DatabaseEntry]) async throws(GraphError) {
+        let outcome = await withCheckedContinuation { continuation in
+            _ = DedicatedThread(name: "martlet-command") { [self] in
+                continuation.resume(returning: Result { () throws(GraphError) in try putIntoForce(entries) })
+            }
+        }
+        try outcome.get()
+    }
+}

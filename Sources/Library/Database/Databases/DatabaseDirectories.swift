@@ -1,0 +1,69 @@
+package import FileSystem
+internal import GraphModel
+package import Storage
+
+/// Opens the stores of a server beside that of its default database, and removes them.
+package struct DatabaseDirectories: Sendable {
+    package let layout: InstallationLayout
+    let fileSystem: any FileSystem
+    private let options: Store.Options
+
+    /// - Parameter options: for all of these stores.
+    package init(beside location: String, fileSystem: any FileSystem, options: Store.Options) {
+        layout = InstallationLayout(location: location)
+        self.fileSystem = fileSystem
+        var options = options
+        // Only the default database has the interfaces of Neo4j 1.8.
+        options.createsReferenceNode = false
+        options.defersReferenceNode = false
+        self.options = options
+    }
+
+    var isReadOnly: Bool { options.isReadOnly }
+
+    func path(of id: DatabaseID) -> String { layout.path(of: id) }
+
+    func holdsStore(_ id: DatabaseID) -> Bool { Store.exists(path(of: id), fileSystem: fileSystem) }
+
+    /// Those of created databases that have a directory, whether or not the catalog knows them.
+    func presentIDs() throws(GraphError) -> [DatabaseID] {
+        guard fileSystem.exists(layout.directory) else { return [] }
+        let names = try translatingErrors(of: fileSystem.list(layout.directory))
+        return names.compactMap { UInt32($0) }.map { DatabaseID(UInt64($0)) }.filter { $0 >= .firstCreated }.sorted()
+    }
+
+    func firstUnusedID() throws(GraphError) -> DatabaseID {
+        try presentIDs().last.map { DatabaseID($0.rawValue + 1) } ?? .firstCreated
+    }
+
+    /// Throws `.storageIO` where there is no store: an empty one must not take the place of one that is lost.
+    func open(_ id: DatabaseID) throws(GraphError) -> Store {
+        guard holdsStore(id) else {
+            throw GraphError(.storageIO, "\(path(of: id)) holds no store: restore a backup there")
+        }
+        return try Store.open(path(of: id), fileSystem: fileSystem, options: options)
+    }
+
+    func openOrCreate(_ id: DatabaseID) throws(GraphError) -> Store {
+        try makeParent()
+        return try Store.open(path(of: id), fileSystem: fileSystem, options: options)
+    }
+
+    func makeParent() throws(GraphError) {
+        try translatingErrors(of: fileSystem.createDirectory(layout.directory))
+        try translatingErrors(of: fileSystem.syncDirectory(parentDirectory(layout.directory)))
+    }
+
+    /// Removes a part of a store's files. Returns whether there may be more.
+    func removeSome(of id: DatabaseID) throws(GraphError) -> Bool {
+        guard fileSystem.exists(layout.directory) else { return false }
+        let directory = path(of: id)
+        guard fileSystem.exists(directory) else {
+            // Durable before the catalog forgets it.
+            try translatingErrors(of: fileSystem.syncDirectory(layout.directory))
+            return false
+        }
+        try translatingErrors(of: StoreDirectory(path: directory, fileSystem: fileSystem).removePart(of: directory))
+        return true
+    }
+}

@@ -1,0 +1,228 @@
+internal import Cypher
+internal import FileSystem
+package import GraphModel
+package import QueryEngine
+package import Security
+package import Storage
+internal import Synchronization
+
+/// The open databases of a server, by name.
+///
+/// A front end resolves a name once for each transaction, and keeps the ``Database`` to its end. So a transaction never
+/// moves to a later database of the same name: it fails when its own is closed.
+package final class DatabaseRegistry: Sendable {
+    private struct State {
+        var defaultNames: DefaultDatabaseNames = DefaultDatabaseNames()
+        var defaultDatabase: Database?
+        var system: Database?
+        /// By their names, which are in lower case.
+        var others: [String: Database] = [:]
+    }
+
+    private let state: BriefMutex<State> = BriefMutex(State())
+    private let currentPolicy: Mutex<DatabasePolicy> = Mutex(DatabasePolicy())
+    private let currentKeeper: Mutex<DatabaseKeeper?> = Mutex(nil)
+    /// Spares a server with one database all work for several.
+    private let hasHadSeveral: Atomic<Bool> = Atomic(false)
+
+    init() {}
+
+    package var defaultNames: DefaultDatabaseNames { state.withLock { $0.defaultNames } }
+
+    package var policy: DatabasePolicy {
+        get { currentPolicy.withLock { $0 } }
+        set { currentPolicy.withLock { $0 = newValue } }
+    }
+
+    /// nil where nothing follows the catalog.
+    var keeper: DatabaseKeeper? {
+        get { currentKeeper.withLock { $0 } }
+        set { currentKeeper.withLock { $0 = newValue } }
+    }
+
+    /// nil while `system` is a name of the default database.
+    package var system: Database? { hasHadSeveral.load(ordering: .acquiring) ? state.withLock { $0.system } : nil }
+
+    /// The default database, the others by name, and `system` if that has a store.
+    package var all: [Database] {
+        let current = state.withLock { $0 }
+        let others = current.others.sorted { $0.key < $1.key }.map(\.value)
+        return [current.defaultDatabase].compactMap(\.self) + others + [current.system].compactMap(\.self)
+    }
+
+    /// Empty while there is no `system`.
+    package var catalog: Catalog { (try? system?.pipeline.readableStore()).map { Catalog(of: $0) } ?? Catalog() }
+
+    // MARK: Finding a database
+
+    /// The database that a client means. Does not wait.
+    ///
+    /// - Parameter name: nil for the default database.
+    /// - Throws: `.databaseNotFound`; `.unavailable` for one that exists and is not open.
+    package func resolve(_ name: String?) throws(GraphError) -> Database {
+        let current = state.withLock { $0 }
+        guard let name, !current.defaultNames.contains(name) else {
+            if let system = current.system, name?.lowercased() == DatabaseName.system { return system }
+            guard let database = current.defaultDatabase else {
+                throw GraphError(.unavailable, "the database is closed")
+            }
+            return database
+        }
+        if let database = current.others[name] ?? current.others[name.lowercased()] { return database }
+        guard let entry = catalog[named: name.lowercased()] else {
+            throw current.defaultNames.notFound(name, hasOthers: current.system != nil || !current.others.isEmpty)
+        }
+        throw unavailability(of: entry)
+    }
+
+    private func unavailability(of entry: DatabaseEntry) -> GraphError {
+        let reason =
+            if entry.state == .stopped {
+                "it is stopped. START DATABASE starts it"
+            } else if let problem = keeper?.failure(of: entry.id) {
+                "\(problem.message). START DATABASE tries again"
+            } else {
+                "it is starting, try again"
+            }
+        return GraphError(.unavailable, "the database \"\(entry.name)\" is unavailable: \(reason)")
+    }
+
+    /// The database that has the users and the catalog. Throws `.unavailable` once it is closed.
+    package func administering() throws(GraphError) -> Database { if let system { system } else { try resolve(nil) } }
+
+    /// Waits until `system` has the users and the catalog, if they are on their way there.
+    package func untilAdministrationHasMoved() async throws(GraphError) { try await resolve(nil).putIntoForceAside([]) }
+
+    /// Where a statement runs that begins a transaction in a session. Does not wait. A statement that names a database which
+    /// is not open stays in its session, and fails there with the reason.
+    package func destination(of text: String, _ parameters: [String: Value], in session: Database) -> Database {
+        guard hasHadSeveral.load(ordering: .acquiring) else { return session }
+        switch StatementTarget(of: text) {
+        case .session: return session
+        case .administration: return (try? administering()) ?? session
+        case .named(let name): return (try? resolve(name)) ?? session
+        case .parameter(let key):
+            guard case .string(let name)? = parameters[key] else { return session }
+            return (try? resolve(name.text)) ?? session
+        }
+    }
+
+    /// Throws `.invalidRequest` for a later statement of a transaction that USE has taken out of its session's database, unless it
+    /// names the same one. It would work on another graph than it means. `system` has no graph, and takes any statement.
+    package func requireDestination(
+        _ database: Database, of text: String, _ parameters: [String: Value], in session: Database
+    ) throws(GraphError) {
+        guard database !== session, database.id != .system else { return }
+        if destination(of: text, parameters, in: session) === database { return }
+        throw GraphError(
+            .invalidRequest,
+            "this transaction runs in \"\(database.name)\", and stays in one database: begin each of its statements with USE, or use a session for \"\(database.name)\""
+        )
+    }
+
+    // MARK: Changes
+
+    /// Gives the default database another standard name. The built-in names stay valid.
+    ///
+    /// - Parameter name: in lower case.
+    package func nameDefault(_ name: String) {
+        state.withLock { state in
+            precondition(state.others[name] == nil, "\(name) is the name of another database")
+            state.defaultNames = DefaultDatabaseNames(standard: name)
+        }
+    }
+
+    /// Whoever opens a database has made sure that its name is free.
+    func add(_ database: Database) {
+        state.withLock { state in
+            switch database.identity {
+            case .default:
+                precondition(state.defaultDatabase == nil, "a server has one default database")
+                state.defaultDatabase = database
+                return
+            case .system:
+                precondition(state.system == nil, "a server has one system database")
+                state.system = database
+            case .other(_, let name):
+                precondition(name == name.lowercased(), "the name \(name) is not in lower case")
+                precondition(state.others[name] == nil && !state.defaultNames.contains(name), "\(name) is taken")
+                state.others[name] = database
+            }
+            hasHadSeveral.store(true, ordering: .releasing)
+        }
+    }
+
+    /// Returns whether no database is left. A database may be removed twice, when its name is already another one's.
+    @discardableResult
+    func remove(_ database: Database) -> Bool {
+        state.withLock { state in
+            switch database.identity {
+            case .default: state.defaultDatabase = nil
+            case .system: state.system = nil
+            case .other(_, let name): if state.others[name] === database { state.others[name] = nil }
+            }
+            return state.defaultDatabase == nil && state.system == nil && state.others.isEmpty
+        }
+    }
+}
+
+extension DatabaseRegistry: ServerAdministration {
+    package func accounts() throws(GraphError) -> Accounts {
+        if let system { return try system.pipeline.readableStore().accounts }
+        let ofDefault = try resolve(nil).pipeline.readableStore().accounts
+        // The default store gives up its users only after `system` is here.
+        guard let system else { return ofDefault }
+        return try system.pipeline.readableStore().accounts
+    }
+
+    package var listed: [ListedDatabase] {
+        let (catalog, keeper, open) = (catalog, keeper, all)
+        func listing(_ entry: DatabaseEntry, _ database: Database?) -> ListedDatabase {
+            ListedDatabase(
+                entry, database, problem: keeper?.failure(of: entry.id)?.message,
+                directory: keeper?.directories.path(of: database?.id ?? entry.id))
+        }
+        let openIDs = Set(open.map(\.id))
+        var listed = open.map { database in
+            var entry = catalog[database.id] ?? DatabaseEntry(database.id, name: "", .online)
+            entry.name = database.name
+            return listing(entry, database)
+        }
+        listed += catalog.entries.filter { !openIDs.contains($0.id) }.map { listing($0, nil) }
+        if !openIDs.contains(.system), let defaultDatabase = open.first {
+            listed.append(listing(DatabaseEntry(.system, name: DatabaseName.system, .online), defaultDatabase))
+        }
+        return listed.sorted { $0.entry.placeInList < $1.entry.placeInList }
+    }
+
+    package var runningQueries: [RunningQueries] { all.map(\.engine.running) }
+
+    package func isInForce(_ entry: DatabaseEntry) -> Bool {
+        if entry.id == .default { return (try? resolve(nil))?.isAccessReadOnly == entry.isReadOnly }
+        guard let database = state.withLock({ $0.others[entry.name] }), database.id == entry.id else {
+            return entry.state == .stopped && keeper?.isOpen(entry.id) != true
+        }
+        return entry.state == .online && database.isAccessReadOnly == keeper?.isReadOnly(entry)
+    }
+
+    package func firstUnusedID() throws(GraphError) -> DatabaseID {
+        if let keeper { try keeper.directories.firstUnusedID() } else { .firstCreated }
+    }
+
+    package func requireSeed(_ address: String) throws(GraphError) { _ = try keeper?.hosting.locateSeed(address) }
+}
+
+extension GraphError {
+    /// Whether a change of users or databases has come to a database that does not have them, or not any more.
+    package var meansThatAdministrationHasMoved: Bool { self == .administrationIsMoving || self == .outsideSystem }
+
+    /// The same error for a statement that was sent to the right place: its next try gets to the new one.
+    package var asTransientAfterMove: GraphError { self == .outsideSystem ? .administrationIsMoving : self }
+}
+
+extension DatabaseEntry {
+    fileprivate var placeInList: (group: Int, name: String, id: DatabaseID) {
+        let group = id == .default ? 0 : id == .system ? 2 : holdsName ? 1 : 3
+        return (group, name, id)
+    }
+}
