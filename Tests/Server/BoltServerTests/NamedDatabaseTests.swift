@@ -13,7 +13,7 @@ import Testing
         try await withBolt { client, home in
             let identity = DatabaseIdentity.other(DatabaseID(7), name: "shop")
             let shop = Database(
-                try SingleDatabase(try storeInMemory()), options: .init(), in: home.context, as: identity)
+                try SingleDatabase(try storeInMemory()), beside: home, as: identity)
             try await body(client, home, shop)
             await shop.close()
         }
@@ -90,7 +90,7 @@ import Testing
                 _ = try client.answer()
                 _ = try Self.run("CREATE (:Old)", .map([]), client)
                 shop.closeBlocking()
-                _ = Database(later, options: .init(), in: home.context, as: .other(DatabaseID(8), name: "shop"))
+                _ = Database(later, beside: home, as: .other(DatabaseID(8), name: "shop"))
                 try client.send(Self.commit)
                 let ending = try client.answer()
                 try client.reset()

@@ -36,7 +36,8 @@ extension BoltConnection {
     }
 
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
-        settings = try TransactionSettings(query.transaction, backend.context.databases)
+        settings = try TransactionSettings(query.transaction, home: identity.access.home, backend.context.databases)
+        settings.follow(query.text, query.parameters)
         var statement = Statement(query.text, parameters: query.parameters)
         statement.memory = query.memory
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
@@ -61,11 +62,27 @@ extension BoltConnection {
     /// - Parameter begun: a brief try that has not ended the statement.
     func startAlone(_ ready: ReadyStatement, after begun: BegunWrite<RecordEncoder>?) -> BoltSession.Ending? {
         start(ready.control, queryID: nil, keepsWritten: true) {
-            [database] pipe, makeEncoder throws(GraphError) in
+            [self, database] pipe, makeEncoder throws(GraphError) in
             // The statement has run, so the failure of its commit answers PULL.
             if begun?.hasRun == true, let plan = ready.plan { pipe.begin(ResultSummary(plan)) }
-            return try await database.whenEnforced(try await database.query(ready, after: begun, makeEncoder), pipe)
+            do throws(GraphError) {
+                return try await database.whenEnforced(try await database.query(ready, after: begun, makeEncoder), pipe)
+            } catch  where error.meansThatAdministrationHasMoved {
+                return try await runInSystem(ready.statement, after: error, makeEncoder)
+            }
         }
+    }
+
+    /// Runs a command again that has met the move of the users and the catalog. Drivers do not repeat such a statement.
+    private func runInSystem(
+        _ statement: Statement, after error: GraphError, _ makeEncoder: @escaping @Sendable () -> RecordEncoder
+    ) async throws(GraphError) -> Run {
+        try await backend.context.databases.untilAdministrationHasMoved()
+        guard !isClosing, settings.follow(statement.text, statement.parameters) else { throw error }
+        var statement = statement
+        statement.control = nil
+        statement.request.bookmark = settings.bookmark[database.id]
+        return try await database.query(statement, makeEncoder)
     }
 
     /// Runs a statement here, if that is known to cost next to nothing; returns any other, with nothing done.
@@ -175,7 +192,7 @@ extension BoltConnection {
                 writer.value(Int64(queryID))
             } else if version.tellsDatabase {
                 writer.key("db")
-                writer.string(settings.databaseName)
+                writer.string(settings.sessionName)
             }
         }
     }
@@ -251,7 +268,7 @@ extension BoltConnection {
             writer.string(settings.databaseName)
             if isAlone {
                 writer.key("bookmark")
-                writer.string(settings.bookmark.text(after: summary.transactionID ?? summary.snapshot, in: database.id))
+                writer.string(settings.bookmark(after: summary.transactionID ?? summary.snapshot))
             }
         }
         return .done

@@ -17,6 +17,8 @@ struct OpenTransaction {
     /// When its time is over, on the monotonic clock.
     let deadline: UInt64?
     let origin: QueryOrigin
+    /// What BEGIN has said, until the first statement comes. That one may take the transaction to another database.
+    var request: TransactionRequest?
     /// Whether a statement has run that may have written.
     var hasRun = false
     /// The last transaction that it has seen.
@@ -51,7 +53,7 @@ extension BoltConnection {
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
         var options = Database.RequestOptions()
         do throws(GraphError) {
-            settings = try TransactionSettings(request, backend.context.databases)
+            settings = try TransactionSettings(request, home: identity.access.home, backend.context.databases)
             options.bookmark = settings.bookmark[database.id]
             let mayBegin = database.isReady(for: options) && (request.isReadOnly || database.hasMaster)
             if mayBegin { return try beginAtOnce(request) }
@@ -77,6 +79,18 @@ extension BoltConnection {
     }
 
     private func beginAtOnce(_ request: TransactionRequest) throws(GraphError) -> BoltSession.Ending {
+        try open(request, until: request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 })
+        transaction?.request = request
+        succeed { writer in
+            if version.tellsDatabase {
+                writer.key("db")
+                writer.string(settings.sessionName)
+            }
+        }
+        return .done
+    }
+
+    private func open(_ request: TransactionRequest, until deadline: UInt64?) throws(GraphError) {
         let work: OpenTransaction.Work
         let origin = origin(of: request)
         if let refusal = request.isReadOnly ? .writeInReadMode : database.refusalToWrite {
@@ -90,24 +104,32 @@ extension BoltConnection {
             work = .writes(try database.beginInteractive(options))
         }
         lastStep = nil
-        let deadline = request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 }
         transaction = OpenTransaction(work, deadline: deadline, origin)
-        if let timeout = request.timeout, case .writes(let detached) = work {
+        if let deadline, case .writes(let detached) = work {
+            let timeLeft = deadline - min(deadline, monotonicNanoseconds())
             // While a client does nothing its locks would be held for ever. A statement that runs has the limit itself.
-            eventLoop.scheduleTask(in: .milliseconds(Int64(clamping: timeout.rawValue))) { [weak detached] in
+            eventLoop.scheduleTask(in: .nanoseconds(Int64(clamping: timeLeft))) { [weak detached] in
                 try? detached?.rollBack()
             }
         }
-        succeed { writer in
-            if version.tellsDatabase {
-                writer.key("db")
-                writer.string(settings.databaseName)
-            }
+    }
+
+    /// Begins the transaction anew in the database of its first statement. Returns whether this is the first one.
+    private func followIfFirst(_ query: Query) throws(GraphError) -> Bool {
+        guard let request = transaction?.request.take() else {
+            try settings.requireSameDatabase(query.text, query.parameters)
+            return false
         }
-        return .done
+        guard settings.follow(query.text, query.parameters), let begun = transaction else { return true }
+        try begun.requireTime()
+        if case .writes(let detached) = begun.work { try detached.rollBack() }
+        // A server with several databases stands alone, so it has all that a bookmark can name.
+        try open(request, until: begun.deadline)
+        return true
     }
 
     func runInTransaction(_ query: Query, queryID: Int?) throws(GraphError) -> BoltSession.Ending? {
+        let isFirst = try followIfFirst(query)
         guard let transaction else { throw GraphError(.transactionClosed, "there is no transaction") }
         try transaction.requireTime()
         var statement = Statement(query.text, parameters: query.parameters)
@@ -153,7 +175,7 @@ extension BoltConnection {
                     } catch {
                         // The transaction goes on.
                         if pipe.mayEndEarly { return nil }
-                        throw error
+                        throw isFirst && database.id == .default ? error.asTransientAfterMove : error
                     }
                 }
                 return encoder.map { ($0, nil) }
@@ -200,7 +222,7 @@ extension BoltConnection {
         succeed { writer in
             if let transactionID {
                 writer.key("bookmark")
-                writer.string(settings.bookmark.text(after: transactionID, in: database.id))
+                writer.string(settings.bookmark(after: transactionID))
             }
         }
     }

@@ -203,6 +203,8 @@ final class BoltConnection: @unchecked Sendable {
         swap(&actions, &spareActions)
         if case .start(let pipe, nil, _)? = awaited, hasPipelinedDemand { pipe.demand() }
         if session?.isBusy ?? false { keepAlive() }
+        // An idle client must not keep the memory and the files of a database that is dropped.
+        if database !== backend.defaultDatabase, isIdle { settings = TransactionSettings(backend.defaultDatabase) }
     }
 
     /// Told when an action has ended that took a while.
@@ -288,7 +290,7 @@ final class BoltConnection: @unchecked Sendable {
 
     /// Who asks, for whoever looks at what runs.
     func origin(of request: TransactionRequest) -> QueryOrigin {
-        let database = request.database ?? settings.databaseName
+        let database = settings.databaseName
         // A transaction may have noted something since.
         if request.metadata == nil, let ownOrigin, ownOrigin.database == database, ownOrigin.metadata == nil {
             return ownOrigin

@@ -5,9 +5,11 @@ internal import GraphModel
 /// Where a client's transaction runs, and what the client has asked for as far as it shapes the responses.
 struct TransactionSettings {
     private(set) var notifications = NotificationFilter()
-    let database: Database
-    /// As responses call it.
-    private(set) var databaseName: String
+    private(set) var database: Database
+    /// The database of the session, if the transaction runs in another one.
+    private var session: Database?
+    /// The name of the session's database. Drivers keep what BEGIN and RUN say for the rest of the session.
+    private(set) var sessionName: String
     private(set) var bookmark: Bookmark = Bookmark()
     private(set) var isolation: IsolationLevel?
     /// When the client's own timeout expires, on the monotonic clock.
@@ -15,15 +17,16 @@ struct TransactionSettings {
 
     init(_ database: Database) {
         self.database = database
-        databaseName = database.name
+        sessionName = database.name
     }
 
     /// Resolves the database. Throws `.databaseNotFound`, and `.invalidRequest` for an unknown isolation level.
-    init(_ request: TransactionRequest, _ databases: DatabaseRegistry) throws(GraphError) {
-        self.init(try databases.resolve(request.database))
-        if let name = request.database, name != databaseName, name.lowercased() == DatabaseName.system {
-            databaseName = DatabaseName.system
-        }
+    ///
+    /// - Parameter home: the user's home database.
+    init(_ request: TransactionRequest, home: String?, _ databases: DatabaseRegistry) throws(GraphError) {
+        let name = request.database ?? home
+        self.init(try databases.resolve(name))
+        if let name, name != sessionName, name.lowercased() == DatabaseName.system { sessionName = DatabaseName.system }
         bookmark = request.bookmark
         if let level = request.metadata?["martlet.isolation"] {
             let text = if case .string(let name) = level { name.text } else { level.kindName }
@@ -31,6 +34,30 @@ struct TransactionSettings {
         }
         notifications = request.notifications
         deadline = request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 }
+    }
+
+    /// Where the transaction runs, as responses call it.
+    var databaseName: String { session == nil ? sessionName : database.name }
+
+    /// Follows the first statement of the transaction to its database. Returns whether that is another one.
+    @discardableResult
+    mutating func follow(_ text: String, _ parameters: [String: Value]) -> Bool {
+        let destination = database.context.databases.destination(of: text, parameters, in: database)
+        guard destination !== database else { return false }
+        session = session ?? database
+        database = destination
+        return true
+    }
+
+    /// Throws for a later statement that means another database.
+    func requireSameDatabase(_ text: String, _ parameters: [String: Value]) throws(GraphError) {
+        guard let session else { return }
+        try database.context.databases.requireDestination(database, of: text, parameters, in: session)
+    }
+
+    /// The bookmark for an answer.
+    func bookmark(after transactionID: TransactionID) -> String {
+        database.bookmark(after: transactionID, carrying: bookmark)
     }
 
     /// The client's timeout has another error code than the server's.

@@ -20,7 +20,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     private var writer = PackStreamWriter(capacity: 256)
     private var recordCount = 0
     private var isKept = true
-    private var changesAccounts = false
+    private var changesSystem = false
     /// How many changes the transaction had before this statement.
     private var firstChange = 0
     private var lastSent: UInt64 = 0
@@ -46,7 +46,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
 
     package mutating func prepare(for query: PreparedQuery) {
         summary = ResultSummary(query)
-        changesAccounts = query.changesAccounts
+        changesSystem = query.changesSystem
     }
 
     package mutating func begin(columns: [String], in transaction: Transaction) {
@@ -100,7 +100,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     package mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {
         summary.statistics = statistics
         summary.notifications += statistics.notifications
-        summary.hasSystemUpdates = changesAccounts && transaction.changeCount > firstChange
+        summary.hasSystemUpdates = changesSystem && transaction.changeCount > firstChange
         // Drivers and mappers expect the statement to fail, not the COMMIT of an explicit transaction.
         if !keepsWritten { try transaction.checkUniqueness(since: firstChange) }
         try flush()

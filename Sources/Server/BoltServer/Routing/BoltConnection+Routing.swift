@@ -6,11 +6,12 @@ extension BoltConnection {
     /// Answers ROUTE.
     func route(_ request: RouteRequest) -> BoltSession.Ending {
         do throws(GraphError) {
-            let database = try backend.context.databases.resolve(request.database)
+            let name = request.database ?? identity.access.home
+            let database = try backend.context.databases.resolve(name)
             let table = backend.routes(database, request)
             succeed { writer in
                 writer.key("rt")
-                writer.write(table, database: request.database ?? database.name)
+                writer.write(table, database: name ?? database.name)
             }
             return .done
         } catch {
