@@ -145,6 +145,21 @@ groups:
           summary: "{{ $labels.instance }}: the last backup ended with exit code {{ $value }}"
           description: "journalctl -u martlet-backup says why."
 
+      - alert: MartletBackupLacksDatabases
+        expr: martlet_backup_omitted_databases > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the last backup lacks the users and {{ $value }} databases"
+          description: "Give martlet backup the option --all-databases, and a new directory."
+
+      - alert: MartletDatabaseIsOffline
+        expr: martlet_database_online == 0 and on (instance) martlet_database_online{database="system"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the database {{ $labels.database }} does not serve"
+          description: "SHOW DATABASES YIELD name, statusMessage says why."
+
       - alert: MartletNoBackup
         expr: absent(martlet_backup_last_success_timestamp_seconds)
         for: 26h

@@ -126,6 +126,19 @@ tests:
         eval_time: 27h
         exp_samples: [{ value: 1 }]
 
+  - name: one of several databases is offline, and the backup has only the default one
+    interval: 1m
+    input_series:
+      - { series: 'martlet_database_online{instance="a", database="system"}', values: 1x10 }
+      - { series: 'martlet_database_online{instance="a", database="shop"}', values: 0x10 }
+      # Other alerts tell of a member that does not serve.
+      - { series: 'martlet_database_online{instance="b", database="system"}', values: 0x10 }
+      - { series: 'martlet_backup_omitted_databases{instance="a"}', values: 2x10 }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname=~"MartletDatabaseIsOffline|MartletBackupLacksDatabases", alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: [{ value: 2 }]
+
   - name: read-only mode wakes nobody, but is not forgotten
     interval: 1m
     input_series:

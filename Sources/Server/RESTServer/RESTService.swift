@@ -6,6 +6,7 @@ internal import HTTPServer
 internal import NIOCore
 internal import NIOPosix
 package import Security
+internal import QueryEngine
 internal import Synchronization
 public import Transport
 
@@ -91,7 +92,7 @@ public final class RESTService: Sendable {
     let dateHeader = DateHeader()
     let originGuard: OriginGuard
     let access: RequestAccess
-    let discovery = DiscoveryDocument()
+    let discovery: DiscoveryDocument
     private let draining: DrainingFlag
     let underWay = RequestsUnderWay()
     private let openTransactions: OpenTransactions
@@ -121,6 +122,7 @@ public final class RESTService: Sendable {
         self.database = database
         self.options = options
         self.logger = logger
+        discovery = DiscoveryDocument(edition: database.context.databases.policy.edition.rawValue)
         originGuard = OriginGuard(allowed: options.allowedOrigins)
         access = RequestAccess(
             options.authenticator, rules: options.rules, audit: options.audit, databases: database.context.databases)

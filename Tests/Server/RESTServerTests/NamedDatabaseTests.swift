@@ -15,7 +15,7 @@ import Testing
         options.port = 0
         let home = Database(try SingleDatabase(try storeInMemory()))
         let identity = DatabaseIdentity.other(DatabaseID(7), name: "shop")
-        let shop = Database(try SingleDatabase(try storeInMemory()), options: .init(), in: home.context, as: identity)
+        let shop = Database(try SingleDatabase(try storeInMemory()), beside: home, as: identity)
         let service = RESTService(home, options: options, logger: Logger(label: "test", level: .critical))
         try await body(HTTPClient(port: try await service.start()), shop)
         await service.stop(limit: 5000)

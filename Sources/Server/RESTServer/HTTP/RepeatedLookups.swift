@@ -35,7 +35,7 @@ final class RepeatedLookups: HTTPShortcut {
         call.target = target
         call.parameters = parameters
         let answer = try? service.database.readNow { transaction throws(GraphError) -> Answer? in
-            guard let access = access(among: transaction.accounts, connection),
+            guard let access = access(of: connection),
                 service.access.allows(access, target.segments, connection, needs: route.privilege)
             else { return nil }
             return try work(call, transaction)
@@ -50,11 +50,14 @@ final class RepeatedLookups: HTTPShortcut {
     }
 
     /// Looks the client up only after a change of users. Unchanged users share their memory, so they compare at once.
-    private func access(among accounts: Accounts, _ connection: HTTPConnection) -> Access? {
+    private func access(of connection: HTTPConnection) -> Access? {
+        if service.access.authenticator == nil { return .unrestricted }
+        let databases = service.database.context.databases
+        guard let accounts = try? databases.accounts() else { return nil }
         if let granted, granted.accounts == accounts { return granted.access }
         guard let (access, expires) = service.access.present(call.options.origin, connection) else { return nil }
-        // The look-up may have seen later users than the snapshot.
-        let isCurrent = (try? service.database.pipeline.readableStore().accounts) == accounts
+        // The look-up may have seen later users than these.
+        let isCurrent = (try? databases.accounts()) == accounts
         granted = isCurrent && !expires ? (access, accounts) : nil
         return access
     }

@@ -2,6 +2,7 @@ internal import Database
 internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
+internal import QueryEngine
 internal import Storage
 
 /// `/metrics` in the text format that Prometheus reads.
@@ -16,6 +17,7 @@ struct MetricsPage: Sendable {
         page.head("martlet_build_info", "gauge", "1, with the version and the commit of the program")
         page.line("martlet_build_info", "version=\"\(martletVersion)\",commit=\"\(martletCommit ?? "")\"", 1)
         databaseMetrics(&page)
+        metricsByDatabase(&page)
         requestMetrics(requests, &page)
         boltMetrics(database.context.bolt, &page)
         if let usage = resourceUsage() { processMetrics(usage, &page) }
@@ -44,6 +46,28 @@ struct MetricsPage: Sendable {
         page.gauge(
             "martlet_available_disk_bytes", "Space left on the disk of the store", usage.availableDiskByteCount)
         page.gauge("martlet_disk_bytes", "Size of the disk of the store", usage.diskByteCount)
+    }
+
+    /// The metrics without a label are those of the default database.
+    private func metricsByDatabase(_ page: inout Page) {
+        let databases = database.context.databases
+        let named = databases.listed.filter { $0.entry.id == .default || $0.entry.holdsName }
+        page.head("martlet_database_online", "gauge", "1 for a database that serves; stopped ones are left out")
+        for listed in named where listed.entry.state != .stopped {
+            let serves = (listed.database as? Database)?.status.isReadable ?? false
+            page.line("martlet_database_online", "database=\"\(listed.entry.name)\"", serves ? 1 : 0)
+        }
+        let stores = databases.all.compactMap { open in (try? open.pipeline.readableStore()).map { (open.name, $0) } }
+        func gauge(_ name: String, _ help: String, _ value: (Store) -> UInt64) {
+            page.head(name, "gauge", help)
+            for (database, store) in stores { page.line(name, "database=\"\(database)\"", value(store)) }
+        }
+        gauge("martlet_database_applied_transaction", "Last readable transaction, by database") {
+            $0.applied.transactionID.rawValue
+        }
+        gauge("martlet_database_nodes", "Nodes, by database") { UInt64($0.nodeCount) }
+        gauge("martlet_database_relationships", "Relationships, by database") { UInt64($0.relationshipCount) }
+        gauge("martlet_database_overlay_bytes", "Recent changes in memory, by database") { UInt64($0.overlayByteCount) }
     }
 
     private func databaseMetrics(_ page: inout Page) {

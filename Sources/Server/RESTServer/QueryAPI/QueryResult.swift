@@ -50,8 +50,8 @@ struct QueryResult: EncodedResult {
             json.beginObject()
             json.field("containsUpdates", statistics.containsUpdates)
             for (name, count) in statistics.counts { json.field(name, count) }
-            json.field("containsSystemUpdates", query?.changesAccounts == true)
-            json.field("systemUpdates", query?.changesAccounts == true ? 1 : 0)
+            json.field("containsSystemUpdates", query?.changesSystem == true)
+            json.field("systemUpdates", query?.changesSystem == true ? 1 : 0)
             json.endObject()
         }
         json.notifications(of: query, statistics, in: transaction)

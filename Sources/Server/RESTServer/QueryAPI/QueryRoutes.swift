@@ -55,22 +55,29 @@ struct QueryRoutes: Sendable {
         }
     }
 
-    private func run(_ action: Action, _ call: Call, in database: Database, _ held: inout Held?)
+    private func run(_ action: Action, _ call: Call, in named: Database, _ held: inout Held?)
         async throws(GraphError) -> Answer
     {
         let (request, format) = (
-            try await QueryRequest(call, to: database), QueryFormat(call.head.headerFields[.accept])
+            try await QueryRequest(call, to: named), QueryFormat(call.head.headerFields[.accept])
         )
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
         }
         if action == .begin {
             held = try await open.begin(
-                request.options, in: database, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
+                request.options, in: named, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
         }
-        let control = database.makeControl(request.options)
+        var directed = DirectedRequest(to: named, named: call.parameters[0], request.options, request.bookmark)
+        if let id = held?.id {
+            held = (id, try open.follow(id, request.statements, &directed))
+        } else {
+            try directed.follow(request.statements)
+        }
+        let database = directed.database
+        let control = database.makeControl(directed.options)
         let work = StatementBatch(
-            request.statements, request.options, database, control,
+            request.statements, directed.options, database, control,
             isReadOnly: held.map { open.isReadOnly($0.id) } ?? request.isReadOnly
         ) { QueryResult(format, includesCounters: $0.includesStatistics, byteCountMaximum: $1) }
         call.connection.client.onLeaving { control.cancel() }
@@ -99,15 +106,15 @@ struct QueryRoutes: Sendable {
                     omitsZeroSeconds: false))
             json.endObject()
         } else {
-            answer.transactionID =
+            let committed =
                 if let held, !runsAlone { try await work.commit(held.transaction) } else { try await work.autoCommit() }
             // Earlier requests may have committed batches after the transaction took its snapshot.
             let seen = isImplicit ? database.status.applied.transactionID : work.snapshot
             if let known = work.earlierRules.withLock({ $0 }) {
                 try await database.untilEnforced(newSince: known, control)
             }
-            let latest = answer.transactionID ?? seen ?? request.options.bookmark ?? .zero
-            json.field("bookmarks", [request.bookmark.text(after: latest, in: database.id)])
+            answer.transactionID = directed.header(for: committed)
+            json.field("bookmarks", [directed.bookmark(after: committed ?? seen ?? directed.options.bookmark ?? .zero)])
         }
         json.endObject()
         // One object with the members of both.

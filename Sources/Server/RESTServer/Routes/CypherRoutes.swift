@@ -22,15 +22,24 @@ struct CypherRoutes: Sendable {
     }
 
     private func run(_ call: Call) async throws(GraphError) -> Answer {
-        let (statement, control) = try statement(try await call.parsedFields(), call)
-        let (database, layout, base) = (database, call.layout, call.base)
+        var (statement, control) = try statement(try await call.parsedFields(), call)
+        let database = database.context.databases.destination(of: statement.text, statement.parameters, in: database)
+        let hasMoved = database !== self.database
+        if hasMoved {
+            // The headers of this route have transactions of the default database.
+            statement.request.bookmark = nil
+            control = database.makeControl(statement.request)
+            statement.control = control
+        }
+        let (layout, base) = (call.layout, call.base)
         do throws(GraphError) {
             switch try await database.begin(statement, { RowEncoder(layout, base: base, pipe: nil) }) {
             case .answered(let encoder): return Answer(.ok, call.contentType, .buffers(encoder.kept))
             case .ready(let ready):
                 return try await call.piped(database, control) { pipe throws(GraphError) in
                     let result = try await database.query(ready) { RowEncoder(layout, base: base, pipe: pipe) }
-                    return ResultPipe.Ending(kept: result.consumer.kept, transactionID: result.transactionID)
+                    let transactionID = hasMoved ? nil : result.transactionID
+                    return ResultPipe.Ending(kept: result.consumer.kept, transactionID: transactionID)
                 }
             }
         } catch {

@@ -7,6 +7,9 @@ internal import Synchronization
 final class DiscoveryDocument: Sendable {
     /// Where Bolt is served: `host:port`, or `:port` where that is at every address of this server.
     private let boltAddress = Mutex<String?>(nil)
+    private let edition: String
+
+    init(edition: String) { self.edition = edition }
 
     func setBoltAddress(_ address: String?) { boltAddress.withLock { $0 = address } }
 
@@ -24,7 +27,7 @@ final class DiscoveryDocument: Sendable {
         json.field("transaction", base.text + "/db/{databaseName}/tx")
         json.field("query", base.text + "/db/{databaseName}/query/v2")
         json.field("neo4j_version", neo4jVersion)
-        json.field("neo4j_edition", "community")
+        json.field("neo4j_edition", edition)
         json.endObject()
     }
 }

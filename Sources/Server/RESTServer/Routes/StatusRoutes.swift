@@ -56,10 +56,12 @@ struct StatusRoutes: Sendable {
     }
 
     private func statusOfDatabases(_ call: Call) -> Answer {
-        let statuses = database.context.databases.all.map { (name: $0.name, status: $0.status) }
+        let databases = database.context.databases
+        var statuses = databases.all.map { (name: $0.name, status: $0.status) }
+        if statuses.last?.name != DatabaseName.system { statuses.append((DatabaseName.system, database.status)) }
         var json = JSONWriter(.compact)
         json.beginList()
-        for (name, status) in statuses + [(DatabaseName.system, database.status)] {
+        for (name, status) in statuses {
             json.beginObject()
             json.field("databaseName", name)
             json.field("databaseUuid", status.storeID?.description ?? "")

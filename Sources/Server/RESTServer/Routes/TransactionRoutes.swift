@@ -33,7 +33,7 @@ struct TransactionRoutes: Sendable {
     /// One request, with where its transactions are.
     private struct Request {
         let call: Call
-        let database: Database
+        let directed: DirectedRequest
         /// `/db/data/transaction`
         let path: String
         let id: UInt64?
@@ -41,7 +41,22 @@ struct TransactionRoutes: Sendable {
         let showsMetadata: Bool
         /// Of the addresses that later versions have; nil elsewhere.
         let later: LaterHeaders?
-        let options: Database.RequestOptions
+    }
+
+    private typealias Held = (id: UInt64, transaction: DetachedTransaction)
+
+    /// What a request does with its transaction.
+    private enum Action {
+        case autoCommit, begin
+        case proceed(Held)
+        case commit(Held)
+
+        var held: Held? {
+            switch self {
+            case .autoCommit, .begin: nil
+            case .proceed(let held), .commit(let held): held
+            }
+        }
     }
 
     private func handler(
@@ -64,34 +79,27 @@ struct TransactionRoutes: Sendable {
                 options.bookmark = [options.bookmark, headers.bookmark[database.id]].compactMap { $0 }.max()
                 later = headers
             }
+            let directed = DirectedRequest(
+                to: database, named: style == .named ? call.parameters[0] : nil, options, later?.bookmark ?? Bookmark())
             return try await body(
                 Request(
-                    call: call, database: database, path: path, id: parameters.first.flatMap { UInt64($0) },
-                    showsMetadata: style != .transaction, later: later, options: options))
+                    call: call, directed: directed, path: path, id: parameters.first.flatMap { UInt64($0) },
+                    showsMetadata: style != .transaction, later: later))
         }
     }
 
-    private func begin(_ request: Request) async throws(GraphError) -> Answer {
-        await answering(request) { work throws(GraphError) in
-            let (id, transaction) = try await open.begin(
-                request.options, in: request.database, isReadOnly: request.later?.isReadOnly ?? false)
-            return try await step(id, transaction, work, status: .created)
-        }
+    private func runAlone(_ request: Request) async throws(GraphError) -> Answer {
+        try await answer(request, .autoCommit)
     }
+
+    private func begin(_ request: Request) async throws(GraphError) -> Answer { try await answer(request, .begin) }
 
     private func proceed(_ request: Request) async throws(GraphError) -> Answer {
-        let (id, transaction) = try use(request)
-        return await answering(request, orEnding: (id, transaction)) { work throws(GraphError) in
-            try await step(id, transaction, work, status: .ok)
-        }
+        try await answer(request, .proceed(use(request)))
     }
 
     private func commit(_ request: Request) async throws(GraphError) -> Answer {
-        let (id, transaction) = try use(request)
-        return await answering(request, orEnding: (id, transaction)) { work throws(GraphError) in
-            defer { open.remove(id) }
-            return Outcome(committed: try await work.commit(transaction), work, request)
-        }
+        try await answer(request, .commit(use(request)))
     }
 
     private func rollBack(_ request: Request) async throws(GraphError) -> Answer {
@@ -101,34 +109,8 @@ struct TransactionRoutes: Sendable {
         return reply(request, [], Outcome(), nil)
     }
 
-    private func runAlone(_ request: Request) async throws(GraphError) -> Answer {
-        var repetition: GraphError?
-        let answer = await answering(request) { work throws(GraphError) in
-            do throws(GraphError) {
-                return Outcome(committed: try await work.autoCommit(), work, request)
-            } catch {
-                if error.committedTransaction != nil { repetition = error }
-                throw error
-            }
-        }
-        if let repetition { throw repetition }
-        return answer
-    }
-
-    private func use(_ request: Request) throws(GraphError) -> (UInt64, DetachedTransaction) {
-        (request.id ?? 0, try open.use(request.id, in: request.database, by: request.call.options.access))
-    }
-
-    private func step(
-        _ id: UInt64, _ transaction: DetachedTransaction, _ work: StatementBatch, status: HTTPResponse.Status
-    ) async throws(GraphError) -> Outcome {
-        do throws(GraphError) {
-            try await work.proceed(in: transaction)
-        } catch {
-            open.remove(id)
-            throw error
-        }
-        return Outcome(status: status, open: (id, open.giveBack(id)))
+    private func use(_ request: Request) throws(GraphError) -> Held {
+        (request.id ?? 0, try open.use(request.id, in: request.directed.database, by: request.call.options.access))
     }
 
     // MARK: Answers
@@ -147,43 +129,73 @@ struct TransactionRoutes: Sendable {
         }
 
         /// - Parameter transactionID: nil where nothing was written. Who sent bookmarks then gets a new one all the same.
-        init(committed transactionID: TransactionID?, _ work: StatementBatch, _ request: Request) {
-            self.transactionID = transactionID
+        init(
+            committed transactionID: TransactionID?, _ work: StatementBatch, _ request: Request,
+            _ directed: DirectedRequest
+        ) {
+            self.transactionID = directed.header(for: transactionID)
             guard let later = request.later else { return }
             let seen = transactionID ?? (later.bookmark.isEmpty ? nil : work.snapshot)
-            bookmark = seen.map { later.bookmark.text(after: $0, in: request.database.id) }
+            bookmark = seen.map(directed.bookmark(after:))
         }
     }
 
     /// Reads the statements and has them run. Whatever goes wrong ends the transaction and is told in the answer.
-    private func answering(
-        _ request: Request, orEnding transaction: (id: UInt64, transaction: DetachedTransaction)? = nil,
-        _ run: (StatementBatch) async throws(GraphError) -> Outcome
-    ) async -> Answer {
-        let statements: [StatementInput]
-        do throws(GraphError) { statements = try StatementInput.all(try await request.call.parsedMap()) } catch {
-            if let (id, transaction) = transaction {
-                open.remove(id)
-                try? transaction.rollBack()
+    ///
+    /// - Throws: `.requestCommitted` for a transaction of one request that was carried out before.
+    private func answer(_ request: Request, _ action: Action) async throws(GraphError) -> Answer {
+        var held = action.held
+        // Whatever is not given back ends here, also after an error.
+        defer {
+            if let held {
+                open.remove(held.id)
+                try? held.transaction.rollBack()
             }
-            return reply(request, [], Outcome(), error)
         }
-        let control = request.database.makeControl(request.options)
-        let isReadOnly = transaction.map { open.isReadOnly($0.id) } ?? false
-        let work = StatementBatch(
-            statements, request.options, request.database, control,
+        var work: StatementBatch?
+        do throws(GraphError) {
+            let statements = try StatementInput.all(try await request.call.parsedMap())
+            var directed = request.directed
+            if case .begin = action {
+                held = try await open.begin(
+                    directed.options, in: directed.database, isReadOnly: request.later?.isReadOnly ?? false)
+            }
+            if let id = held?.id {
+                held = (id, try open.follow(id, statements, &directed))
+            } else {
+                try directed.follow(statements)
+            }
+            let batch = makeBatch(
+                statements, request, directed, isReadOnly: held.map { open.isReadOnly($0.id) } ?? false)
+            work = batch
+            // Statements whose client has gone would only be in the way of others.
+            let client = request.call.connection.client
+            client.onLeaving { batch.control.cancel() }
+            defer { client.onLeaving(nil) }
+            let outcome: Outcome
+            switch (action, held) {
+            case (_, nil): outcome = Outcome(committed: try await batch.autoCommit(), batch, request, directed)
+            case (.commit, let held?):
+                outcome = Outcome(committed: try await batch.commit(held.transaction), batch, request, directed)
+            case (_, let (id, transaction)?):
+                try await batch.proceed(in: transaction)
+                held = nil
+                outcome = Outcome(status: action.held == nil ? .created : .ok, open: (id, open.giveBack(id)))
+            }
+            return reply(request, batch.results, outcome, nil)
+        } catch {
+            if case .autoCommit = action, error.committedTransaction != nil { throw error }
+            return reply(request, work?.results ?? [], Outcome(), error)
+        }
+    }
+
+    private func makeBatch(
+        _ statements: [StatementInput], _ request: Request, _ directed: DirectedRequest, isReadOnly: Bool
+    ) -> StatementBatch {
+        StatementBatch(
+            statements, directed.options, directed.database, directed.database.makeControl(directed.options),
             isReadOnly: isReadOnly || request.later?.isReadOnly ?? false
         ) { StatementResult($0, request.call, showsMetadata: request.showsMetadata, byteCountMaximum: $1) }
-        // Statements whose client has gone would only be in the way of others.
-        let client = request.call.connection.client
-        client.onLeaving { control.cancel() }
-        defer { client.onLeaving(nil) }
-        do throws(GraphError) {
-            let outcome = try await run(work)
-            return reply(request, work.results, outcome, nil)
-        } catch {
-            return reply(request, work.results, Outcome(), error)
-        }
     }
 
     private func reply(

@@ -23,7 +23,7 @@ struct UserRoutes: Sendable {
     /// The account that the path names. Throws 404 unless it is the client's own.
     private func account(_ call: Call) throws(GraphError) -> Account {
         let name = call.parameters[0]
-        guard name == call.options.access.user, let account = try database.pipeline.readableStore().accounts[name]
+        guard name == call.options.access.user, let account = try database.context.databases.accounts()[name]
         else {
             throw GraphError(.noSuchResource, "\"\(name)\" is not the user who asks: ALTER USER changes others")
         }
@@ -43,7 +43,7 @@ struct UserRoutes: Sendable {
 
     private func change(_ name: String, _ body: @escaping @Sendable (inout Account) -> Void) async throws(GraphError) {
         // Whoever may ask this may have it written, whatever else the user may write.
-        _ = try await database.write { transaction throws(GraphError) in
+        _ = try await database.context.databases.administering().write { transaction throws(GraphError) in
             try transaction.changeAccounts { accounts throws(GraphError) in try accounts.change(name, body) }
         }
     }

@@ -20,8 +20,11 @@ package final class OpenTransactions: Sendable {
     }
 
     private struct Entry {
-        let transaction: DetachedTransaction
+        var transaction: DetachedTransaction
+        /// The one of its path.
         let database: DatabaseID
+        /// Where its first statement has taken it; nil before that.
+        var destination: Database?
         /// The user who has begun it; empty while authentication is off.
         let user: String
         /// Whether its client opened it for reading.
@@ -137,6 +140,28 @@ package final class OpenTransactions: Sendable {
             state.entries[id] = entry
             return entry.transaction
         }
+    }
+
+    /// Takes a request to the database in which a transaction runs that the caller uses. The first statement chooses that one,
+    /// and the transaction begins anew there.
+    ///
+    /// - Returns: the transaction from now on.
+    func follow(
+        _ id: UInt64, _ statements: [StatementInput], _ request: inout DirectedRequest
+    ) throws(GraphError) -> DetachedTransaction {
+        guard var entry = state.withLock({ $0.entries[id] }) else {
+            throw GraphError(.transactionClosed, "this transaction has ended: begin another one")
+        }
+        try request.follow(statements, to: entry.destination)
+        if entry.destination == nil, !statements.isEmpty {
+            if request.hasMoved {
+                try entry.transaction.rollBack()
+                entry.transaction = try request.database.beginInteractive(request.options)
+            }
+            entry.destination = request.database
+            state.withLock { [entry] in $0.entries[id] = entry }
+        }
+        return entry.transaction
     }
 
     /// Whether the client of one that is open began it for reading only.

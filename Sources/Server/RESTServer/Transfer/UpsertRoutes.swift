@@ -11,6 +11,7 @@ struct UpsertRoutes: Sendable {
 
     private func upsert(_ call: Call) async throws(GraphError) -> Answer {
         let database = try call.database.get()
+        try database.requireGraph()
         let (body, control) = (call.body, database.makeControl(call.options))
         // Rows of many kilobytes are not taken apart on the event loop.
         let request = try await database.compute { Result { () throws(GraphError) in try UpsertRequest(body) } }.get()
