@@ -328,3 +328,21 @@ def test_no_right_to_list_uploads_is_a_warning(server, bucket, store):
     store.fault = lambda gate: gate.command == "GET" and "uploads" in gate.path and gate.refuse(403, "AccessDenied")
     require_whole(bucket, summary := bucket.run("--full"))
     assert "s3:ListBucketMultipartUploads" in summary["notes"]
+
+
+def test_all_databases_go_into_one_bucket(bucket, tmp_path):
+    with Instance(PROGRAM, str(tmp_path / "server")) as server:
+        bucket.source = f"single://127.0.0.1:{server.backup}"
+        nightly = bucket.words("--all-databases", "--incremental", "--fallback-full", "--keep", "2")
+        for number, statements in enumerate(
+            (["CREATE (:Order)"], ["CREATE DATABASE shop", "USE shop CREATE (:Order)"])
+        ):
+            for text in statements:
+                server.connect().rows(text)
+            subprocess.run(nightly, check=True)
+            restored = Instance(PROGRAM, str(tmp_path / f"restored{number}"))
+            words = [PROGRAM, "restore", "--all-databases", "--from", bucket.path, "--to", restored.store]
+            subprocess.run([*words, *bucket.options], check=True)
+    with restored:
+        for name in ("neo4j", "shop"):
+            assert restored.connect().rows(f"USE {name} MATCH (n:Order) RETURN count(n)") == [[1]]

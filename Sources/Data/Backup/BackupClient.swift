@@ -46,6 +46,7 @@ public enum BackupClient {
         public var yields = false
         /// See ``BackupRequest/bringsChanges``.
         package var bringsChanges = false
+        package var database: DatabaseID = .default
         /// Whether the copy will be read soon, and should stay in this machine's memory.
         public var keepsCached = true
         /// For a member with `ha.tls=true`.
@@ -197,6 +198,7 @@ public enum BackupClient {
         request.compresses = options.compresses
         request.yields = options.yields
         request.bringsChanges = options.bringsChanges
+        request.database = options.database
         connection.send(request)
         let pace = CopyPace(byteCountPerSecond: options.byteCountPerSecond)
         while true {

@@ -53,6 +53,10 @@ extension BackupAnswer {
             writer.write(Tag.fingerprints.rawValue)
             writer.write(UInt32(values.count))
             for value in values { writer.write(value) }
+        case .databases(let databases):
+            writer.write(Tag.databases.rawValue)
+            writer.write(UInt32(databases.count))
+            for database in databases { database.encode(into: &writer) }
         }
         return writer.bytes
     }
@@ -113,6 +117,12 @@ extension BackupAnswer {
                 var values: [UInt64] = []
                 for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { values.append(try reader.read()) }
                 self = .fingerprints(values)
+            case .databases:
+                var databases: [ServedDatabase] = []
+                for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 12)) {
+                    databases.append(try ServedDatabase(&reader))
+                }
+                self = .databases(databases)
             case .packed:
                 if isUnpacked { throw MalformedBytes(offset: 0, detail: "a response that is compressed twice") }
                 self = try BackupAnswer(decoding: try Self.unpack(&reader), isUnpacked: true)
@@ -191,7 +201,7 @@ extension ErrorCode {
     /// The codes that members refuse with.
     private static let refusals: [ErrorCode] = [
         .invalidRequest, .configuration, .foreignStore, .formatVersion, .unavailable, .overloaded, .corrupt, .storageIO,
-        .logPruned, .noMaster, .network, .general,
+        .logPruned, .noMaster, .network, .general, .databaseNotFound,
     ]
 
     /// A code by its name; `.general` for one that this version does not know.

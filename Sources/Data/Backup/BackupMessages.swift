@@ -54,6 +54,8 @@ package struct BackupRequest: Equatable, Sendable {
         case incremental = 3
         /// A copy of the whole store without the files that the client has already.
         case resumed = 4
+        /// The databases of the server.
+        case databases = 5
     }
     package var kind: Kind
     /// Whether the member may compress content.
@@ -68,19 +70,25 @@ package struct BackupRequest: Equatable, Sendable {
     package var storeID: StoreID
     /// The last transaction that the client has; only of ``Kind/incremental``.
     package var position = LogPosition.zero
+    /// Members that know only one database refuse any other.
+    package var database: DatabaseID = .default
 
     private static let compressedBit: UInt8 = 0x80
     private static let yieldsBit: UInt8 = 0x40
     private static let changesBit: UInt8 = 0x20
+    private static let databaseBit: UInt8 = 0x10
+    private static let kindMask: UInt8 = 0x0F
 
     package func encode() -> [UInt8] {
         var writer = ByteWriter()
         BackupProtocol.writePreamble(&writer)
         let wishes = (compresses ? Self.compressedBit : 0) | (yields ? Self.yieldsBit : 0)
-        writer.write(kind.rawValue | wishes | (bringsChanges ? Self.changesBit : 0))
+        let extras = (bringsChanges ? Self.changesBit : 0) | (database == .default ? 0 : Self.databaseBit)
+        writer.write(kind.rawValue | wishes | extras)
         writer.write(string: clusterName)
         writer.write(storeID.rawValue)
         if kind == .incremental { BackupAnswer.write(position, &writer) }
+        if database != .default { writer.write(database.rawValue) }
         return writer.bytes
     }
 
@@ -107,7 +115,7 @@ package struct BackupRequest: Equatable, Sendable {
         }
         do throws(MalformedBytes) {
             let number: UInt8 = try reader.read()
-            guard let kind = Kind(rawValue: number & ~(Self.compressedBit | Self.yieldsBit | Self.changesBit)) else {
+            guard let kind = Kind(rawValue: number & Self.kindMask) else {
                 throw MalformedBytes(offset: 6, detail: "\(number) is no kind of request")
             }
             self.kind = kind
@@ -117,6 +125,7 @@ package struct BackupRequest: Equatable, Sendable {
             clusterName = try reader.readString()
             storeID = StoreID(try reader.read())
             if kind == .incremental { position = try BackupAnswer.readPosition(&reader) }
+            if number & Self.databaseBit != 0 { database = DatabaseID(try reader.read()) }
             guard reader.isAtEnd else {
                 throw MalformedBytes(
                     offset: reader.offset, detail: "\(reader.remainingByteCount) bytes after the request")
@@ -221,6 +230,8 @@ package enum BackupAnswer: Equatable, Sendable {
     /// What tells each file from others of the same name, in the order of the header; the member waits for a
     /// ``CopySelection`` then.
     case fingerprints([UInt64])
+    /// The default one first, and `system` last if it has a store.
+    case databases([ServedDatabase])
 
     /// The kinds by their first byte.
     enum Tag: UInt8 {
@@ -233,5 +244,6 @@ package enum BackupAnswer: Equatable, Sendable {
         case fingerprints = 7
         /// Another answer, packed.
         case packed = 8
+        case databases = 9
     }
 }

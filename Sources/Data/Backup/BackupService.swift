@@ -49,6 +49,21 @@ public final class BackupService: Sendable {
         }
     }
 
+    /// The databases of a server that may have several.
+    package struct Databases: Sendable {
+        let list: @Sendable () -> [ServedDatabase]
+        let store: @Sendable (DatabaseID) throws(GraphError) -> Store
+
+        /// Both are called on a thread of the service.
+        package init(
+            list: @escaping @Sendable () -> [ServedDatabase],
+            store: @escaping @Sendable (DatabaseID) throws(GraphError) -> Store
+        ) {
+            self.list = list
+            self.store = store
+        }
+    }
+
     /// How a request goes on.
     enum Reply: Sendable {
         case last(BackupAnswer)
@@ -63,6 +78,7 @@ public final class BackupService: Sendable {
     private let group: any EventLoopGroup
     private let store: @Sendable () throws(GraphError) -> Store
     private let member: @Sendable () -> Member
+    private let databases: Mutex<Databases?> = Mutex(nil)
     private let slots: CopySlots
     private let channels = OpenChannels()
     private let isStarted = Mutex(false)
@@ -87,6 +103,9 @@ public final class BackupService: Sendable {
         slots = CopySlots(maximum: options.copyCountMaximum)
         threads = NIOThreadPool(numberOfThreads: max(1, options.threadCount))
     }
+
+    /// Serves these beside the default database, from now on.
+    package func offer(_ databases: Databases) { self.databases.withLock { $0 = databases } }
 
     /// Copies under way.
     public var copyCount: Int { slots.takenCount }
@@ -134,6 +153,7 @@ public final class BackupService: Sendable {
         await channels.close()
         // Unmapping can block; this is not an event loop.
         kept.withLock { $0 = nil }
+        databases.withLock { $0 = nil }
         let wasStarted = isStarted.withLock { isStarted in
             defer { isStarted = false }
             return isStarted
@@ -169,6 +189,7 @@ public final class BackupService: Sendable {
             try checkCluster(request)
             switch request.kind {
             case .status: return .last(.status(status))
+            case .databases: return .last(.databases(try offered.list()))
             case .full, .incremental, .resumed: return .copy(try beginCopy(request))
             }
         } catch {
@@ -188,6 +209,13 @@ public final class BackupService: Sendable {
             .configuration,
             "this member belongs to cluster \"\(clusterName)\", not to \"\(request.clusterName)\": name the right one with -cluster"
         )
+    }
+
+    private var offered: Databases {
+        get throws(GraphError) {
+            if let databases = databases.withLock({ $0 }) { return databases }
+            throw GraphError(.unavailable, "this server has not opened its databases: try again")
+        }
     }
 
     private var status: BackupStatus {
@@ -210,7 +238,7 @@ public final class BackupService: Sendable {
                 .overloaded,
                 "as many copies as allowed are under way (\(slots.maximum)): try again later, or ask another member")
         }
-        let store = try store()
+        let store = request.database == .default ? try store() : try offered.store(request.database)
         guard request.storeID == .none || request.storeID == store.storeID else {
             throw GraphError(
                 .foreignStore, "this member has store \(store.storeID), the copy is to be of store \(request.storeID)")

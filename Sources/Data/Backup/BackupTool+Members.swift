@@ -21,6 +21,7 @@ extension BackupTool {
         var client = BackupClient.Options(clusterName: clusterName)
         client.silenceTimeout = options.silenceTimeout
         client.security = options.security
+        client.database = options.database
         client.compresses = options.compresses
         client.yields = options.yields
         // The check reads all of it.

@@ -16,6 +16,9 @@ public struct BackupTool: Sendable {
     public struct Options: Sendable {
         public var source: BackupSource
         public var kind = Kind.full
+        package var database: DatabaseID = .default
+        /// Takes a full backup where there is none for an incremental one to go on from.
+        var beginsWithFull: Bool = false
         /// Where the backup goes: a directory, `s3://bucket/path`, or `-` for the standard output.
         public var directory: String
         /// For the last two.
@@ -176,7 +179,8 @@ public struct BackupTool: Sendable {
             return try BackupDestination(
                 options.directory, isIncremental: options.kind == .incremental, keep: options.keep, fileSystem)
         } catch {
-            guard options.kind == .incremental, options.fallsBackToFull, error.code == .configuration else {
+            let mayBegin = options.fallsBackToFull || options.beginsWithFull
+            guard options.kind == .incremental, mayBegin, error.code == .configuration else {
                 throw error
             }
             options.kind = .full

@@ -35,7 +35,7 @@ package struct LogFollower {
     private var isNearLimit: Bool { byteCount > limits.byteCount / 4 * 3 }
 
     private static let metricsName = "follow.prom"
-    private static let pauseNanoseconds: UInt64 = 250_000_000
+    static let pauseNanoseconds: UInt64 = 250_000_000
 
     /// Throws `.configuration` when the directory has no generation, and `.storeLocked` when it has a follower.
     package init(
@@ -83,18 +83,22 @@ package struct LogFollower {
     /// Follows until it cannot: the disk fails, the members no longer have what it needs, or it lags too long.
     package mutating func run() throws(GraphError) {
         for round in 0... {
-            try translatingErrors(of: lease?.hold())
-            let problem = try askMembers()
-            if round % 20 == 0 { try prune() }
-            if round % 4 == 0 { try writeMetrics() }
-            if let problem {
-                let lag = Double(wallClockMilliseconds() - (completeAt ?? startedAt)) / 1000
-                let text = "the log is \(BackupDisplay.oneDecimal(lag)) s behind: \(problem)"
-                if let limit = limits.lagSeconds, lag > limit { throw GraphError(.unavailable, text) }
-                if master.take() != nil || round % 120 == 0 { note(text) }
-            }
+            try follow(round: round)
             pauseThread(nanoseconds: Self.pauseNanoseconds)
         }
+    }
+
+    /// Fetches what is new, once. Throws as ``run()`` does.
+    mutating func follow(round: Int) throws(GraphError) {
+        try translatingErrors(of: lease?.hold())
+        let problem = try askMembers()
+        if round % 20 == 0 { try prune() }
+        if round % 4 == 0 { try writeMetrics() }
+        guard let problem else { return }
+        let lag = Double(wallClockMilliseconds() - (completeAt ?? startedAt)) / 1000
+        let text = "the log is \(BackupDisplay.oneDecimal(lag)) s behind: \(problem)"
+        if let limit = limits.lagSeconds, lag > limit { throw GraphError(.unavailable, text) }
+        if master.take() != nil || round % 120 == 0 { note(text) }
     }
 
     /// Asks one member after the other, up to the master: only that knows that there is no more. Returns what is wrong.
@@ -115,9 +119,8 @@ package struct LogFollower {
                 failures.append(error.error)
             }
         }
-        if !hasAnswer,
-            let refusal = failures.first(where: { [.logPruned, .foreignStore, .configuration].contains($0.code) })
-        {
+        let lasting: [ErrorCode] = [.logPruned, .foreignStore, .configuration, .databaseNotFound]
+        if !hasAnswer, let refusal = failures.first(where: { lasting.contains($0.code) }) {
             try skipToLatestGeneration(because: refusal)
         }
         return (["no master answers"] + failures.map(\.message)).joined(separator: "; ")

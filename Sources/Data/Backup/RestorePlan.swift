@@ -31,9 +31,16 @@ struct RestorePlan: Sendable {
     private let logDirectory: String
     /// nil for all that there is.
     private let end: TransactionID?
+    /// The moment, if the log does not show a transaction on each side of it.
+    private var unconfirmedTime: Int64?
 
     /// Throws `.configuration` when there is no backup, and `.logPruned` when none leads to the moment.
-    init(_ source: String, to moment: Moment?, _ offsite: OffsiteOptions, _ local: any FileSystem) throws(GraphError) {
+    ///
+    /// - Parameter mayBeIdle: whether a time is accepted around which the log has no entries.
+    init(
+        _ source: String, to moment: Moment?, mayBeIdle: Bool = false, _ offsite: OffsiteOptions,
+        _ local: any FileSystem
+    ) throws(GraphError) {
         var path = source
         if OffsiteOptions.isBucket(source) {
             let last = lastPathComponent(of: source)
@@ -62,11 +69,20 @@ struct RestorePlan: Sendable {
                 .configuration,
                 "\(path) holds no generations: a point-in-time restore needs backups with --keep, and --follow")
         }
-        let last =
-            switch moment {
-            case .transaction(let id): id
-            case .time(let time): try LogArchive(logDirectory, fileSystem).transaction(at: time)
+        let last: TransactionID
+        switch moment {
+        case .transaction(let id): last = id
+        case .time(let time) where !mayBeIdle: last = try LogArchive(logDirectory, fileSystem).transaction(at: time)
+        case .time(let time):
+            let found = try LogArchive(logDirectory, fileSystem).search(for: time)
+            if let found, found.isFollowed {
+                last = found.id
+            } else {
+                let backedUp = generations.last { $0.listing.time <= time }?.listing.position.transactionID
+                last = max(found?.id ?? oldest, backedUp ?? oldest)
+                unconfirmedTime = time
             }
+        }
         guard let chosen = generations.last(where: { $0.listing.position.transactionID <= last }) else {
             throw GraphError(.logPruned, "the oldest backup in \(path) has \(oldest), which is after \(last)")
         }
@@ -84,6 +100,12 @@ struct RestorePlan: Sendable {
                     "replayed the log up to \(store.applied.transactionID) of \(timestampText(store.appliedWallClockMilliseconds))"
                 ))
         }
+        guard let unconfirmedTime else { return }
+        let last = "\(store.applied.transactionID) of \(timestampText(store.appliedWallClockMilliseconds))"
+        guard store.appliedWallClockMilliseconds <= unconfirmedTime else {
+            throw GraphError(.logPruned, "\(backup) has \(last), and no earlier state is known: name a later time")
+        }
+        report(.note("no transaction is known between \(last) and the moment"))
     }
 }
 

@@ -17,6 +17,8 @@ public struct RestoreTool: Sendable {
         public var checksResult = true
         /// Where to stop in the log that `martlet backup --follow` keeps beside generations; nil for its end.
         public var moment: Moment?
+        /// Whether a time is accepted around which the log has no entries. Among many databases, some are always idle.
+        var mayBeIdle: Bool = false
 
         public init(source: String, target: String) {
             self.source = source
@@ -62,6 +64,16 @@ public struct RestoreTool: Sendable {
         return summary
     }
 
+    /// Whether a directory of this machine has a store, or generations of backups.
+    package static func holdsBackup(_ directory: String) -> Bool {
+        (try? RestorePlan(directory, to: nil, OffsiteOptions(), POSIXFileSystem())) != nil
+    }
+
+    /// Throws what ``run(_:fileSystem:report:)`` would for a missing backup, or a target that is not free.
+    static func requireFree(_ options: Options) throws(GraphError) {
+        try RestoreTool(options, POSIXFileSystem()).requireFree()
+    }
+
     private init(_ options: Options, _ fileSystem: any FileSystem) throws(GraphError) {
         self.options = options
         self.fileSystem = fileSystem
@@ -76,7 +88,11 @@ public struct RestoreTool: Sendable {
             throw GraphError(
                 .configuration, "a pipe brings one backup: a point-in-time restore needs generations and their log")
         }
-        plan = isPipe ? nil : try RestorePlan(trimmed(options.source), to: options.moment, options.offsite, fileSystem)
+        plan =
+            isPipe
+            ? nil
+            : try RestorePlan(
+                trimmed(options.source), to: options.moment, mayBeIdle: options.mayBeIdle, options.offsite, fileSystem)
         guard target != source, !target.hasPrefix(source + "/") else {
             throw GraphError(.configuration, "the backup \(source) cannot be restored into itself: name another target")
         }

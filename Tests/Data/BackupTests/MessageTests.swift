@@ -25,6 +25,7 @@ import Testing
         .records([[1, 2, 3], [], [4]]),
         .end(position),
         .fingerprints([0, 7, .max]),
+        .databases([ServedDatabase(.default, name: "graph_db"), ServedDatabase(DatabaseID(7), name: "shop")]),
     ]
 
     @Test func answersSurviveTheJourney() throws {
@@ -45,6 +46,7 @@ import Testing
             BackupRequest(kind: .full, clusterName: "Märtlet", storeID: StoreID(.max)),
             BackupRequest(kind: .incremental, clusterName: "", storeID: StoreID(3), position: Self.position),
             BackupRequest(kind: .resumed, clusterName: "a", storeID: .none),
+            BackupRequest(kind: .databases, clusterName: "", storeID: .none),
         ] {
             #expect(try BackupRequest(decoding: request.encode()) == request)
         }
