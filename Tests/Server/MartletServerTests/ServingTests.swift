@@ -44,6 +44,28 @@ import Testing
         #expect(!db.status.isReadable)
     }
 
+    @Test func aProgramReachesTheOtherDatabasesOfItsServer() async throws {
+        let scratch = try ScratchDirectory(for: "test")
+        defer { scratch.remove() }
+        var configuration = ServerConfiguration([
+            "org.neo4j.server.database.location": scratch.path + "/graph.db", "online_backup_port": "0",
+        ])
+        configuration.logger.logLevel = .critical
+        let db = try await GraphDatabase.open(configuration)
+        for name in ["shop", "staff"] { try await db.query("CREATE DATABASE $name", ["name": .string(name)]) }
+        let shop = try db.database(named: "shop")
+        try await shop.query("CREATE (:Order)")
+        await shop.close()
+        try await db.query("USE shop CREATE (:Order)")
+        #expect(try await shop.query("MATCH (n) RETURN n").rows.count == 2)
+        #expect(try await db.query("MATCH (n:Order) RETURN n").rows.isEmpty)
+
+        try await shop.query("DROP DATABASE shop")
+        await #expect(throws: GraphError.self) { try await shop.query("RETURN 1") }
+        #expect(throws: GraphError.self) { try db.database(named: "shop") }
+        await db.close()
+    }
+
     private func member(_ index: Int, _ ports: [Int], _ directory: String) -> ServerConfiguration {
         let addresses = ports.map { "127.0.0.1:\($0)" }
         var configuration = ServerConfiguration([

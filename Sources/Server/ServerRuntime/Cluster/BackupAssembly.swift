@@ -101,5 +101,7 @@ struct BackupAssembly: Sendable {
         }
     }
 
+    func offer(_ databases: BackupService.Databases) { service.offer(databases) }
+
     func close() async { await service.close() }
 }

@@ -33,6 +33,7 @@ extension DatabaseFactories {
                 member: parts.member, coordinators: parts.coordinators, announcements: parts.announcements),
             isClustered: true)
         assembly.control = parts.member
+        assembly.offerForBackups = { parts.backup.offer($0) }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
             try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
         }

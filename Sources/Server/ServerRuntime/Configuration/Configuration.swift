@@ -24,6 +24,7 @@ public struct Configuration: Sendable {
     var refusalToStart: String?
     /// Whether the store is about to be created with logins as its default.
     var keepsLogins = false
+    var readOnlyDatabases: ReadOnlyDatabases = ReadOnlyDatabases()
     /// The budget of the server that hands this configuration to a ``DatabaseFactory``.
     var memory: MemoryBudget?
     private(set) var initialPassword: Neo4jEnvironment.InitialPassword?

@@ -41,6 +41,9 @@ struct Neo4jRestrictions {
     private mutating func applyReadOnlyDatabases() {
         let name = configuration.value(Settings.databaseName)
         let isReadOnlyByDefault = configuration.entries[Settings.readOnly.name]?.otherKey != nil
+        configuration.readOnlyDatabases = ReadOnlyDatabases(
+            isTheRule: isReadOnlyByDefault && configuration.value(Settings.readOnly),
+            named: Set(names(Self.readOnlyDatabases)), writable: Set(names(Self.writableDatabases)))
         if isReadOnlyByDefault, names(Self.writableDatabases).contains(name) {
             configuration.entries[Settings.readOnly.name] = nil
         }

@@ -8,7 +8,7 @@ extension Settings {
     static let databaseName = Setting<String>(
         "initial.dbms.default_database", default: "neo4j",
         allowed: "up to 63 letters, digits, dots, dashes and underscores, but not system or manage",
-        "The name of the one database; clients may also say neo4j",
+        "The name of the default database; clients may also say neo4j",
         parse: { text in
             let name = text.lowercased()
             let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_".contains($0)) }

@@ -1,3 +1,4 @@
+internal import Backup
 public import Database
 public import FileSystem
 public import GraphModel
@@ -16,6 +17,8 @@ public struct DatabaseAssembly: Sendable {
     /// What operators can ask of the cluster.
     public var control: (any ClusterControl)?
     var changeCoordinator: CoordinatorChange?
+    /// Lets the backup service serve all databases.
+    var offerForBackups: @Sendable (BackupService.Databases) -> Void = { _ in }
     /// The HTTP server listens at this host and port: a cluster tells its members. It answers already, with what the
     /// pipeline's status says.
     public var httpIsListening: @Sendable (_ host: String, _ port: Int) async throws(GraphError) -> Void = { _, _ in }
@@ -76,6 +79,7 @@ public enum DatabaseFactories {
             throw error
         }
         guard let backup else { return assembly }
+        assembly.offerForBackups = { backup.offer($0) }
         // Whoever is in the middle of a backup holds the store: it ends before the store closes.
         assembly.beforeListenerCloses = { await backup.close() }
         return assembly

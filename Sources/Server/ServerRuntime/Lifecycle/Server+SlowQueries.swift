@@ -11,7 +11,9 @@ extension Server {
         database.engine.running.slow.tell(afterNanoseconds: threshold == 0 ? nil : threshold &* 1_000_000) {
             [logger, weak database] query in
             var metadata = ["ms": "\(query.nanoseconds / 1_000_000)"]
-            if let plan = try? database?.plan(of: query.text, dialect: query.dialect) { metadata["plan"] = plan }
+            let queried = try? database?.context.databases.resolve(query.origin?.database)
+            if let plan = try? queried?.plan(of: query.text, dialect: query.dialect) { metadata["plan"] = plan }
+            if let queried, queried.id != .default { metadata["database"] = queried.name }
             if let origin = query.origin { metadata["client"] = origin.clientAddress }
             if showsParameters {
                 metadata["parameters"] = Self.text(.map(MapValue(query.parameters.sorted { $0.key < $1.key })))

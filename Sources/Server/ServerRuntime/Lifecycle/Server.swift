@@ -22,6 +22,8 @@ public final class Server: Sendable {
         let assembly: DatabaseAssembly
         let security: ServerSecurity
         let database: Database
+        /// Has the other databases; nil in a cluster.
+        let keeper: DatabaseKeeper?
         let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
@@ -77,6 +79,7 @@ public final class Server: Sendable {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
         }
         try configuration.prepareStart()
+        let several = try SeveralDatabases(configuration, opensStore: embedding.database == nil, logger)
         let spill = try configuration.openSpillDirectory()
         let requestLog = try openRequestLog()
         let security: ServerSecurity
@@ -96,16 +99,27 @@ public final class Server: Sendable {
         let database = makeDatabase(assembly, embedding, security, memory)
         database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in logger.warning("\($0)") }
         logSlowQueries(of: database, configuration)
+        let keeper: DatabaseKeeper?
+        do throws(GraphError) { keeper = try several.open(beside: database, assembly) } catch {
+            await attempt("stopping", assembly.beforeListenerCloses)
+            await database.close()
+            await attempt("stopping", assembly.afterClose)
+            security.close()
+            requestLog?.close()
+            throw error
+        }
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
         let authenticator = security.makeAuthenticator(database)
         var options = httpOptions(assembly, security, authenticator, resources, requestLog)
+        options.lacksFirstUser = security.lacksFirstUser(database)
         options.routes = embedding.routes
         let http = RESTService(
             database, options: options,
             control: assembly.control, logger: logger)
         parts.withLock {
             $0 = Parts(
-                assembly: assembly, security: security, database: database, authenticator: authenticator, http: http,
+                assembly: assembly, security: security, database: database, keeper: keeper,
+                authenticator: authenticator, http: http,
                 resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
         }
@@ -176,7 +190,6 @@ public final class Server: Sendable {
     ) -> RESTService.Options {
         var options = RESTService.Options(configuration, isClustered: assembly.isClustered)
         options.authenticator = authenticator
-        options.lacksFirstUser = security.lacksFirstUser(assembly.pipeline)
         options.rules = security.rules
         options.changeCoordinator = assembly.changeCoordinator
         options.audit = security.audit
@@ -214,7 +227,7 @@ public final class Server: Sendable {
     )
         async throws(GraphError)
     {
-        let lacksFirstUser = security.lacksFirstUser(database.pipeline)
+        let lacksFirstUser = security.lacksFirstUser(database)
         let check = try await AgentCheck.start(on: address) { [weak database, weak http] in
             guard let database, let http, !lacksFirstUser() else { return "down\n" }
             return AgentReport.line(database.status, isDraining: http.isDraining)
@@ -251,7 +264,8 @@ public final class Server: Sendable {
         while true {
             do throws(GraphError) {
                 return try await FirstUser.make(
-                    in: parts.database, configuration, parts.security.passwords, logger)
+                    in: parts.database.context.databases.administering(), configuration, parts.security.passwords,
+                    logger)
             } catch {
                 guard error.isRetryable, parts.assembly.isClustered, !Task.isCancelled else { throw error }
                 logger.warning("there is no user yet, and nobody can log in: \(error.message)")
@@ -300,6 +314,7 @@ public final class Server: Sendable {
         await taken.http.stop(limit: limit)
         await boltStops
         await taken.agentCheck?.close()
+        taken.keeper?.close()
         await taken.database.close()
         taken.changes.close()
         await attempt("stopping", taken.assembly.afterClose)

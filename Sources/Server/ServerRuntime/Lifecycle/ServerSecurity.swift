@@ -58,29 +58,28 @@ struct ServerSecurity: Sendable {
     /// Tells clients apart; nil where nobody has to log on.
     func makeAuthenticator(_ database: Database) -> Authenticator? {
         guard configuration.value(Settings.authEnabled) else { return nil }
-        let pipeline = database.pipeline
+        let databases = database.context.databases
         return Authenticator(
             passwords,
             limiter: LoginLimiter(
                 failureCountMaximum: configuration.value(Settings.failedLoginMaximum),
                 lockTime: configuration.value(Settings.loginLockTime)),
             accounts: { () throws(GraphError) in
-                let accounts = try pipeline.readableStore().accounts
+                let accounts = try databases.accounts()
                 // Drivers retry this, and it does not count as a wrong password.
                 if accounts.isEmpty { throw GraphError(.unavailable, "the first user is being made: try again") }
                 return accounts
             },
-            improve: { [weak database] login, hash in
-                guard let database else { return }
+            improve: { login, hash in
                 // Another login does it if this one cannot.
-                Task { try? await database.replaceHash(of: login, by: hash) }
+                Task { try? await databases.administering().replaceHash(of: login, by: hash) }
             })
     }
 
     /// A test of whether nobody can log in yet, although clients have to. It does not wait.
-    func lacksFirstUser(_ pipeline: any CommitPipeline) -> @Sendable () -> Bool {
+    func lacksFirstUser(_ database: Database) -> @Sendable () -> Bool {
         guard configuration.value(Settings.authEnabled) else { return { false } }
-        return { (try? pipeline.readableStore().accounts.isEmpty) ?? false }
+        return { [databases = database.context.databases] in (try? databases.accounts().isEmpty) ?? false }
     }
 
     func recordStart() {

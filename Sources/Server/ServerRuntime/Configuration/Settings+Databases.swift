@@ -1,0 +1,31 @@
+internal import GraphModel
+internal import QueryEngine
+
+/// Which created databases Neo4j's keys `server.databases.…` close to writes.
+struct ReadOnlyDatabases: Sendable {
+    var isTheRule: Bool = false
+    var named: Set<String> = []
+    /// The exceptions to the rule.
+    var writable: Set<String> = []
+
+    func contains(_ name: String) -> Bool { named.contains(name) || isTheRule && !writable.contains(name) }
+}
+
+// Several databases in one server.
+extension Settings {
+    static let databaseCommands: OptionalSetting<Bool> = OptionalSetting<Bool>(
+        "martlet.databases.allow_commands", allowed: "true or false",
+        "Whether CREATE DATABASE and its kin are allowed; absent: only in an installation that has begun with them, or has several databases",
+        parse: Parse.boolean)
+    static let databaseLimit: Setting<Int> = Setting<Int>(
+        "dbms.max_databases", default: "1000", allowed: "2 to 10000",
+        "The most databases, with the default one and system", parse: Parse.integer(2...10_000))
+    static let droppedKeepTime: Setting<Milliseconds> = Setting<Milliseconds>(
+        "martlet.databases.keep_dropped", default: "1d", allowed: "a duration; 0 keeps nothing",
+        "How long the files of a dropped database stay, so that UNDROP DATABASE can bring it back",
+        parse: Parse.duration)
+    static let edition: Setting<DatabasePolicy.Edition> = Setting<DatabasePolicy.Edition>(
+        "martlet.edition", default: "community", allowed: "community or enterprise",
+        "The edition of Neo4j that clients are told; with enterprise, some applications use databases of their own in place of the default one",
+        parse: { DatabasePolicy.Edition(rawValue: $0.lowercased()) })
+}

@@ -1,0 +1,47 @@
+internal import Backup
+internal import FileSystem
+internal import GraphModel
+
+/// The stores and backups that `CREATE DATABASE … OPTIONS {seedURI: …}` copies. They lie where LOAD CSV may read.
+struct Seeds: Sendable {
+    let importDirectory: String?
+    let logger: Logger
+
+    private static let scheme: String = "file:///"
+    private static let noteIntervalNanoseconds: UInt64 = 5_000_000_000
+
+    /// The directory that an address means. Throws `.argumentError`.
+    func locate(_ address: String) throws(GraphError) -> String {
+        func fail(_ why: String) -> GraphError { GraphError(.argumentError, "seedURI \(address) is not used: \(why)") }
+        guard address.lowercased().hasPrefix(Self.scheme) else {
+            throw fail("it must begin with \(Self.scheme). Fetch other backups with martlet restore first")
+        }
+        guard let importDirectory else { throw fail("no directory is open to it; server.directories.import names one") }
+        guard let relative = try? percentDecoded(address.dropFirst(Self.scheme.count)) else {
+            throw fail("write % as %25")
+        }
+        let disk = POSIXFileSystem()
+        // One answer for all, so that nobody learns which directories there are outside.
+        guard let root = try? disk.resolve(importDirectory), let path = try? disk.resolve(root + "/" + relative),
+            path.hasPrefix(root.hasSuffix("/") ? root : root + "/"), RestoreTool.holdsBackup(path)
+        else { throw fail("there is no such store or backup within the import directory") }
+        return path
+    }
+
+    /// Verifies the copy as a restore does, and logs its progress.
+    func copy(_ source: String, to target: String) throws(GraphError) {
+        var notedAt = monotonicNanoseconds()
+        let summary = try RestoreTool.run(RestoreTool.Options(source: source, target: target)) { event in
+            guard monotonicNanoseconds() - notedAt >= Self.noteIntervalNanoseconds else { return }
+            notedAt = monotonicNanoseconds()
+            switch event {
+            case .note(let line): logger.info("\(target): \(line)")
+            case .copying(let progress): logger.info("\(target): copying \(source): \(Int(progress.part * 100)) %")
+            case .checking(let part): logger.info("\(target): checking: \(Int(part * 100)) %")
+            }
+        }
+        if let problem = summary.check?.problems.first {
+            throw GraphError(.corrupt, "the graph in \(source) is inconsistent: \(problem)")
+        }
+    }
+}

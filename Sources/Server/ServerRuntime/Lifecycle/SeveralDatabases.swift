@@ -1,0 +1,127 @@
+internal import Backup
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import QueryEngine
+internal import Storage
+
+/// Sets a server up for databases beside its default one, as its configuration says.
+struct SeveralDatabases {
+    private let configuration: Configuration
+    private let logger: Logger
+    private let layout: InstallationLayout
+    private let disk: POSIXFileSystem = POSIXFileSystem()
+    /// Whether this start creates the default store.
+    private let isNew: Bool
+
+    /// Call it before the default store is opened. Throws `.configuration` after a restore that has not ended.
+    ///
+    /// - Parameter opensStore: false where a program has opened the store by itself.
+    init(_ configuration: Configuration, opensStore: Bool, _ logger: Logger) throws(GraphError) {
+        self.configuration = configuration
+        self.logger = logger
+        layout = InstallationLayout(location: configuration.path(Settings.location))
+        isNew = opensStore && !StoreSearch.holdsStore(layout.location)
+        guard disk.exists(layout.restoringDirectory) else { return }
+        throw GraphError(
+            .configuration,
+            "\(layout.restoringDirectory) is there: a restore of all databases runs, or was interrupted. Let it end, or repeat it with --force"
+        )
+    }
+
+    /// Opens the other databases. Returns nil in a cluster, which has only the default one.
+    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> DatabaseKeeper? {
+        var keeper: DatabaseKeeper?
+        var policy = DatabasePolicy()
+        policy.edition = configuration.value(Settings.edition)
+        policy.countMaximum = configuration.value(Settings.databaseLimit)
+        policy.keepTime = configuration.value(Settings.droppedKeepTime)
+        if assembly.isClustered {
+            try requireOneDatabase(database)
+            policy.refusal = "a cluster has one database; a server that stands alone can have several"
+        } else {
+            let store = try database.pipeline.readableStore()
+            if isNew { try noteNewInstallation(store) }
+            policy.refusal = refusal(beside: store)
+            var options = Store.Options(configuration)
+            options.memory = database.context.memory
+            options.isReadOnly = store.options.isReadOnly
+            let directories = DatabaseDirectories(
+                beside: layout.location, fileSystem: try configuration.storeFileSystem(), options: options)
+            keeper = try DatabaseKeeper(beside: database, directories, hosting)
+        }
+        database.context.databases.policy = policy
+        assembly.offerForBackups(Self.forBackups(database.context.databases))
+        return keeper
+    }
+
+    private func requireOneDatabase(_ database: Database) throws(GraphError) {
+        let role = (try? database.pipeline.readableStore()).map { Catalog(of: $0).role } ?? .standard
+        guard role != .standard || disk.exists(layout.path(of: .system)) else { return }
+        throw GraphError(
+            .configuration,
+            "\(layout.location) belongs to a server with several databases, and a cluster has one. For a cluster with this graph alone, start a copy of it once with \(Settings.mode.name)=SINGLE"
+        )
+    }
+
+    // MARK: Who may create databases
+
+    /// Has the id of a store that has begun with the commands allowed. So it does not count for a store that is restored there.
+    private var markerPath: String { layout.location + ".several" }
+
+    private func noteNewInstallation(_ store: Store) throws(GraphError) {
+        try translatingErrors(of: disk.replace(markerPath, with: Self.marker(of: store)))
+    }
+
+    private static func marker(of store: Store) -> [UInt8] {
+        Array("Store \(store.storeID) allows CREATE DATABASE, unless \(Settings.databaseCommands.name)=false.\n".utf8)
+    }
+
+    private func refusal(beside store: Store) -> String? {
+        let key = Settings.databaseCommands.name
+        let isAllowed = configuration.value(Settings.databaseCommands)
+        if isAllowed == false { return "\(key)=false keeps the databases of this server as they are" }
+        if Store.exists(layout.path(of: .system)) { return nil }
+        if disk.isMountPoint(layout.location) {
+            return
+                "\(layout.location) is a mount point, and other databases would lie outside of its volume. Mount that one directory higher"
+        }
+        if isAllowed == true || (try? disk.readAll(markerPath)) == Self.marker(of: store) { return nil }
+        return
+            "this installation has begun with one database. Some applications keep their data there because of this refusal, and would miss it. If yours do not, set \(key)=true and restart"
+    }
+
+    // MARK: For the keeper
+
+    private var hosting: DatabaseHosting {
+        var hosting = DatabaseHosting()
+        hosting.note = { [logger] in logger.note($0, $1) }
+        hosting.attend = { [logger] pipeline in
+            let changes = ChangeLogKeeper(pipeline, logger)
+            return { changes.close() }
+        }
+        hosting.isReadOnlyBySetting = { [closed = configuration.readOnlyDatabases] in closed.contains($0) }
+        let seeds = Seeds(importDirectory: configuration.path(Settings.importDirectory), logger: logger)
+        hosting.locateSeed = { address throws(GraphError) in try seeds.locate(address) }
+        hosting.copySeed = { source, target throws(GraphError) in try seeds.copy(source, to: target) }
+        return hosting
+    }
+
+    // MARK: For backups
+
+    private static func forBackups(_ registry: DatabaseRegistry) -> BackupService.Databases {
+        BackupService.Databases {
+            let named = registry.listed.map(\.entry).filter { entry in
+                entry.id == .system ? registry.system != nil : entry.id == .default || entry.holdsName
+            }
+            return named.filter { $0.state != .creating }.map { ServedDatabase($0.id, name: $0.name) }
+        } store: { id throws(GraphError) in
+            let entry = registry.catalog[id].flatMap { $0.holdsName ? $0 : nil }
+            guard let name = id == .system ? DatabaseName.system : entry?.name,
+                case let database = try registry.resolve(name),
+                database.id == id
+            else { throw GraphError(.databaseNotFound, "the server has no database with the id \(id.rawValue)") }
+            return try database.pipeline.readableStore()
+        }
+    }
+}
