@@ -108,7 +108,7 @@ def test_statements_are_opencypher_unless_only_the_old_language_has_them(shell):
     assert shell("CREATE (n {a: 1}) RETURN null = null, n.b, size('😀')")[1] == "NULL, NULL, 1"
     assert shell("CREATE n = {a: 1} RETURN n.a; START n = node(0) RETURN null = null")[1::2] == ["1", "TRUE"]
     assert shell.using("--prefer-cypher-18")("CREATE (n) RETURN null = null")[1] == "TRUE"
-    assert "1.8" not in shell.error("CREATE DATABASE movies")
+    assert "1.8" not in shell.error("CREATE COMPOSITE DATABASE movies")
 
 
 @pytest.mark.parametrize(

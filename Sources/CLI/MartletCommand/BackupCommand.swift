@@ -64,6 +64,12 @@ struct BackupCommand: ParsableCommand {
     )
     var to: String
 
+    @Option(help: ArgumentHelp("The database to copy; left out: the default one.", valueName: "NAME"))
+    var database: String?
+
+    @Flag(help: "Copy every database with the users, each into a directory of its own within the directory.")
+    var allDatabases: Bool = false
+
     @Option(
         name: .withOneOrTwoDashes("cluster"),
         help: ArgumentHelp("ha.cluster_name, where it is not \(BackupTool.defaultClusterName).", valueName: "NAME"))
@@ -137,6 +143,10 @@ struct BackupCommand: ParsableCommand {
         }
         if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
         if follow && to == OffsiteOptions.pipe { throw ValidationError("--follow needs a directory or a bucket") }
+        if allDatabases && database != nil { throw ValidationError("Say either --database or --all-databases.") }
+        if allDatabases && to == OffsiteOptions.pipe {
+            throw ValidationError("--all-databases needs a directory or a bucket")
+        }
         if maxLag != nil && !follow { throw ValidationError("--max-lag goes with --follow") }
         if metricsFile != nil && follow { throw ValidationError("--metrics-file goes with -full or -incremental") }
         if fallbackFull && full { throw ValidationError("--fallback-full goes with -incremental") }
@@ -156,13 +166,14 @@ struct BackupCommand: ParsableCommand {
 
     func run() throws {
         let metrics = metricsFile.map(BackupMetrics.init)
-        do { try backUp() } catch {
+        let omittedCount: Int
+        do { omittedCount = try backUp() } catch {
             do throws(FileError) { try metrics?.record(exitCode: CommandLineTool.outcome(of: error).exitCode) } catch {
                 StandardStream.error.writeLine("martlet: warning: \(error)")
             }
             throw error
         }
-        try metrics?.record(exitCode: 0)
+        try metrics?.record(exitCode: 0, omittedCount: omittedCount)
     }
 
     private func toolOptions() throws(GraphError) -> BackupTool.Options {
@@ -186,23 +197,74 @@ struct BackupCommand: ParsableCommand {
         }
         if let secretFile { options.security = try PeerSecurity(secretPath: secretFile).client }
         if options.security == nil { options.security = try server?.securityForBackups() }
+        if let database { options.database = try BackupTool.id(ofDatabase: database, options) }
         return options
     }
 
-    private func backUp() throws {
+    /// Returns how many databases it has left out without being told to.
+    private func backUp() throws -> Int {
         // The threads that are made from here on are as low: a server on this machine goes first.
         if !follow { lowerThreadPriority() }
         let options = try toolOptions()
         if follow {
-            var follower = try LogFollower(options, .init(byteCount: logByteCount, lagSeconds: maxLag)) {
-                StandardStream.error.writeLine("\(timestampText(wallClockMilliseconds())) \($0)")
-            }
+            try followLog(options)
+        } else if allDatabases {
+            try backUpAll(options)
+        } else {
+            try judge([backUp(options, of: nil)])
+        }
+        return allDatabases || database != nil ? 0 : warnOfOtherDatabases(options)
+    }
+
+    private func followLog(_ options: BackupTool.Options) throws(GraphError) {
+        let limits = LogFollower.Limits(byteCount: logByteCount, lagSeconds: maxLag)
+        func note(_ line: String) {
+            StandardStream.error.writeLine("\(timestampText(wallClockMilliseconds())) \(line)")
+        }
+        if allDatabases {
+            var follower = InstallationFollower(options, limits, note: note)
             return try follower.run()
         }
+        var follower = try LogFollower(options, limits, note: note)
+        try follower.run()
+    }
+
+    /// - Parameter name: of the database, in a backup of all.
+    private func backUp(_ options: BackupTool.Options, of name: String?) throws(GraphError) -> BackupTool.Summary {
         let summary = try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
-        (to == OffsiteOptions.pipe ? StandardStream.error : .output).writeLine(json ? Self.json(summary) : summary.text)
-        if !summary.isConsistent { throw ExitStatus.inconsistent }
-        if summary.role == .pending {
+        let text = name.map { "database        \($0)\n\(summary.text)\n" } ?? summary.text
+        (to == OffsiteOptions.pipe ? StandardStream.error : .output).writeLine(json ? Self.json(summary, name) : text)
+        return summary
+    }
+
+    private func backUpAll(_ options: BackupTool.Options) throws {
+        let outcomes = try InstallationBackup.run(options) { database, options throws(GraphError) in
+            try backUp(options, of: database.name)
+        }
+        var failures: [GraphError] = []
+        for case (let database, .failure(let error)) in outcomes {
+            failures.append(GraphError(error.code, "\(database.name): \(error.message)"))
+        }
+        guard let first = failures.first else { return try judge(outcomes.compactMap { try? $0.result.get() }) }
+        let reasons = failures.map(\.message).joined(separator: "; ")
+        throw GraphError(first.code, "\(failures.count) of \(outcomes.count) databases have no new backup: \(reasons)")
+    }
+
+    /// Returns their number.
+    private func warnOfOtherDatabases(_ options: BackupTool.Options) -> Int {
+        guard options.source.mode == .single, let count = try? BackupTool.databases(of: options).count, count > 1 else {
+            return 0
+        }
+        StandardStream.error.writeLine(
+            "martlet: warning: this is one of \(count) databases, without the users. --all-databases copies all, and --database one"
+        )
+        return count - 1
+    }
+
+    /// Throws the exit code for backups that are made, but not to be relied on.
+    private func judge(_ summaries: [BackupTool.Summary]) throws {
+        if !summaries.allSatisfy(\.isConsistent) { throw ExitStatus.inconsistent }
+        if let summary = summaries.first(where: { $0.role == .pending }) {
             StandardStream.error.writeLine(
                 "martlet: warning: \(summary.host) hears no master. The backup has all that it serves, but other members may have acknowledged later writes"
             )
@@ -210,9 +272,10 @@ struct BackupCommand: ParsableCommand {
         }
     }
 
-    private static func json(_ summary: BackupTool.Summary) -> String {
+    private static func json(_ summary: BackupTool.Summary, _ database: String?) -> String {
         var json = JSONWriter(.manual)
         json.beginObject()
+        if let database { json.field("database", database) }
         for (key, text) in [
             ("kind", summary.kind.rawValue), ("directory", summary.directory), ("from", summary.host.description),
             ("role", summary.role.description),

@@ -8,10 +8,15 @@ struct BackupMetrics {
     let path: String
 
     /// Records a run that ends now. After a failure, the time of the last good backup stays.
-    func record(exitCode: Int32) throws(FileError) {
+    ///
+    /// - Parameter omittedCount: the databases of the server that nobody has asked to be copied, or not to be.
+    func record(exitCode: Int32, omittedCount: Int = 0) throws(FileError) {
         let now = wallClockMilliseconds() / 1000
         var text = Self.gauge("martlet_backup_last_run_timestamp_seconds", "When the last backup ended.", now)
         text += Self.gauge("martlet_backup_last_run_exit_code", "Its exit code; 0 is a good backup.", Int64(exitCode))
+        if omittedCount > 0 {
+            text += Self.gauge("martlet_backup_omitted_databases", "Databases that it lacks.", Int64(omittedCount))
+        }
         if let time = exitCode == 0 ? now : recordedSuccess() {
             text += Self.gauge(Self.lastSuccess, "When the last good backup ended.", time)
         }

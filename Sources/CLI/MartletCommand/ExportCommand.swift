@@ -20,6 +20,9 @@ struct ExportCommand: AsyncParsableCommand {
             valueName: "host:port[,…]"))
     var server: String?
 
+    @Option(help: ArgumentHelp("The database of that server; left out: the default one.", valueName: "NAME"))
+    var database: String?
+
     @OptionGroup var trust: TrustOptions
 
     @Option(help: ArgumentHelp("A store that no server has open, in place of a server.", valueName: "DIR"))
@@ -52,6 +55,7 @@ struct ExportCommand: AsyncParsableCommand {
         if (server == nil) == (store == nil) {
             throw ValidationError("expected either host:port of a server or --store DIR")
         }
+        if database != nil, server == nil { throw ValidationError("--database goes with a server") }
         if retrySeconds < 0 { throw ValidationError("--retry-for \(retrySeconds): expected 0 or more") }
     }
 
@@ -60,6 +64,7 @@ struct ExportCommand: AsyncParsableCommand {
         options.addresses = (server ?? "").split(separator: ",").map(String.init)
         options.caPath = trust.caPath
         options.store = store
+        options.database = try DatabasePath(database)
         options.format = format
         options.target = to
         options.isPacked = gzip

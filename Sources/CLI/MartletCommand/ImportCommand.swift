@@ -177,6 +177,9 @@ struct ImportCommand: AsyncParsableCommand {
         if neo4j.isGiven, into == nil || !(nodes + relationships + jsonLines + documents).isEmpty {
             throw ValidationError("--neo4j and --from-bolt go with --into, and with no other files")
         }
+        if neo4j.database != nil, into != nil, !neo4j.isGiven {
+            throw ValidationError("--database goes with --neo4j, --from-bolt, --upsert or --compare")
+        }
         if trust.caPath != nil, into != nil, neo4j.address == nil {
             throw ValidationError("--tls-ca goes with --from-bolt, --upsert or --compare")
         }
@@ -233,8 +236,9 @@ struct ImportCommand: AsyncParsableCommand {
         return files
     }
 
-    private func upsertOptions(_ addresses: String) -> UpsertTool.Options {
+    private func upsertOptions(_ addresses: String) throws(GraphError) -> UpsertTool.Options {
         var options = UpsertTool.Options()
+        options.database = try DatabasePath(neo4j.database)
         options.addresses = addresses.split(separator: ",").map(String.init)
         options.files = files
         options.caPath = trust.caPath

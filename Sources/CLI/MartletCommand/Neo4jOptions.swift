@@ -24,7 +24,10 @@ struct Neo4jOptions: ParsableArguments {
             valueName: "URI"))
     var address: String?
 
-    @Option(help: ArgumentHelp("Which database, where Neo4j has several. (default: neo4j)", valueName: "NAME"))
+    @Option(
+        help: ArgumentHelp(
+            "Which database, where Neo4j has several; also that of --upsert and --compare. (default: neo4j)",
+            valueName: "NAME"))
     var database: String?
 
     var isGiven: Bool { path ?? address != nil }
@@ -32,7 +35,6 @@ struct Neo4jOptions: ParsableArguments {
     func validate() throws {
         if path != nil, address != nil { throw ValidationError("name either --neo4j or --from-bolt") }
         if settings != nil, path == nil { throw ValidationError("--neo4j-settings goes with --neo4j") }
-        if database != nil, !isGiven { throw ValidationError("--database goes with --neo4j or --from-bolt") }
     }
 
     func run(into directory: String, memory: String, caPath: String?, asJSON: Bool) throws {

@@ -26,6 +26,9 @@ struct RestoreCommand: ParsableCommand {
         help: ArgumentHelp("org.neo4j.server.database.location of the server.", valueName: "DIR"))
     var to: String
 
+    @Flag(help: "Restore what martlet backup --all-databases has made: every database, with the users.")
+    var allDatabases: Bool = false
+
     @Flag(help: "Set aside what is there, under a name with the time; without this the target must be empty.")
     var force = false
 
@@ -47,6 +50,12 @@ struct RestoreCommand: ParsableCommand {
     var offsite: OffsiteArguments
 
     func validate() throws {
+        if allDatabases, toTransaction != nil {
+            throw ValidationError("Each database counts its own transactions: name a time for --all-databases.")
+        }
+        if allDatabases, from == OffsiteOptions.pipe {
+            throw ValidationError("--all-databases needs a directory or a bucket")
+        }
         guard let toTime else { return }
         guard toTransaction == nil else { throw ValidationError("Name either a transaction or a time.") }
         guard case .time? = Moment(toTime) else {
@@ -60,10 +69,24 @@ struct RestoreCommand: ParsableCommand {
         options.replaces = force
         options.moment = toTransaction.map { .transaction(TransactionID($0)) } ?? toTime.flatMap(Moment.init)
         options.checksResult = !noCheck
-        let summary = try BackupDisplay.showing { show throws(GraphError) in try RestoreTool.run(options, report: show)
-        }
+        if allDatabases { return try restoreAll(options) }
+        let summary = try Self.restore(options)
         StandardStream.output.writeLine(json ? Self.json(summary) : summary.text)
         if !summary.isConsistent { throw ExitStatus.inconsistent }
+    }
+
+    private func restoreAll(_ options: RestoreTool.Options) throws(GraphError) {
+        let outcome = try InstallationRestore(options).run(Self.restore)
+        for summary in outcome.summaries {
+            StandardStream.output.writeLine(json ? Self.json(summary) : summary.text + "\n")
+        }
+        guard let first = outcome.omissions.first else { return }
+        let reasons = outcome.omissions.map(\.message).joined(separator: "; ")
+        throw GraphError(first.code, "the others are restored, but these databases will be offline: \(reasons)")
+    }
+
+    private static func restore(_ options: RestoreTool.Options) throws(GraphError) -> RestoreTool.Summary {
+        try BackupDisplay.showing { show throws(GraphError) in try RestoreTool.run(options, report: show) }
     }
 
     private static func json(_ summary: RestoreTool.Summary) -> String {

@@ -37,7 +37,7 @@ struct ShellCommand: AsyncParsableCommand {
     @Option(help: "true uses TLS also where the address does not ask for it.")
     var encryption = Encryption.default
 
-    @Option(name: .shortAndLong, help: "neo4j or system.")
+    @Option(name: .shortAndLong, help: "The database of the session; left out: the user's home database.")
     var database: String?
 
     @Option(name: .withOneOrTwoDashes("path"), help: "Open or create a store that no server has open.")

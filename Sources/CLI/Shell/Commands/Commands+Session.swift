@@ -15,7 +15,7 @@ extension Command {
             try session.setParameters(words.text)
         },
         Command("source", "FILE", "Run a file.") { try $0.run(file: $1.arguments[0]) },
-        Command("use", "[DATABASE]", "Choose neo4j or system.") { session, words in
+        Command("use", "[DATABASE]", "Choose the database of the session.") { session, words in
             try session.connection.reconnect { $0.database = words[0] }
         },
         Command("access-mode", "[MODE]", "Show the access mode, or choose read or write.") { session, words in
@@ -32,7 +32,7 @@ extension Command {
             "connect", "", "Log in again.",
             options: [
                 "-u, --username NAME": "the user", "-p, --password PASSWORD": "asked for if it is missing",
-                "-d, --database NAME": "neo4j or system",
+                "-d, --database NAME": "the database of the session",
             ]
         ) { session, words in
             try session.connection.reconnect { options in

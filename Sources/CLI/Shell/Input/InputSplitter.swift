@@ -10,7 +10,7 @@ package struct InputSplitter {
     /// The words with which Cypher can begin.
     static let firstWords = """
         ALTER CALL CREATE CYPHER DENY DROP EXPLAIN FINISH FOREACH GRANT INSERT LET LOAD MATCH MERGE OPTIONAL PROFILE RENAME RETURN \
-        REVOKE SHOW START TERMINATE UNWIND USE USING WITH
+        REVOKE SHOW START STOP TERMINATE UNDROP UNWIND USE USING WITH
         """.split(separator: " ").map(String.init)
 
     /// What `statement` holds.

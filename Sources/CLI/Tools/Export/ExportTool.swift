@@ -18,6 +18,7 @@ package enum ExportTool {
     package struct Options: Sendable {
         /// HTTP addresses of the server, or of members of the cluster; the first that serves is asked.
         package var addresses: [String] = []
+        package var database: DatabasePath = .default
         /// A file with the CA certificates to trust.
         package var caPath: String?
         /// A store that no server has open, in place of a server.
@@ -114,7 +115,7 @@ package enum ExportTool {
     ) async throws(GraphError) {
         guard let directory = options.store else {
             return try await AdminClient(options.addresses, caPath: options.caPath).download(
-                "/db/neo4j/export", retryFor: options.patience, warn: progress.note, take)
+                options.database.text + "/export", retryFor: options.patience, warn: progress.note, take)
         }
         guard Store.exists(directory) else {
             throw GraphError(.foreignStore, "\(directory): there is no Martlet store here")

@@ -24,7 +24,7 @@ package enum CompareTool {
         var source = try UpsertSource(options.files, key: options.key, idsAreIntegers: options.idsAreIntegers)
         try source.checkBeginnings(badRowShareMaximum: options.badRowShareMaximum)
         let client = UpsertClient(
-            try AdminClient(options.addresses, caPath: options.caPath), patience: options.patience)
+            try AdminClient(options.addresses, caPath: options.caPath), options.database, patience: options.patience)
         var counter = SourceCounter(progress, badRowCountMaximum: options.badRowCountMaximum)
         try await source.read(into: &counter)
         progress.finish()

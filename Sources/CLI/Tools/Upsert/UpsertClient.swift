@@ -8,6 +8,7 @@ internal import Synchronization
 /// member. A statement may run twice: an answer can be lost on its way, and then nobody knows. Rows of a request are written once.
 final class UpsertClient: Sendable {
     private let client: AdminClient
+    private let database: DatabasePath
     private var addresses: [String] { client.addresses }
     private let current = Mutex(0)
     /// The last transaction that an answer named.
@@ -18,8 +19,9 @@ final class UpsertClient: Sendable {
     private static let pauses: [Milliseconds] = [100, 200, 400, 800, 1500]
 
     /// - Parameter patience: how long to go on trying when no member can.
-    init(_ client: AdminClient, patience: Milliseconds) {
+    init(_ client: AdminClient, _ database: DatabasePath, patience: Milliseconds) {
         self.client = client
+        self.database = database
         self.patience = patience
     }
 
@@ -49,7 +51,7 @@ final class UpsertClient: Sendable {
         body.endObject()
         body.endList()
         body.endObject()
-        let answer = try await post("/db/neo4j/tx/commit", body.bytes, "application/json")
+        let answer = try await post(database.text + "/tx/commit", body.bytes, "application/json")
         guard case .list(let results)? = answer?["results"], case .map(let result)? = results.elements.first,
             case .list(let data)? = result["data"]
         else { throw GraphError(.network, "answered without results") }
@@ -76,7 +78,7 @@ final class UpsertClient: Sendable {
     private func upsert(_ request: [UInt8]) async throws(GraphError) -> Outcome {
         // A member that lags, or works at it still, could else create again what a try whose answer was lost creates.
         let id = String(UInt64.random(in: 0 ... .max), radix: 36) + String(UInt64.random(in: 0 ... .max), radix: 36)
-        let (path, type) = ("/db/neo4j/upsert", "application/octet-stream")
+        let (path, type) = (database.text + "/upsert", "application/octet-stream")
         var answer = try await post(path, request, type, requestID: id)
         // What it did is there now, and is found unchanged.
         if answer == nil { answer = try await post(path, request, type) }
@@ -128,18 +130,20 @@ final class UpsertClient: Sendable {
 
     /// The last transaction that the server had applied; nil when it does not say.
     func lastApplied() async -> UInt64? {
-        guard let answer = try? await client.request("GET", address, "/hastatus"),
-            case .map(let status)? = answer.json,
-            case .map(let applied)? = status["applied"], case .integer(let number)? = applied["tx"]
-        else { return nil }
+        // Every release has the first of these.
+        let path = database == .default ? "/hastatus" : database.text + "/cluster/status"
+        guard case .map(let status)? = try? await client.request("GET", address, path).json else { return nil }
+        let last =
+            if case .map(let applied)? = status["applied"] { applied["tx"] } else { status["lastAppliedRaftIndex"] }
+        guard case .integer(let number)? = last else { return nil }
         return UInt64(exactly: number)
     }
 
     /// Returns once the server has applied a transaction, or no longer waits for it.
     func waitUntilApplied(_ transaction: UInt64) async {
         _ = try? await client.request(
-            "GET", address, "/db/data/relationship/types", bookmark: transaction,
-            timeout: Self.requestTimeout)
+            "POST", address, database.text + "/tx/commit", body: Array(#"{"statements": []}"#.utf8),
+            bookmark: transaction, timeout: Self.requestTimeout)
     }
 
     static func json(_ text: String) -> [UInt8] {

@@ -11,6 +11,7 @@ package enum UpsertTool {
     package struct Options: Sendable {
         /// HTTP addresses of the server, or of members of the cluster.
         package var addresses: [String] = []
+        package var database: DatabasePath = .default
         /// A file with the CA certificates to trust.
         package var caPath: String?
         package var files = SourceFiles()
@@ -70,7 +71,7 @@ package enum UpsertTool {
         var source = try UpsertSource(options.files, key: options.key, idsAreIntegers: options.idsAreIntegers)
         try source.checkBeginnings(badRowShareMaximum: options.badRowShareMaximum)
         let client = UpsertClient(
-            try AdminClient(options.addresses, caPath: options.caPath), patience: options.patience)
+            try AdminClient(options.addresses, caPath: options.caPath), options.database, patience: options.patience)
         var queue = UpsertQueue(
             client, batchRowCount: options.batchRowCount, badRowCountMaximum: options.badRowCountMaximum,
             progress: progress,
