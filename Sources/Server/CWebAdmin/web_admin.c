@@ -39,6 +39,9 @@ static const unsigned char cypher_text_js[] = {
 static const unsigned char cypher_words_js[] = {
 #embed "page/cypher/words.js"
 };
+static const unsigned char databases_js[] = {
+#embed "page/databases.js"
+};
 static const unsigned char dom_js[] = {
 #embed "page/dom.js"
 };
@@ -220,6 +223,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("cypher/table.js", cypher_table_js),
     FILE_AT("cypher/text.js", cypher_text_js),
     FILE_AT("cypher/words.js", cypher_words_js),
+    FILE_AT("databases.js", databases_js),
     FILE_AT("dom.js", dom_js),
     FILE_AT("format.js", format_js),
     FILE_AT("graph/board.js", graph_board_js),

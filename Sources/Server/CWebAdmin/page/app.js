@@ -1,4 +1,5 @@
 // The frame of the page: the views, their addresses, and the state at the top right.
+import { databaseChoice, listDatabases } from "./databases.js";
 import { make, put } from "./dom.js";
 import { brief } from "./overview/assessment.js";
 import { watchStatus } from "./status.js";
@@ -69,6 +70,8 @@ function decoded(part) {
 }
 
 const state = document.getElementById("state");
+state.before(databaseChoice);
+listDatabases();
 watchStatus((status, problem) => {
   // Nothing else works until the password is changed.
   if (problem?.code?.endsWith("CredentialsExpired")) location.hash = "#/users";

@@ -4,6 +4,15 @@ import { Exact } from "./format.js";
 // The page may lie behind a proxy that puts something before its path.
 const root = new URL("..", document.baseURI);
 
+/**
+ * The database that the address names, as in `?database=sales`; null for the default one. A page keeps it for its whole life,
+ * so the ids in its results never reach another database.
+ */
+export const database = new URLSearchParams(location.search).get("database") || null;
+
+/** Where its statements go. */
+export const commitPath = `db/${encodeURIComponent(database ?? "neo4j")}/tx/commit`;
+
 /** What went wrong, in the server's words. */
 export class Refusal extends Error {
   constructor(message, code, status) {
@@ -73,7 +82,7 @@ export async function ask(path, options) {
  */
 export async function cypher(text, { parameters = {}, signal, limit, maxRows } = {}) {
   const start = performance.now();
-  const answer = await ask("db/neo4j/tx/commit", {
+  const answer = await ask(commitPath, {
     method: "POST",
     signal,
     headers: limit ? { "Max-Execution-Time": String(limit) } : {},

@@ -46,7 +46,7 @@ export function splitScript(script) {
 }
 
 const beginning =
-  /^\s*(?:\/\/|\/\*|:|(?:use|alter|grant|deny|revoke|rename|match|optional\s+match|start|create|merge|return|with|unwind|call|show|profile|explain|cypher|drop|foreach|load|terminate|detach\s+delete)(?=[\s({*'"`]|$))/i;
+  /^\s*(?:\/\/|\/\*|:|(?:use|alter|grant|deny|revoke|rename|match|optional\s+match|start|create|merge|return|with|unwind|call|show|profile|explain|cypher|drop|foreach|load|terminate|(?:stop|undrop)\s+database|detach\s+delete)(?=[\s({*'"`]|$))/i;
 
 /** Whether somebody who wrote this means a statement, and not a text to search for. */
 export const isStatement = text => beginning.test(text) || /[\n;]/.test(text.trim());

@@ -1,5 +1,5 @@
 // The names that the server knows: of the graph's labels, types and keys, and of functions and procedures.
-import { ask, cypher } from "../server.js";
+import { ask, commitPath, cypher } from "../server.js";
 import { name } from "./text.js";
 
 /** The nodes of so many labels are counted. */
@@ -10,12 +10,17 @@ let names;
 let asked = 0;
 let telling;
 
+async function namesOf(kind) {
+  const { rows } = await cypher(`CALL db.${kind}()`);
+  return rows.flat();
+}
+
 /** Labels, types and names of properties as they are in the graph, at most half a minute old. */
 export function graphNames() {
   if (!names || Date.now() - asked > lifetime) {
     asked = Date.now();
-    names = Promise.all(["labels", "relationship/types", "propertykeys"].map(path => ask(`db/data/${path}`))).then(
-      ([labels, types, keys]) => ({ labels: labels ?? [], types: types ?? [], keys: keys ?? [] }),
+    names = Promise.all(["labels", "relationshipTypes", "propertyKeys"].map(namesOf)).then(
+      ([labels, types, keys]) => ({ labels, types, keys }),
       () => {
         asked = 0;
         return { labels: [], types: [], keys: [] };
@@ -49,7 +54,7 @@ export async function labelCounts(labels) {
     .slice(0, countedLabelMaximum)
     .map(label => ({ statement: `MATCH (n:${name(label)}) RETURN count(n)` }));
   try {
-    const { results } = await ask("db/neo4j/tx/commit", { method: "POST", body: { statements } });
+    const { results } = await ask(commitPath, { method: "POST", body: { statements } });
     return new Map(results.map(({ data }, index) => [labels[index], data[0].row[0]]));
   } catch {
     return new Map();

@@ -2,7 +2,7 @@
 import { button, make, put } from "../dom.js";
 import { graphNames } from "../cypher/words.js";
 import { name } from "../cypher/text.js";
-import { cypher } from "../server.js";
+import { cypher, database } from "../server.js";
 import { creationForm } from "./creation.js";
 import { automaticIndexes, namedIndexes } from "./named.js";
 
@@ -22,7 +22,8 @@ export function create() {
     creationForm(attempt),
     make(
       "details",
-      { class: "background" },
+      // Their routes reach only the default database.
+      { class: "background", hidden: Boolean(database) },
       make("summary", {}, "Named and automatic indexes of Neo4j 1.8"),
       make("div", { class: "stack" }, named.element, automatic.element),
     ),

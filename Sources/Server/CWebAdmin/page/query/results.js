@@ -1,6 +1,7 @@
 // Runs statements, searches and commands. Each gets a card, the latest at the top.
 import { outcome, statementLine } from "../cypher/table.js";
 import { forgetNames } from "../cypher/words.js";
+import { listDatabases, requireOwnDatabase } from "../databases.js";
 import { button, iconButton, make, put } from "../dom.js";
 import { count, number, shortened } from "../format.js";
 import { findNodes, surroundings } from "../graph/search.js";
@@ -87,9 +88,11 @@ export function resultList({ edit, rowLimit }) {
   async function runStatement(text, way, { body, said, signal }) {
     const options = { signal, parameters: session.parameters, maxRows: rowLimit() };
     const isOnlyExplained = way === "explain" || (!way && /^explain\b/i.test(text));
+    await requireOwnDatabase(text);
     const result = way || isOnlyExplained ? await planOf(text, !isOnlyExplained, options) : await cypher(text, options);
     const wrote = Boolean(result.statistics.contains_updates);
     if (wrote) forgetNames();
+    if (/\bdatabase\b/i.test(text)) listDatabases();
     const tabs = resultTabs(result, {
       said,
       run,
