@@ -1,7 +1,9 @@
 """The graph storage of LightRAG."""
 
 import asyncio
+import functools
 
+import pytest
 from lightrag.kg.neo4j_impl import Neo4JStorage
 from lightrag.kg.shared_storage import initialize_share_data
 
@@ -23,22 +25,37 @@ async def use_storage():
     assert await storage.get_popular_labels(1) == ["tower"]
     assert sorted(await storage.search_labels("tow")) == names[1:]
     # Without its index it would fall back to a scan.
-    (index,), _, _ = await storage._driver.execute_query("SHOW FULLTEXT INDEXES YIELD name")
-    assert (
-        len(
-            (
-                await storage._driver.execute_query("CALL db.index.fulltext.queryNodes($name, 'tow*')", dict(index))
-            ).records
-        )
-        == 2
-    )
+    ask = functools.partial(storage._driver.execute_query, database_=storage._DATABASE)
+    (index,), _, _ = await ask("SHOW FULLTEXT INDEXES YIELD name")
+    assert len((await ask("CALL db.index.fulltext.queryNodes($name, 'tow*')", dict(index))).records) == 2
     await storage.delete_node("swift")
     assert await storage.get_all_labels() == names[1:]
     assert (await storage.drop())["status"] == "success"
     await storage.finalize()
 
 
-def test_entities_are_stored_and_explored(monkeypatch):
+async def use_two_storages():
+    initialize_share_data()
+    storages = {name: Neo4JStorage(name, {}, None) for name in ("birds", "towns")}
+    await asyncio.gather(*(storage.initialize() for storage in storages.values()))
+    for name, storage in storages.items():
+        await storage.upsert_node(name, {"entity_id": name, "entity_type": "Thing"})
+    servers, _, _ = await storages["birds"]._driver.execute_query("SHOW SERVERS")
+    for name, storage in storages.items():
+        # A cluster refuses CREATE DATABASE, and LightRAG falls back to the default one.
+        assert await storage.get_all_labels() == ([name] if len(servers) == 1 else list(storages))
+        await storage.finalize()
+
+
+@pytest.fixture(autouse=True)
+def environment(monkeypatch):
     for name, value in {"URI": "bolt://localhost:7687", "USERNAME": "neo4j", "PASSWORD": "x"}.items():
         monkeypatch.setenv("NEO4J_" + name, value)
+
+
+def test_entities_are_stored_and_explored():
     asyncio.run(use_storage())
+
+
+def test_each_namespace_has_a_database():
+    asyncio.run(use_two_storages())
