@@ -9,6 +9,5 @@ struct MartletBench: AsyncParsableCommand {
         discussion: "Prints one JSON object per series: its name, its unit and the value of every round.",
         subcommands: [
             ExpandCommand.self, WriteCommand.self, SyncRateCommand.self, BareHTTPCommand.self, BoltCommand.self,
-            IdleCommand.self,
         ])
 }
