@@ -165,6 +165,23 @@ def test_the_oldest_snapshots_end(server):
     assert any(answer.error for answer in answers[0::2]) and any(answer.error for answer in answers[1::2])
 
 
+def test_busy_databases_share_the_budget(server):
+    """Each stays below the threshold of its own checkpoints. Together they write more than the limit."""
+    names = [f"tenant{number}" for number in range(24)]
+    round_count, node_count = LIMIT // 40, 200
+    for name in names:
+        rows(server, f"CREATE DATABASE {name}")
+
+    def fill(name):
+        create = f"USE {name} UNWIND range(1, $count) AS k CREATE (:Doc {{text: toString(k) + $body}})"
+        rows(server, create, count=node_count, body="x" * 10_000)
+
+    with ThreadPoolExecutor(6) as pool:
+        list(pool.map(fill, names * round_count))
+    for name in names:
+        assert rows(server, f"USE {name} MATCH (n:Doc) RETURN count(n)") == [[round_count * node_count]]
+
+
 def test_an_administrator_gets_through_more_long_queries_than_there_are_places(server):
     endless = "UNWIND range(1, 1000000) AS a UNWIND range(1, 1000000) AS b RETURN count(a + b)"
     answers = []
