@@ -138,6 +138,8 @@ class Stage:
             named = set(re.findall(r"\b(?:martlet|process)_\w+", file.read()))
         # IntegrationTests/backups checks those that `martlet backup` writes.
         named -= {"martlet_backup_last_success_timestamp_seconds", "martlet_backup_last_run_exit_code"}
+        # IntegrationTests/databases checks this one.
+        named.remove("martlet_backup_omitted_databases")
         missing = [name for name in named if "# TYPE %s " % name not in served]
         assert named and not missing, missing
 
