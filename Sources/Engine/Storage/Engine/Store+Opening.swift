@@ -41,7 +41,7 @@ extension Store {
         logOptions.idleNanoseconds = options.logIdleNanoseconds
         // Without slaves, only transactions that refresh their snapshots read the latest entries often, and they read few.
         // A server may have a thousand such logs.
-        if !options.isClustered { logOptions.tailByteCountMaximum = 64 << 10 }
+        logOptions.tailByteCountMaximum = options.isClustered ? options.logTailByteCountMaximum : 64 << 10
         let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount, memory)
         if options.usesLogThread { logOptions.beforeWrite = backPressure.stall(before:) }
         let (log, recovery) = try TransactionLog.open(

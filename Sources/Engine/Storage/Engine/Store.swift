@@ -106,6 +106,8 @@ public final class Store: Sendable {
         public var usesLogThread = true
         /// The log's thread ends after it has had nothing to write for so long. The next entry starts another one.
         package var logIdleNanoseconds: UInt64 = 2_000_000_000
+        /// In a cluster: how many bytes of the latest entries are kept in memory, for slaves that are nearly up to date.
+        package var logTailByteCountMaximum: Int = 32 << 20
         /// The id for a new store, or the id that an existing store must have. ``StoreID/none`` draws one at random and
         /// accepts every store.
         public var storeID = StoreID.none
@@ -350,6 +352,9 @@ public final class Store: Sendable {
             ($0.tail.first?.position.transactionID ?? $0.last.transactionID.next) <= transactionID.next
         }
     }
+
+    /// Frees the memory of the entries that are on the disk. For a store that no slave lags behind.
+    package func releaseLogTail() { log.releaseTail() }
 
     /// The first transaction whose entry the log still has.
     public var firstAvailable: TransactionID { log.firstAvailable }

@@ -140,6 +140,15 @@ package final class TransactionLog: Sendable {
         }
     }
 
+    /// Drops all entries from memory, unless some are not on the disk yet.
+    func releaseTail() {
+        state.withLock { state in
+            guard state.durable == state.last else { return }
+            state.tail = ReleasingQueue()
+            state.tailByteCount = 0
+        }
+    }
+
     /// Writes and syncs everything that is pending on the caller's thread. Only for logs without a thread.
     package func flush() {
         while let batch = state.withLock({ $0.pending.isEmpty || $0.isStopping ? nil : Self.takeBatch(&$0) }) {
