@@ -13,6 +13,8 @@ package struct ClusterModes: Sendable, Equatable {
     package var heldDrains: Set<MemberID> = []
     /// The master of this epoch, if an operator has chosen it over a member with a higher priority.
     package var chosenMaster: MemberID?
+    /// The cluster was founded on empty stores, by a release with several databases. So it allows CREATE DATABASE.
+    package var isBornWithDatabases: Bool = false
 
     package init() {}
 
@@ -37,6 +39,7 @@ extension ClusterRegister {
             for member in members {
                 let flags = ModeFlags(storedIn: member.storeID)
                 if flags.contains(.readOnly) { modes.isReadOnly = true }
+                if flags.contains(.bornWithDatabases) { modes.isBornWithDatabases = true }
                 if flags.contains(.heldDrain) { modes.heldDrains.insert(member.id) }
                 if flags.contains(.chosenMaster), member.id == master { modes.chosenMaster = member.id }
             }
@@ -45,6 +48,7 @@ extension ClusterRegister {
         set {
             for (index, member) in members.enumerated() {
                 var flags: ModeFlags = newValue.isReadOnly ? .readOnly : []
+                if newValue.isBornWithDatabases { flags.insert(.bornWithDatabases) }
                 if newValue.heldDrains.contains(member.id) { flags.insert(.heldDrain) }
                 if newValue.chosenMaster == member.id { flags.insert(.chosenMaster) }
                 if flags != ModeFlags(storedIn: member.storeID) { members[index].storeID = flags.stored }
@@ -59,6 +63,7 @@ private struct ModeFlags: OptionSet {
     static let readOnly = Self(rawValue: 1)
     static let heldDrain = Self(rawValue: 2)
     static let chosenMaster = Self(rawValue: 4)
+    static let bornWithDatabases: Self = Self(rawValue: 8)
 
     /// The upper seven bytes, "MARTLET". Store ids are random, so one in 2^56 begins like this.
     private static let marker: UInt64 = 0x4D_41_52_54_4C_45_54

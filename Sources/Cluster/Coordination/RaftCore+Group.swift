@@ -87,16 +87,22 @@ extension RaftCore {
             group.abstainsUntil = now + Milliseconds(5 * options.electionTimeout.rawValue)
             becomeFollower(now, leader: nil, &actions)
         // A learner must not go by its configuration, which names itself.
-        case .add where hard.entry.voters == nil: replicate(newest, voters: voters, now, &actions)
+        case .add where hard.entry.voters == nil: replicate(voters: voters, now, &actions)
         case .add(let new) where group.learner != new || leader.peers[new]?.matchIndex != hard.entry.index:
             if group.learner != new { leader.peers[new] = Leader.Peer(lastContact: now) }
             (group.learner, role) = (new, .leader(leader))
             return .notYet("\(new) has not taken the register from \(address): see that each reaches the other")
         case .add, .remove:
             group.learner = nil
-            replicate(newest, voters: wanted, now, &actions)
+            replicate(voters: wanted, now, &actions)
         }
         return underWay
+    }
+
+    private mutating func replicate(voters: [String], _ now: Instant, _ actions: inout [Action]) {
+        var next = hard.entry
+        next.voters = voters
+        replicate(next, now, &actions)
     }
 
     private func obstacle(to change: GroupChange, _ leader: Leader, _ now: Instant) -> String? {

@@ -3,7 +3,7 @@ public import GraphModel
 /// One coordinator. It follows Raft (Ongaro, "Consensus: Bridging Theory and Practice", 2014), with the pre-vote of
 /// section 9.6 and with check-quorum.
 ///
-/// Its log is always compacted to the last entry. That is correct because an entry has the whole register, and because
+/// Its log is always compacted to the last entry. That is correct because an entry has all registers, and because
 /// the leader makes each new entry from the one before it. A new leader first writes its entry again under its own
 /// term. So everything that it sends replaces what the receivers have.
 ///
@@ -53,14 +53,25 @@ public struct RaftCore: Sendable {
             var matchIndex: UInt64 = 0
             var heartbeat: UInt64 = 0
             var lastContact: Instant
+            /// The entry that it was sent last, and when.
+            var sent: (index: UInt64, at: Instant)?
+        }
+        struct Waiting: Sendable {
+            let request: RegisterRequest
+            let client: String
         }
         var peers: [String: Peer]
         var heartbeat: UInt64 = 0
         var nextHeartbeatAt: Instant
-        /// The client that waits for the entry which is being replicated.
-        var writer: (id: UInt64, client: String)?
-        var waitingWrites: [(request: RegisterRequest, client: String)] = []
-        var waitingReads: [(heartbeat: UInt64, id: UInt64, client: String)] = []
+        /// Those whose changes are in the entry which is being replicated, each for another database.
+        var writers: [Waiting] = []
+        var waitingWrites: [Waiting] = []
+        var waitingReads: [(heartbeat: UInt64, read: Waiting)] = []
+        /// The coordinators that have said that they can keep a ``RegisterTable``.
+        var tableKeepers: Set<String> = []
+        /// When the others were first asked that.
+        var askedForTablesAt: Instant?
+        var hasToldOfOldCoordinator: Bool = false
     }
 
     public let address: String
@@ -87,12 +98,9 @@ public struct RaftCore: Sendable {
     var words: [String: [String: UInt64]] = [:]
     /// When this newcomer next tells the others which nonces it knows.
     var introducesAt: Instant
-    /// The last value known to be committed.
-    public internal(set) var committed: ClusterRegister
+    /// The last one known to be committed.
+    package internal(set) var committedEntry: RaftEntry = RaftEntry()
     var commitIndex: UInt64 = 0
-
-    /// The most requests that may wait at the leader. Further ones are sent away, and the members ask again.
-    static let waitingRequestCountMaximum = 256
 
     public init(
         address: String, coordinators: [String], hardState: RaftHardState, options: Options = Options(), seed: UInt64,
@@ -104,14 +112,17 @@ public struct RaftCore: Sendable {
         generator = SplitMix(seed: seed)
         hard = hardState
         disk = Disk(durable: hardState, wanted: hardState)
-        committed = ClusterRegister()
         electionAt = now
         introducesAt = now
         postponeElection(now)
     }
 
+    /// The last value known to be committed.
+    public var committed: ClusterRegister { committedEntry.register }
+
     /// The register that this coordinator has, whether it is committed or not.
     public var newest: ClusterRegister { hard.entry.register }
+    package var newestEntry: RaftEntry { hard.entry }
 
     public var isLeader: Bool {
         if case .leader = role { return true }
@@ -179,12 +190,8 @@ public struct RaftCore: Sendable {
 
     mutating func becomeFollower(_ now: Instant, leader: String?, _ actions: inout [Action]) {
         if case .leader(let old) = role {
-            for waiting in old.waitingWrites {
-                actions.append(
-                    .reply(RegisterReply(id: waiting.request.id, outcome: .redirect(leader)), to: waiting.client))
-            }
-            for waiting in old.waitingReads {
-                actions.append(.reply(RegisterReply(id: waiting.id, outcome: .redirect(leader)), to: waiting.client))
+            for waiting in old.waitingWrites + old.waitingReads.map(\.read) {
+                actions.append(.reply(waiting.request.reply(.redirect(leader)), to: waiting.client))
             }
         }
         role = .follower
@@ -231,6 +238,8 @@ public struct RaftCore: Sendable {
         switch message {
         case .newcomer(let nonces): return heard(nonces, ofNewcomer: sender, now, &actions)
         case .founded(let nonces): return takePart(inGroupOf: nonces, now, &actions)
+        case .tableQuestion: return actions.append(.send(.tableAnswer, to: sender))
+        case .tableAnswer: return noteTableKeeper(sender, now, &actions)
         default: if isNewcomer && !recovers(by: message, sender, now, &actions) { return }
         }
         if case .preVote(let term, let lastTerm, let lastIndex) = message {
@@ -264,7 +273,7 @@ public struct RaftCore: Sendable {
             return
         }
         switch message {
-        case .preVote, .preVoteReply, .newcomer, .founded, .group: break
+        case .preVote, .preVoteReply, .newcomer, .founded, .group, .tableQuestion, .tableAnswer: break
         case .vote(_, let lastTerm, let lastIndex):
             let granted = (hard.votedFor == nil || hard.votedFor == sender) && mayVote(lastTerm, lastIndex)
             if granted && hard.votedFor == nil {
@@ -312,7 +321,7 @@ public struct RaftCore: Sendable {
         let matches = hard.entry.term == hard.term
         if matches && commitIndex >= hard.entry.index {
             self.commitIndex = hard.entry.index
-            committed = hard.entry.register
+            committedEntry = hard.entry
         }
         actions.append(.send(.appendReply(term: hard.term, matchIndex: durableIndex, heartbeat: heartbeat), to: sender))
     }

@@ -19,13 +19,16 @@ public enum RaftMessage: Sendable, Equatable {
     case founded(nonces: [String: UInt64])
     /// Sent a few times a second. Earlier releases drop it.
     case group(GroupList)
+    /// Asks whether the receiver can keep the registers of several databases. Earlier releases drop it.
+    case tableQuestion
+    case tableAnswer
 
     public var term: UInt64 {
         switch self {
         case .preVote(let term, _, _), .preVoteReply(let term, _), .vote(let term, _, _), .voteReply(let term, _),
             .append(let term, _, _, _, _), .appendReply(let term, _, _):
             term
-        case .newcomer, .founded, .group: 0
+        case .newcomer, .founded, .group, .tableQuestion, .tableAnswer: 0
         }
     }
 
@@ -40,8 +43,8 @@ public enum RaftMessage: Sendable, Equatable {
         case .vote(let term, let lastTerm, let lastIndex): numbers(3, term, lastTerm, lastIndex)
         case .voteReply(let term, let granted): numbers(4, term, granted ? 1 : 0)
         case .append(let term, let entry, let commitIndex, let heartbeat, let nonce):
-            // Earlier releases must not take an entry without its voters, so such a one has a tag that they drop.
-            numbers(entry?.voters == nil ? 5 : 9, term, commitIndex, heartbeat, nonce)
+            // Earlier releases must not take a part of an entry, so each layout has a tag of its own, which they drop.
+            numbers((entry?.layout ?? .plain).appendTag, term, commitIndex, heartbeat, nonce)
             writer.write(entry != nil)
             entry?.encode(into: &writer)
         case .appendReply(let term, let matchIndex, let heartbeat): numbers(6, term, matchIndex, heartbeat)
@@ -50,6 +53,8 @@ public enum RaftMessage: Sendable, Equatable {
             writer.write(addresses: list.voters)
             writer.write(list.isAgreed)
             writer.write(list.isNewcomer)
+        case .tableQuestion: numbers(12)
+        case .tableAnswer: numbers(13)
         case .newcomer(let nonces):
             numbers(7)
             writer.write(nonces: nonces)
@@ -66,12 +71,13 @@ public enum RaftMessage: Sendable, Equatable {
         case 2: self = .preVoteReply(term: try reader.read(), granted: try reader.read(UInt64.self) == 1)
         case 3: self = .vote(term: try reader.read(), lastTerm: try reader.read(), lastIndex: try reader.read())
         case 4: self = .voteReply(term: try reader.read(), granted: try reader.read(UInt64.self) == 1)
-        case 5, 9:
+        case 5, 9, 11:
             let term: UInt64 = try reader.read()
             let commitIndex: UInt64 = try reader.read()
             let heartbeat: UInt64 = try reader.read()
             let nonce: UInt64 = try reader.read()
-            let entry = try reader.readBool() ? try RaftEntry(&reader, hasVoters: tag == 9) : nil
+            let layout = RaftEntry.Layout.allCases.first { $0.appendTag == tag } ?? .plain
+            let entry = try reader.readBool() ? try RaftEntry(&reader, layout) : nil
             self = .append(term: term, entry: entry, commitIndex: commitIndex, heartbeat: heartbeat, nonce: nonce)
         case 6:
             self = .appendReply(term: try reader.read(), matchIndex: try reader.read(), heartbeat: try reader.read())
@@ -81,40 +87,10 @@ public enum RaftMessage: Sendable, Equatable {
             self = .group(
                 try GroupList(
                     voters: reader.readAddresses(), isAgreed: reader.readBool(), isNewcomer: reader.readBool()))
+        case 12: self = .tableQuestion
+        case 13: self = .tableAnswer
         default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no coordinator message")
         }
-    }
-}
-
-/// The only entry of the log. It has the whole register, so it replaces all earlier ones.
-public struct RaftEntry: Sendable, Equatable {
-    public var index: UInt64 = 0
-    public var term: UInt64 = 0
-    public var register = ClusterRegister()
-    /// The coordinators, in ascending order; nil until an operator changes them.
-    public var voters: [String]?
-
-    public init() {}
-
-    public init(index: UInt64, term: UInt64, register: ClusterRegister, voters: [String]? = nil) {
-        self.voters = voters
-        self.index = index
-        self.term = term
-        self.register = register
-    }
-
-    public func encode(into writer: inout ByteWriter) {
-        writer.write(index)
-        writer.write(term)
-        register.encode(into: &writer)
-        if let voters { writer.write(addresses: voters) }
-    }
-
-    public init(_ reader: inout ByteReader, hasVoters: Bool = false) throws(MalformedBytes) {
-        index = try reader.readCounter()
-        term = try reader.readCounter()
-        register = try ClusterRegister(&reader)
-        if hasVoters { voters = try reader.readAddresses() }
     }
 }
 
@@ -150,8 +126,8 @@ public struct RaftHardState: Sendable, Equatable {
     public var founders: [String: UInt64] = [:]
 
     static let magic: [UInt8] = Array("MCRD".utf8)
-    /// Only a state whose entry names voters has it. Others keep version 2, which earlier releases read.
-    static let formatVersion: UInt16 = 3
+    /// The newest one. A state has the oldest version that holds its entry, so that earlier releases read it.
+    static let formatVersion: UInt16 = RaftEntry.Layout.withTable.stateVersion
 
     public init() {}
 
@@ -162,13 +138,13 @@ public struct RaftHardState: Sendable, Equatable {
     /// matter any more.
     mutating func hold(_ entry: RaftEntry) {
         self.entry = entry
-        if entry.register.revision > 0 { founders = [:] }
+        if entry.register.revision > 0 || !entry.table.isEmpty { founders = [:] }
     }
 
     public func encode() -> [UInt8] {
         var writer = ByteWriter()
         writer.write(raw: Self.magic)
-        writer.write(entry.voters == nil ? 2 : Self.formatVersion)
+        writer.write(entry.layout.stateVersion)
         writer.write(term)
         writer.write(string: votedFor ?? "")
         entry.encode(into: &writer)
@@ -194,7 +170,7 @@ public struct RaftHardState: Sendable, Equatable {
         term = try reader.readCounter()
         let vote = try reader.readString()
         votedFor = vote.isEmpty ? nil : vote
-        entry = try RaftEntry(&reader, hasVoters: version >= 3)
+        entry = try RaftEntry(&reader, RaftEntry.Layout.allCases.first { $0.stateVersion == version } ?? .plain)
         guard version >= 2 else { return }
         nonce = try reader.read()
         founders = try reader.readNonces()

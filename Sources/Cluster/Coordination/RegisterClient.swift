@@ -23,7 +23,8 @@ public struct RegisterClient: Sendable {
         case observed(ClusterRegister)
     }
 
-    private var coordinators: [String]
+    /// As the leader has last named them.
+    package var coordinators: [String]
     private let options: Options
     private var target = 0
     private var redirected: String?

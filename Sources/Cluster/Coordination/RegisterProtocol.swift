@@ -1,4 +1,5 @@
 public import FileSystem
+package import GraphModel
 
 /// A request of a member to a coordinator.
 public struct RegisterRequest: Sendable, Equatable {
@@ -9,10 +10,14 @@ public struct RegisterRequest: Sendable, Equatable {
         case compareAndSet(expected: UInt64, ClusterRegister)
         /// Takes several steps, so the client repeats it until the answer is ``RegisterReply/Outcome/group(_:)``.
         case change(GroupChange)
+        /// Ends the register of a dropped database, whatever its revision.
+        case retire
     }
     /// Chosen by the member. The answer has the same id.
     public let id: UInt64
     public let operation: Operation
+    /// Whose register is meant. The frame carries that.
+    package var database: DatabaseID = .default
 
     public init(id: UInt64, operation: Operation) {
         self.id = id
@@ -23,6 +28,7 @@ public struct RegisterRequest: Sendable, Equatable {
         writer.write(id)
         switch operation {
         case .read: writer.write(UInt8(1))
+        case .retire: writer.write(UInt8(5))
         case .change(.add(let address)), .change(.remove(let address)):
             writer.write(UInt8(operation == .change(.add(address)) ? 3 : 4))
             writer.write(string: address)
@@ -41,6 +47,7 @@ public struct RegisterRequest: Sendable, Equatable {
         case 2: operation = .compareAndSet(expected: try reader.read(), try ClusterRegister(&reader))
         case 3: operation = .change(.add(try reader.readString()))
         case 4: operation = .change(.remove(try reader.readString()))
+        case 5: operation = .retire
         default: throw MalformedBytes(offset: reader.offset - 1, detail: "\(tag) is no register operation")
         }
     }
@@ -66,10 +73,17 @@ public struct RegisterReply: Sendable, Equatable {
     }
     public let id: UInt64
     public let outcome: Outcome
+    /// Whose register is meant. The frame carries that.
+    package private(set) var database: DatabaseID = .default
 
     public init(id: UInt64, outcome: Outcome) {
         self.id = id
         self.outcome = outcome
+    }
+
+    package init(id: UInt64, outcome: Outcome, about database: DatabaseID) {
+        self.init(id: id, outcome: outcome)
+        self.database = database
     }
 
     public func encode(into writer: inout ByteWriter) {

@@ -10,6 +10,8 @@ import Testing
         var disks: [String: RaftHardState] = [:]
         var messages: [(message: RaftMessage, from: String, to: String)] = []
         var replies: [RegisterReply] = []
+        /// Whether a message to a coordinator gets lost.
+        var loses: (RaftMessage, String) -> Bool = { _, _ in false }
         /// Also the nonces.
         private var starts: UInt64 = 0
         var now = Instant(nanoseconds: 1_000_000_000)
@@ -54,6 +56,7 @@ import Testing
                 while !messages.isEmpty {
                     let (message, source, target) = messages.removeFirst()
                     if cut.contains(source) != cut.contains(target) || down.contains(target) { continue }
+                    if loses(message, target) { continue }
                     step(target, .received(message, from: source))
                 }
             }
