@@ -95,18 +95,19 @@ extension EtcdRegister {
         }
     }
 
-    /// Takes in the value of the key. Returns nil when it must not be used: it is no register, or an older one than
+    /// Takes in the value of the key that the first request is about. Returns nil when it must not be used: it is no register, or an older one than
     /// before. Then someone has deleted the key, or restored etcd from a snapshot. Members that believed such a value
     /// could begin an epoch a second time.
     mutating func learn(
         _ range: EtcdAnswer.Range, _ floor: UInt64, _ now: Instant, _ actions: inout [Action]
     ) -> ClusterRegister? {
+        let database = waiting.first?.request.database ?? .default
         let register: ClusterRegister
         do throws(MalformedBytes) { register = try RegisterBytes.decode(range.value) } catch {
-            refuse("holds no register: \(error)", &actions)
+            refuse(database, "holds no register: \(error)", &actions)
             return nil
         }
-        if let known {
+        if let known = known[database] {
             let isOlder = register.revision < floor
             let isAnother = register.revision == known.register.revision && range.value != known.bytes
             if isOlder || isAnother {
@@ -114,22 +115,23 @@ extension EtcdRegister {
                     range.value == nil
                     ? "is gone" : "holds \(isOlder ? "an older" : "another") register of revision \(register.revision)"
                 refuse(
+                    database,
                     "\(found), revision \(known.register.revision) was there. Was it deleted, or etcd restored? Put it back, or, if that is not possible, restart all members",
                     &actions)
                 return nil
             }
         }
-        isRefusingValue = false
+        refused.remove(database)
         // The watch was faster than this answer.
-        if let known, register.revision < known.register.revision { return known.register }
-        let isNews = register.revision > known?.register.revision ?? 0
-        known = (range.value, register)
-        noticeForWatch(revision: range.revision, isNews: isNews, now)
+        if let known = known[database], register.revision < known.register.revision { return known.register }
+        let isNews = register.revision > known[database]?.register.revision ?? 0
+        known[database] = (range.value, register)
+        if database == .default { noticeForWatch(revision: range.revision, isNews: isNews, now) }
         return register
     }
 
-    private mutating func refuse(_ what: String, _ actions: inout [Action]) {
-        if !isRefusingValue { actions.append(.note("etcd: the key \(String(decoding: key, as: UTF8.self)) \(what)")) }
-        isRefusingValue = true
+    private mutating func refuse(_ database: DatabaseID, _ what: String, _ actions: inout [Action]) {
+        guard refused.insert(database).inserted else { return }
+        actions.append(.note("etcd: the key \(String(decoding: key(of: database), as: UTF8.self)) \(what)"))
     }
 }

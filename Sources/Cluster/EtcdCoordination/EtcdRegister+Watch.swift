@@ -63,9 +63,9 @@ extension EtcdRegister {
         watchIsBehindSince = nil
         // If the key was deleted, the next read will find out.
         guard let value = change.value, let register = try? RegisterBytes.decode(value),
-            register.revision > known?.register.revision ?? 0
+            register.revision > known[.default]?.register.revision ?? 0
         else { return }
-        known = (value, register)
+        known[.default] = (value, register)
         for client in clients { actions.append(.reply(RegisterReply(id: 0, outcome: .changed(register)), to: client)) }
     }
 }

@@ -2,12 +2,13 @@ public import Coordination
 internal import FileSystem
 public import GraphModel
 
-/// Acts as a coordinator for the members of this process. It keeps the cluster register under one key of an etcd 3
-/// cluster, which it reaches through etcd's JSON gateway.
+/// Acts as a coordinator for the members of this process. It keeps the register of each database under a key of an
+/// etcd 3 cluster, which it reaches through etcd's JSON gateway.
 ///
 /// It asks one question at a time, at one endpoint. If that fails or takes too long, the same question goes to the next
 /// endpoint. That is also correct for a compare-and-set: it compares the whole value with its revision, so it takes
-/// effect at most once. A watch runs beside it, and tells members at once what others have changed.
+/// effect at most once. A watch runs beside it, and tells members at once what others have changed for the
+/// default database. For the other ones they poll.
 ///
 /// This is a value without a clock, I/O or threads. ``step(_:now:into:)`` takes an event and the time, and appends the
 /// actions that the caller must carry out.
@@ -90,13 +91,15 @@ public struct EtcdRegister: Sendable {
     }
 
     let options: Options
+    private let clusterName: String
+    /// Of the default database.
     let key: [UInt8]
     let endpoints: [String]
     var endpointIndex: Int
     var nextID: UInt64 = 0
 
-    /// The requests of members, the oldest member first. Each member asks for one thing at a time, so only its newest
-    /// request is kept.
+    /// The requests of members, the oldest member first. Each member asks for one thing at a time for a database,
+    /// so only the newest such request is kept.
     var waiting: [(request: RegisterRequest, client: String)] = []
     /// The current question. It is about the first request in `waiting`.
     var question: Question?
@@ -111,8 +114,8 @@ public struct EtcdRegister: Sendable {
     /// Whether etcd has said that authentication is not switched on. Forgotten when a question fails.
     var takesNoLogins = false
 
-    /// The last register that was seen, with its bytes. They are nil while the key does not exist.
-    var known: (bytes: [UInt8]?, register: ClusterRegister)?
+    /// The last register that was seen for each database, with its bytes. They are nil while the key does not exist.
+    var known: [DatabaseID: (bytes: [UInt8]?, register: ClusterRegister)] = [:]
     /// The members that are told of changes.
     var clients: [String] = []
     var watch: Watch?
@@ -121,10 +124,13 @@ public struct EtcdRegister: Sendable {
     var watchMayBeginAt: Instant?
     /// Since when reads have shown more than the watch has reported.
     var watchIsBehindSince: Instant?
-    var isRefusingValue = false
+    /// The databases whose keys hold what must not be used.
+    var refused: Set<DatabaseID> = []
 
     /// The most members that are told of changes. When there are more, the oldest one is forgotten.
     static let clientCountMaximum = 16
+    /// The most requests for other databases than the default one that may wait.
+    static let waitingCountMaximum: Int = 16_384
     /// The most reasons that are reported between two good answers.
     static let toldReasonCountMaximum = 8
     /// The longest message of a watch, in bytes. A longer one ends the watch.
@@ -138,12 +144,17 @@ public struct EtcdRegister: Sendable {
     public init(endpoints: [String], clusterName: String, options: Options = Options(), seed: UInt64) {
         self.options = options
         self.endpoints = endpoints
+        self.clusterName = clusterName
         key = Array(Self.keyName(clusterName: clusterName).utf8)
         endpointIndex = endpoints.isEmpty ? 0 : Int(seed % UInt64(endpoints.count))
     }
 
     /// The key for the register of a cluster.
     public static func keyName(clusterName: String) -> String { "/martlet/\(clusterName)/register" }
+
+    func key(of database: DatabaseID) -> [UInt8] {
+        database == .default ? key : Array("/martlet/\(clusterName)/databases/\(database.rawValue)".utf8)
+    }
 
     /// When ``step(_:now:into:)`` must be called with `.tick`; nil while it waits for nothing.
     public var nextTickAt: Instant? {
@@ -186,10 +197,17 @@ public struct EtcdRegister: Sendable {
         // The first request has been sent. Its answer belongs to the question as it was asked, so it cannot be
         // replaced.
         let replaceable = waiting.indices.dropFirst(question == nil ? 0 : 1)
-        if let index = replaceable.first(where: { waiting[$0].client == client }) {
-            waiting[index].request = request
-        } else if waiting.count < 2 * Self.clientCountMaximum {
-            waiting.append((request, client))
+        let earlier = replaceable.first {
+            waiting[$0].request.database == request.database && waiting[$0].client == client
+        }
+        if let earlier {
+            waiting[earlier].request = request
+        } else if request.database != .default {
+            if waiting.count < Self.waitingCountMaximum { waiting.append((request, client)) }
+        } else if waiting.count(where: { $0.request.database == .default }) < 2 * Self.clientCountMaximum {
+            // The cluster itself depends on it, so it goes before those of other databases.
+            let firstOfOthers = replaceable.first { waiting[$0].request.database != .default }
+            waiting.insert((request, client), at: firstOfOthers ?? waiting.endIndex)
         }
     }
 
@@ -205,22 +223,23 @@ public struct EtcdRegister: Sendable {
         if let login = options.login, token == nil, !takesNoLogins {
             return ask(.login, "/v3/auth/authenticate", EtcdQuestion.authenticate(login), now, &actions)
         }
-        guard case .compareAndSet(let expected, var register) = request.operation else {
-            return ask(.read, "/v3/kv/range", EtcdQuestion.range(key), now, &actions)
+        let key = key(of: request.database)
+        switch request.operation {
+        case .read, .change: return ask(.read, "/v3/kv/range", EtcdQuestion.range(key), now, &actions)
+        case .compareAndSet, .retire: break
         }
-        guard let known, !isRefusingValue else {
+        guard let known = known[request.database], !refused.contains(request.database) else {
             return ask(.readBeforeWrite, "/v3/kv/range", EtcdQuestion.range(key), now, &actions)
         }
-        guard known.register.revision == expected else {
+        guard let register = request.change(of: known.register) else {
             // If the expected revision is older than the known one, the answer is clear. If it is newer, the key must
             // be read.
-            if known.register.revision > expected {
-                reply(.conflict(known.register), request.id, client, &actions)
-                return ask(now, &actions)
+            if case .compareAndSet(let expected, _) = request.operation, expected > known.register.revision {
+                return ask(.readBeforeWrite, "/v3/kv/range", EtcdQuestion.range(key), now, &actions)
             }
-            return ask(.readBeforeWrite, "/v3/kv/range", EtcdQuestion.range(key), now, &actions)
+            reply(.conflict(known.register), request.id, client, &actions)
+            return ask(now, &actions)
         }
-        register.revision = expected + 1
         let body = EtcdQuestion.replace(key, expected: known.bytes, by: RegisterBytes.encode(register))
         ask(.write(register), "/v3/kv/txn", body, now, &actions)
     }
@@ -229,7 +248,8 @@ public struct EtcdRegister: Sendable {
         _ step: Question.Step, _ path: String, _ body: String, _ now: Instant, _ actions: inout [Action]
     ) {
         nextID += 1
-        question = Question(id: nextID, step: step, deadline: now + timeout, floor: known?.register.revision ?? 0)
+        let floor = waiting.first.flatMap { known[$0.request.database] }?.register.revision ?? 0
+        question = Question(id: nextID, step: step, deadline: now + timeout, floor: floor)
         let token = if case .login = step { String?.none } else { token }
         actions.append(
             .send(
@@ -241,8 +261,8 @@ public struct EtcdRegister: Sendable {
     mutating func reply(
         _ outcome: RegisterReply.Outcome, _ id: UInt64, _ client: String, _ actions: inout [Action]
     ) {
-        waiting.removeFirst()
-        actions.append(.reply(RegisterReply(id: id, outcome: outcome), to: client))
+        let database = waiting.removeFirst().request.database
+        actions.append(.reply(RegisterReply(id: id, outcome: outcome, about: database), to: client))
     }
 
     // MARK: Failing
