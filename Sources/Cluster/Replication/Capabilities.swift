@@ -86,10 +86,11 @@ final class Capabilities {
         let isWorking = isWritingLarge(now) || isSending || engine.background.jobCount > 0 || engine.staging.isWorking
         let isBusy = clock.observe(isWorking: isWorking, now: now, engine.options)
         if isBusy { clock.pause(now: now, engine.options) }
-        guard announcedAt.map({ now >= $0 + engine.options.heartbeatInterval }) ?? true else { return }
+        let interval = max(engine.options.heartbeatInterval, engine.core.beatInterval(now))
+        guard announcedAt.map({ now >= $0 + interval }) ?? true else { return }
         announcedAt = now
         // The commits of slaves wait for whatever their master waits for.
-        let isWaiting = othersBusyAt.map { now < $0 + engine.options.heartbeatInterval * 3 } ?? false
+        let isWaiting = othersBusyAt.map { now < $0 + interval * 3 } ?? false
         let announcesBusy = isBusy || isWaiting && engine.core.isMaster
         let vitals = engine.core.vitals(now: now)
         for member in engine.core.register?.members ?? [] where member.id != engine.options.member.id {

@@ -39,6 +39,11 @@ public enum ClusterFrame: Sendable {
 
     public init(decoding bytes: [UInt8]) throws(MalformedBytes) {
         var reader = ByteReader(bytes)
+        try self.init(&reader)
+    }
+
+    /// Reads all bytes that are left.
+    init(_ reader: inout ByteReader) throws(MalformedBytes) {
         let tag: UInt8 = try reader.read()
         switch tag {
         case 1:

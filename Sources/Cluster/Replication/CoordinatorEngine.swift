@@ -28,7 +28,7 @@ public final class CoordinatorEngine {
     private var isWriting = false
     /// The latest compare-and-sets that were passed on to the leader, with the members that wait for them.
     private var relayed: [(id: UInt64, client: String)] = []
-    private static let relayedCountMaximum = 64
+    private static let relayedCountMaximum = 1024
     private let send: (_ frame: [UInt8], _ address: String) -> Void
     private let note: (NoteLevel, String) -> Void
 
@@ -77,7 +77,7 @@ public final class CoordinatorEngine {
     public var nextTickAt: Instant { core.nextTickAt }
     public var isLeader: Bool { core.isLeader }
     public var committed: ClusterRegister { core.committed }
-    package var newest: ClusterRegister { core.newest }
+    package func newest(of database: DatabaseID) -> ClusterRegister { core.newestEntry[database] }
     package var isNewcomer: Bool { core.isNewcomer }
 
     public func tick(now: Instant) { step(.tick, now) }
@@ -97,8 +97,10 @@ public final class CoordinatorEngine {
     }
 
     /// Takes a frame; what cannot be read or is not for a coordinator is dropped.
-    public func receive(_ frame: ClusterFrame, now: Instant) {
-        switch frame {
+    public func receive(_ frame: ClusterFrame, now: Instant) { receive(DatabaseFrame(frame, for: .default), now: now) }
+
+    package func receive(_ frame: DatabaseFrame, now: Instant) {
+        switch frame.content {
         case .raft(let message, let sender): step(.received(message, from: sender), now)
         case .registerRequest(let request, let client):
             step(.request(request, from: client), now)
@@ -116,8 +118,9 @@ public final class CoordinatorEngine {
         guard case .compareAndSet = request.operation, let leader = core.leaderAddress, leader != address else {
             return
         }
-        relayed = relayed.suffix(Self.relayedCountMaximum - 1) + [(request.id, client)]
-        send(ClusterFrame.registerRequest(request, from: address).encode(), leader)
+        if relayed.count == Self.relayedCountMaximum { relayed.removeFirst() }
+        relayed.append((request.id, client))
+        send(DatabaseFrame(.registerRequest(request, from: address), for: request.database).encode(), leader)
     }
 
     private func step(_ event: RaftCore.Event, _ now: Instant) {
@@ -127,7 +130,7 @@ public final class CoordinatorEngine {
             switch action {
             case .persist(let hard): unwritten = hard
             case .send(let message, let peer): send(ClusterFrame.raft(message, from: address).encode(), peer)
-            case .reply(let reply, let client): send(ClusterFrame.registerReply(reply).encode(), client)
+            case .reply(let reply, let client): send(DatabaseFrame(reply).encode(), client)
             case .note(let level, let line): note(level, line)
             case .committed(let register):
                 let frame = ClusterFrame.registerReply(RegisterReply(id: 0, outcome: .changed(register))).encode()

@@ -66,7 +66,7 @@ public final class CoordinatorNode: Sendable {
             }
             for frame in work?.frames ?? [] {
                 // A frame that cannot be read comes from another version or from nowhere: it is dropped.
-                guard let decoded = try? ClusterFrame(decoding: frame) else { continue }
+                guard let decoded = try? DatabaseFrame(decoding: frame) else { continue }
                 engine.receive(decoded, now: .now)
             }
             engine.tick(now: .now)

@@ -125,6 +125,8 @@ struct MasterReplication: Sendable {
     var placement = Placement()
     /// The member that should rather be master, and since when it has answered without a break.
     var preferred: (member: MemberID, since: Instant)?
+    /// When that member gets the mastership, if it goes on like this.
+    var failbackAt: Instant?
 
     /// Whether entries wait to be sent to every slave that could be sent some.
     var holdsEntriesBack: Bool {

@@ -43,7 +43,7 @@ extension MemberCore {
     public func expectsMaster(now: Instant) -> Bool {
         switch role {
         case .master(let master):
-            if master.handover != nil { return true }
+            if master.handover != nil || isWaking(now: now) { return true }
             // Elected, and the first entry is on its way to a quorum.
             return master.epochStart.map { master.commitPoint < $0 } ?? true
         case .slave: return false
@@ -116,9 +116,14 @@ extension MemberCore {
         public let acknowledged: TransactionID
         public let applied: TransactionID
         /// By this member's clock.
-        public let lastContact: Instant?
+        public private(set) var lastContact: Instant?
         /// When it last said something, or this mastership began.
-        public let silentSince: Instant
+        public private(set) var silentSince: Instant
+
+        package mutating func hear(at moment: Instant) {
+            lastContact = moment
+            silentSince = moment
+        }
     }
 
     /// The other members as the master sees them; empty when this is not the master.
@@ -183,7 +188,7 @@ extension MemberCore {
 
     /// When `tick` is due at the latest.
     public func nextTickAt(now: Instant) -> Instant {
-        let beat = now + options.heartbeatInterval
+        let beat = now + beatInterval(now)
         switch role {
         case .master(let master):
             var beat = beat

@@ -59,7 +59,7 @@ extension MemberCore {
                 ownWait > core.toleratedWait(beside: waits[quorum - 1])
             else { return master.behindFor = 0 }
             let aheadCount = others.count { master.acknowledged($0) > master.ownDurable }
-            if aheadCount >= quorum { master.behindFor = master.behindFor + core.options.heartbeatInterval }
+            if aheadCount >= quorum { master.behindFor = master.behindFor + core.beatInterval(now) }
             guard master.behindFor >= core.options.leaseTime * 3 else { return }
             // A switchover that has begun for another reason is waiting for this disk too.
             var handover = master.handover ?? .init(target: nil, deadline: now)

@@ -51,7 +51,9 @@ extension MemberCore {
     /// Of the fit ones, if there are any.
     func best(of members: [MemberID], _ master: MasterReplication, _ now: Instant) -> MemberID? {
         let fit = members.filter { isFit($0, master, now) }
-        return (fit.isEmpty ? members : fit).max { (placement[$0].preference, $0) < (placement[$1].preference, $1) }
+        return (fit.isEmpty ? members : fit).max {
+            (placement.preference(of: $0), $0) < (placement.preference(of: $1), $1)
+        }
     }
 
     /// Hands over to a fit member with a higher priority. The delay keeps an unstable one from getting the mastership each time
@@ -61,17 +63,19 @@ extension MemberCore {
             let own = core.placement[core.id]
             guard master.handover == nil, own.isDrained || !core.keepsOperatorsChoice,
                 let best = core.best(of: core.answering(master, now), master, now),
-                core.placement[best].preference > own.preference, own.isDrained || core.isFit(best, master, now)
+                core.placement.preference(of: best) > core.placement.preference(of: core.id),
+                own.isDrained || core.isFit(best, master, now)
             else {
                 master.preferred = nil
+                master.failbackAt = nil
                 return nil
             }
             if master.preferred?.member != best { master.preferred = (best, now) }
             let failedCount = core.failedFailbackCount(to: best, since: master.startedAt)
             let delay = own.isDrained ? core.options.leaseTime : core.failbackDelay(after: failedCount)
-            guard now.milliseconds(since: master.preferred?.since ?? now) >= delay,
-                master.followsClosely(best, now: now)
-            else { return nil }
+            let failbackAt = (master.preferred?.since ?? now) + delay
+            master.failbackAt = failbackAt
+            guard now >= failbackAt, master.followsClosely(best, now: now) else { return nil }
             if !own.isDrained { core.health.failbacks[best] = (now, failedCount) }
             return best
         }

@@ -37,9 +37,17 @@ extension MemberCore {
 
     /// The version of a cluster that this member founds with the members of the register.
     func versionAtFounding(_ register: ClusterRegister) -> UInt16 {
+        if options.database != .default { return possibleVersion(register, upTo: LogContent.databases.protocolVersion) }
         let isNew = register.members.allSatisfy { $0.storeID == .none }
         if isNew, let newest = options.foundingVersion, register.commonVersion >= newest { return newest }
         return possibleVersion(register, upTo: Self.usualVersion)
+    }
+
+    /// Whether no application can have data in a cluster that is founded with the members of the register, and all of them
+    /// can have several databases.
+    func isBornWithDatabases(_ register: ClusterRegister) -> Bool {
+        register.members.allSatisfy { $0.storeID == .none }
+            && register.commonVersion >= LogContent.databases.protocolVersion
     }
 
     /// The version that the cluster should speak, as far as every member can.
@@ -64,6 +72,7 @@ extension MemberCore {
                 switch content {
                 case .users: (.usersUnsupported, "users cannot be made or changed")
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
+                case .databases: (.unsupportedAdministration, "there cannot be a second database")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

@@ -35,7 +35,7 @@ extension MemberCore {
             }
             let isBeat = now >= master.nextHeartbeatAt
             if isBeat {
-                master.nextHeartbeatAt = now + core.options.heartbeatInterval
+                master.nextHeartbeatAt = now + core.beatInterval(now)
                 core.noteLease(&master, now, &actions)
                 for peer in core.heartbeatReceivers(&master, now) {
                     core.sendHeartbeat(to: peer, &master, log, now, &actions)
@@ -47,6 +47,7 @@ extension MemberCore {
         let isDue = isBeat ?? false
         if isDue, !hasProposal, !isHandingOver { announce(log, now, &actions) }
         if isDue {
+            followRemovals(&actions)
             resignAsSlaveOnly(now, &actions)
             watchProgress(log, now)
             leaveIfSlow(now, &actions)

@@ -52,8 +52,7 @@ extension MemberEngine {
     package func modesInForce(now: Instant) -> ClusterModes? {
         guard core.claimEnd(now: now) != nil, !core.hasModeChanges else { return nil }
         guard core.modes.isReadOnly else { return core.modes }
-        let hasOrdersUnderWay = background.isSequencing || core.commitPoint != store?.last.transactionID
-        return hasOrdersUnderWay ? nil : core.modes
+        return hasOrders ? nil : core.modes
     }
 
     package static let readOnlyRefusal = GraphError(

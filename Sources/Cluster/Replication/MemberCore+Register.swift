@@ -8,6 +8,7 @@ extension MemberCore {
         _ register: ClusterRegister, _ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]
     ) {
         if let known = self.register, register.revision <= known.revision { return }
+        if register.isRetired { return actions.append(.refuse("the database has been dropped")) }
         if register.revision > 0 && register.clusterName != options.clusterName {
             actions.append(
                 .refuse(
@@ -224,19 +225,26 @@ extension MemberCore {
         if register.storeID == .none { found(register, log, now, &actions) }
     }
 
-    private mutating func found(
-        _ register: ClusterRegister, _ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]
-    ) {
-        let since = foundingSince ?? now
-        foundingSince = since
-        let waited = now.milliseconds(since: since)
+    private func foundsCluster(_ register: ClusterRegister, after waited: Milliseconds) -> Bool {
         let candidates = register.members.filter { !$0.isSlaveOnly }
         let withData = candidates.filter { $0.storeID != .none }
         let best =
             withData.max { ($0.position, $0.id) < ($1.position, $1.id) }
             ?? candidates.min { $0.id < $1.id }
         let delay = Milliseconds(withData.isEmpty ? options.foundingDelay.rawValue : options.foundingDelay.rawValue / 3)
-        guard best?.id == id, waited >= delay, announcedRevision != register.revision else { return }
+        return best?.id == id && waited >= delay
+    }
+
+    private mutating func found(
+        _ register: ClusterRegister, _ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]
+    ) {
+        let since = foundingSince ?? now
+        foundingSince = since
+        let waited = now.milliseconds(since: since)
+        let isOwnTurn =
+            options.database == .default
+            ? foundsCluster(register, after: waited) : foundsDatabase(register, after: waited)
+        guard isOwnTurn, announcedRevision != register.revision else { return }
         announcedRevision = register.revision
         guard options.mayFound else {
             return actions.append(
@@ -256,6 +264,7 @@ extension MemberCore {
         next.syncSet = [id]
         next.clusterVersion = versionAtFounding(register)
         if next.clusterVersion >= 2 { next.commitMode = options.commitMode }
+        if options.foundsWithDatabases, isBornWithDatabases(register) { next.modes.isBornWithDatabases = true }
         actions.append(.note("founding cluster \"\(options.clusterName)\" with store \(next.storeID)"))
         actions.append(.compareAndSet(expected: register.revision, next))
     }

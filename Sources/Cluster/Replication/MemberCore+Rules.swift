@@ -64,7 +64,7 @@ extension MemberCore {
         if breaks(.electionIgnoresPositions), let own = answers.first(where: { $0.id == id }) { return own }
         func rank(_ id: MemberID) -> UInt64 {
             register?.member(id)?.isSlaveOnly ?? false
-                ? 0 : UInt64(placement[id].preference + 2) << 32 | UInt64(id.rawValue)
+                ? 0 : UInt64(placement.preference(of: id) + 2) << 32 | UInt64(id.rawValue)
         }
         return answers.max { ($0.position, rank($0.id)) < ($1.position, rank($1.id)) }
     }
@@ -171,7 +171,10 @@ extension MemberCore {
     // MARK: What operators decide
 
     /// In read-only mode a master orders no client's transaction, whichever member it comes from.
-    var refusesWrites: Bool { modes.isReadOnly && !breaks(.ordersWhileReadOnly) }
+    var refusesWrites: Bool { (modes.isReadOnly || server.isReadOnly) && !breaks(.ordersWhileReadOnly) }
+
+    /// A master that has lost touch with the catalog does not go on without its slaves: they may have dropped its database.
+    var mayNarrowSyncSet: Bool { server.knowsCatalog || options.database == .system }
 
     /// A master that an operator has chosen does not fail back.
     var keepsOperatorsChoice: Bool { modes.chosenMaster == id && !breaks(.undoesSwitchover) }

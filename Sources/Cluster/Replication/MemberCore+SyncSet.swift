@@ -11,7 +11,8 @@ extension MemberCore {
             core.dropVainProposal(&master, register, now)
             if master.proposal == nil, master.handover == nil {
                 let electable = register.members.filter { !$0.isSlaveOnly }.map(\.id)
-                if let wanted = master.wantedSyncSet(electable: electable, now: now, core.options) {
+                let wanted = master.wantedSyncSet(electable: electable, now: now, core.options)
+                if let wanted, wanted.set.count > master.syncSet.count || core.mayNarrowSyncSet {
                     master.proposal = .init(
                         syncSet: wanted.set, expectedRevision: register.revision, since: now, isSent: false,
                         reason: wanted.reason)

@@ -100,6 +100,10 @@ public struct MemberCore: ~Copyable, Sendable {
     var masteredBefore: Epoch
     /// The engine sets it before each event.
     var backlog = Backlog()
+    /// For a database beside the default one.
+    var server: ServerConditions = ServerConditions()
+    var rest: Rest = .awake
+    let hasBegunEmpty: Bool
 
     /// What the engine does on other threads.
     struct Backlog: Sendable {
@@ -122,6 +126,7 @@ public struct MemberCore: ~Copyable, Sendable {
         memory = hardState.promised == .zero ? .lost : .whole
         hasOperatorsWord = hardState.forgone > .zero
         store = hasStore ? .open : .missing
+        hasBegunEmpty = !hasStore
         startedAt = now
         masteredBefore = hardState.mastered
         silentUntil = now + options.leaseTime
@@ -264,7 +269,7 @@ public struct MemberCore: ~Copyable, Sendable {
         case .commit, .commitAgain, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock,
             .lockCheck,
             .graphChecksum, .graphChecksumWanted, .graphChecksumFailed, .lockWaiting, .capabilities, .chunk,
-            .chunkReply, .stage, .appendStaged, .unstage:
+            .chunkReply, .stage, .appendStaged, .unstage, .rest:
             break
         }
     }

@@ -18,6 +18,10 @@ public final class MemberEngine {
     var client: RegisterClient
     package var sharedSequencer = SharedSequencer()
     package var readIndex = ReadIndex()
+    /// Needed with ``ReplicationOptions/restDelay``.
+    package var restWatch: SharedRestWatch?
+    /// Keeps the database from coming to rest, for a host that waits for something.
+    package var isHeldAwake: Bool = false
     var sequencer: Sequencer? {
         get { sharedSequencer.value.withLock { $0 } }
         set { sharedSequencer.value.withLock { $0 = newValue } }
@@ -111,12 +115,17 @@ public final class MemberEngine {
     /// Whether it keeps the draft of an entry that its master has not shipped.
     package var hasStagedDraft: Bool { !stagedDraft.isEmpty }
 
-    public func nextTickAt(now: Instant) -> Instant { min(core.nextTickAt(now: now), client.nextTickAt) }
+    public func nextTickAt(now: Instant) -> Instant {
+        core.isResting ? Instant(nanoseconds: .max) : min(core.nextTickAt(now: now), client.nextTickAt)
+    }
 
     // MARK: Events
 
     public func tick(now: Instant) {
-        client.isUrgent = core.knownMaster(now: now) == nil
+        // First, so that no heartbeat leaves together with the word to rest.
+        restIfQuiet(now)
+        if core.isResting { return }
+        client.isUrgent = core.knownMaster(now: now) == nil || core.isForming(now)
         clientStep(now) { client, actions in client.tick(now: now, into: &actions) }
         if store?.foundDamage != nil { step(.storeDamaged, now) }
         core.disk.isThrottled = store?.commitDelayNanoseconds ?? 0 > 0
@@ -137,6 +146,10 @@ public final class MemberEngine {
     }
 
     public func receive(_ frame: ClusterFrame, now: Instant) {
+        if core.isResting {
+            guard disturbsRest(frame) else { return }
+            wake(now: now)
+        }
         switch frame {
         case .member(let message, let sender, let version):
             if version > options.understoodVersion { return refuseVersion(version, of: sender) }
@@ -152,6 +165,7 @@ public final class MemberEngine {
             case .chunk(let chunk): bulk.accept(chunk, from: sender, now)
             case .chunkReply(let reply): bulk.accept(reply, from: sender, now)
             case .unstage(let id): stagedDraft.withdraw(.init(member: sender, transfer: id))
+            case .rest(let position): acceptRest(at: position, from: sender, now)
             case .unlock(let session): releaseLocks(ofTransaction: .init(member: sender, number: session))
             case .lockReply(let id, let session, let outcome): lockAnswered(id, session, outcome, from: sender, now)
             case .lockCheck(let sessions): answerLockCheck(sessions, from: sender)
@@ -173,12 +187,14 @@ public final class MemberEngine {
 
     /// Nobody listens at a member's address.
     public func connectionRefused(address: String, now: Instant) {
+        if core.isResting { return }
         guard let member = core.register?.members.first(where: { $0.address == address }) else { return }
         step(.connectionRefused(member.id), now)
         if core.followed == member.id { failForwarded("the master's process ended") }
     }
 
     public func linkDown(address: String, now: Instant) {
+        if core.isResting { return }
         guard let member = core.register?.members.first(where: { $0.address == address }) else { return }
         step(.linkDown(member.id), now)
         capabilities.linkBroke(to: member.id)
@@ -282,6 +298,7 @@ public final class MemberEngine {
 
     /// Sends what the events so far gave reason to. Call after each event or batch of events.
     public func flush(now: Instant) {
+        if core.isResting { return }
         noteAnalyzerVersions()
         background.drain(now)
         staging.advance(now)
@@ -310,7 +327,7 @@ public final class MemberEngine {
         for action in clientActions {
             switch action {
             case .send(let request, let address):
-                host.send(ClusterFrame.registerRequest(request, from: options.member.address).encode(), to: address)
+                transmit(.registerRequest(request, from: options.member.address), to: address)
             case .observed(let register):
                 step(.registerObserved(register), now)
                 rememberAddresses(register)
@@ -365,6 +382,10 @@ public final class MemberEngine {
     var spokenVersion: UInt8 { UInt8(clamping: max(1, min(core.clusterVersion, options.understoodVersion))) }
 
     func send(_ message: ReplicationMessage, toAddress address: String) {
-        host.send(ClusterFrame.member(message, from: options.member.id, version: spokenVersion).encode(), to: address)
+        transmit(.member(message, from: options.member.id, version: spokenVersion), to: address)
+    }
+
+    private func transmit(_ frame: ClusterFrame, to address: String) {
+        host.send(DatabaseFrame.address(frame.encode(), to: options.database), to: address)
     }
 }

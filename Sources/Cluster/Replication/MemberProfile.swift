@@ -11,9 +11,6 @@ public struct MemberProfile: Sendable, Equatable {
 
     package init() {}
 
-    /// The member with the highest one should be master.
-    var preference: Int { isDrained ? -1 : Int(priority) }
-
     func encode(into writer: inout ByteWriter) {
         writer.write(string: zone)
         writer.write(priority)

@@ -8,6 +8,8 @@ package struct Placement: Sendable, Equatable {
     package var needsTwoZones = false
     /// Drained by the register, whatever they say themselves.
     var heldDrains: Set<MemberID> = []
+    /// The order among members of the same priority, the best first. Empty for the default database, where they are equal.
+    var favourites: [MemberID] = []
 
     package init() {}
 
@@ -15,6 +17,14 @@ package struct Placement: Sendable, Equatable {
         var profile = profiles[member] ?? MemberProfile()
         if heldDrains.contains(member) { profile.isDrained = true }
         return profile
+    }
+
+    /// The member with the highest one should be master. It is -1 for a drained one.
+    func preference(of member: MemberID) -> Int {
+        let profile = self[member]
+        if profile.isDrained { return -1 }
+        let rank = favourites.firstIndex(of: member).map { favourites.count - $0 } ?? 0
+        return Int(profile.priority) * (favourites.count + 1) + rank
     }
 
     /// Whether another member that may be master has a higher priority.

@@ -5,7 +5,7 @@ internal import Storage
 
 // Frame: `UInt8` protocol version, `UInt32` member id of the sender, `UInt8` tag, fields. Little-endian.
 extension ReplicationMessage {
-    /// Versions 3 to 6 only add to what a store may hold. See ``LogContent``.
+    /// Versions 3 to 6 add to what a store may hold, and 6 also brings further databases. See ``LogContent``.
     public static let protocolVersion: UInt8 = 6
     /// The oldest version that is still spoken.
     public static let oldestProtocolVersion: UInt8 = 1
@@ -18,7 +18,7 @@ extension ReplicationMessage {
         case pull, pullReply, lock, lockReply, unlock, lockCheck, graphChecksum, graphChecksumWanted
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
         case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain, ping, pong
-        case stage, appendStaged, unstage
+        case stage, appendStaged, unstage, rest
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -208,6 +208,9 @@ extension ReplicationMessage {
         case .unstage(let id):
             tag(.unstage)
             writer.write(id)
+        case .rest(let position):
+            tag(.rest)
+            position.encode(into: &writer)
         }
     }
 
@@ -323,6 +326,7 @@ extension ReplicationMessage {
         case .appendStaged:
             return try .appendStaged(id: reader.read(), header: reader.readData(), envelope: Append(envelope: &reader))
         case .unstage: return .unstage(id: try reader.read())
+        case .rest: return .rest(try RestPosition(&reader))
         case .lockBatch:
             let id: UInt64 = try reader.read()
             var request = try LockRequest(&reader)

@@ -74,6 +74,8 @@ public enum ReplicationMessage: Sendable, Equatable {
     case appendStaged(id: UInt64, header: [UInt8], envelope: Append)
     /// The draft will not be asked for.
     case unstage(id: UInt64)
+    /// Master to slave, never for the default database: there will be no heartbeats until there is something to do.
+    case rest(RestPosition)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

@@ -53,6 +53,13 @@ public struct ReplicationOptions: Sendable {
     package var bulkByteCount = 128 << 10
     /// Without it, a simulated member talks as the releases that do not know ``ReplicationMessage/capabilities(isBusy:)``.
     package var announcesCapabilities = true
+    package var database: DatabaseID = .default
+    /// Whether a database beside the default one may be founded on an empty store: only while it is being created.
+    package var mayBeginEmpty: Bool = false
+    /// A master lets its database rest after it has had nothing to do for so long; nil is never.
+    package var restDelay: Milliseconds?
+    /// Whether a cluster that this member founds on empty stores is marked as one that allows CREATE DATABASE.
+    package var foundsWithDatabases: Bool = false
     /// Rules that this member breaks on purpose: how the simulator proves that it would notice.
     package var brokenRules: Set<BrokenRule> = []
 
@@ -60,6 +67,9 @@ public struct ReplicationOptions: Sendable {
         self.member = member
         self.clusterName = clusterName
     }
+
+    /// One heartbeat without work is enough: to wake a database costs less than its next few heartbeats.
+    package var usualRestDelay: Milliseconds { leaseTime / 5 }
 
     /// The newest version of the protocol that this member understands.
     var understoodVersion: UInt16 { foundingVersion ?? member.protocolVersion }
