@@ -78,6 +78,11 @@ package struct Schedule: Sendable {
     /// How often masters have graphs compared; 0 is never.
     package var comparisonInterval: Milliseconds = 0
 
+    /// The database that the members replicate. Any but the default one rests when it is idle: `SimulatedCluster+Rest.swift`.
+    package var database = DatabaseID.default
+    /// Whether members never wake a database by themselves, which tests must notice.
+    package var breaksRestWatch = false
+
     package init(seed: UInt64) { self.seed = seed }
 
     /// Draws the shape of the cluster and the mix of faults from the seed.

@@ -92,6 +92,7 @@ extension SimulatedCluster {
         let client = clients[index]
         // Once faults have ended a little load shows that writes go through.
         schedule(.client(index), in: (isCalm ? 300 + random.below(300) : 2 + random.below(80)) * 1_000_000)
+        if isInLull { return }
         if schedule.runsBank { runTeller(index) }
         if let pending = client.pendingNode {
             let node = nodes[pending]
@@ -106,7 +107,8 @@ extension SimulatedCluster {
     /// Begins the client's next operation at a member, if that can serve it now.
     func ask(_ node: SimulatedNode, for client: SimulatedClient) {
         let index = client.index
-        guard let engine = node.engine, let store = engine.store, !node.isPaused, !node.isBlocked else { return }
+        guard !node.isPaused, !node.isBlocked, let engine = node.awakeEngine, let store = engine.store else { return }
+        defer { if schedule.database != .default { settle(node) } }
         client.begin(
             isIncrement: random.below(3) == 0,
             isNamed: schedule.retriesRequests && !schedule.createsNamedNodes && !schedule.locksCounter

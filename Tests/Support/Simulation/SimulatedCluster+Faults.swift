@@ -56,7 +56,7 @@ extension SimulatedCluster {
             node.syncTiming.spreadMicroseconds = 1000 + random.below(400_000)
             schedule(.heal(.slowDisk, node.index), in: (100 + random.below(3000)) * 1_000_000)
         case .switchover:
-            guard let engine = node.engine, !node.isPaused, !node.isBlocked else { return }
+            guard !node.isPaused, !node.isBlocked, let engine = node.awakeEngine else { return }
             let isOperators = schedule.faults.contains(.maintenance)
             if isOperators {
                 engine.switchOver(to: nil, now: node.now)
@@ -71,7 +71,7 @@ extension SimulatedCluster {
             guard let target = node.memberID, schedule.memberCount > 2 else { return }
             for other in members where other.engine?.core.leaseEnd(now: other.now) != nil && !other.isPaused {
                 trace("member \(target.rawValue) is taken out")
-                other.engine?.removeMember(target, now: other.now)
+                other.awakeEngine?.removeMember(target, now: other.now)
                 settle(other)
             }
         case .coordinatorLoss: loseACoordinator()

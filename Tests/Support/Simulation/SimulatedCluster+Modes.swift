@@ -39,7 +39,7 @@ extension SimulatedCluster {
 
     private func ask(_ node: SimulatedNode, for change: ClusterModes.Change) {
         trace("the operator asks node \(node.index) for \(change)")
-        node.engine?.change(change, now: node.now)
+        node.awakeEngine?.change(change, now: node.now)
         settle(node)
     }
 

@@ -42,7 +42,9 @@ extension SimulatedCluster {
 
     /// The newest register that any coordinator has, or had before it crashed.
     var knownRegister: ClusterRegister {
-        nodes.compactMap { $0.coordinator?.newest }.reduce(newestRegister) { $0.revision < $1.revision ? $1 : $0 }
+        nodes.compactMap { $0.coordinator?.newest(of: schedule.database) }.reduce(newestRegister) {
+            $0.revision < $1.revision ? $1 : $0
+        }
     }
 
     /// Whether a member's files are those that the register knows.

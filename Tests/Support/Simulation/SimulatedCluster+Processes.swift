@@ -42,7 +42,7 @@ extension SimulatedCluster {
     /// - Parameter keepsCache: whether all that the process wrote is still there. Then what it had applied must be too.
     private func forget(_ node: SimulatedNode, keepsCache: Bool = false) {
         if !keepsCache { invariants.forget(node) }
-        if let register = node.coordinator?.newest, register.revision > newestRegister.revision {
+        if let register = node.coordinator?.newest(of: schedule.database), register.revision > newestRegister.revision {
             newestRegister = register
         }
     }

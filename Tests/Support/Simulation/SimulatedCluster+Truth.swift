@@ -71,7 +71,8 @@ extension SimulatedCluster {
 
     /// A write that needs no ids, and for whose outcome nobody waits.
     fileprivate func probe(_ node: SimulatedNode) {
-        guard let engine = node.engine, !node.isBlocked, let transaction = engine.store?.beginWrite(engine.reserve),
+        guard !node.isBlocked, let engine = node.awakeEngine,
+            let transaction = engine.store?.beginWrite(engine.reserve),
             (try? transaction.setProperty("probe", to: .integer(Int64(now)), ofNode: NodeID(0))) != nil,
             let writeSet = try? transaction.finish()
         else { return }

@@ -32,6 +32,10 @@ package final class SimulatedCluster {
     package var transcript: Transcript?
     package private(set) var eventCount = 0
     package private(set) var messageCounts: [String: Int] = [:]
+    /// Those about another database than the default one.
+    package private(set) var databaseFrameCount = 0
+    /// How often a member was seen to rest, once in each beat.
+    package internal(set) var restingBeatCount = 0
     package internal(set) var violation: String?
     /// Why processes ended that the cluster does not want.
     package internal(set) var refusals: [String] = []
@@ -121,6 +125,8 @@ package final class SimulatedCluster {
             if !node.isBlocked { node.engine?.tick(now: node.now) }
             node.coordinator?.tick(now: node.now)
             settle(node)
+        case .beat(let index, let incarnation):
+            if nodes[index].incarnation == incarnation { beat(at: nodes[index]) }
         case .diskSynced(let index, let incarnation):
             let node = nodes[index]
             guard node.incarnation == incarnation, let store = node.engine?.store else {
@@ -143,6 +149,7 @@ package final class SimulatedCluster {
         case .linkDown(let index, let address):
             let node = nodes[index]
             guard node.isUp, !node.isPaused, !postpones(event, forMemberOf: node) else { return }
+            noteBrokenLink(at: node, to: address)
             node.engine?.linkDown(address: address, now: node.now)
             settle(node)
         case .connectionRefused(let index, let address):
@@ -191,12 +198,13 @@ package final class SimulatedCluster {
             guard !network.isBlocked(index, source) else { return }
             return schedule(.connectionRefused(node: source, peerAddress: address), in: 100_000 + random.below(400_000))
         }
-        guard let decoded = try? ClusterFrame(decoding: frame) else { return }
+        if Presence.isMarked(frame) { return deliverPresence(frame, to: node) }
+        guard let decoded = try? DatabaseFrame(decoding: frame) else { return }
         if address == node.coordinatorAddress {
             node.coordinator?.receive(decoded, now: node.now)
         } else {
             if network.isLostInReset(source, index, now: now) || postpones(event, forMemberOf: node) { return }
-            node.engine?.receive(decoded, now: node.now)
+            if decoded.database == schedule.database { node.engine?.receive(decoded.content, now: node.now) }
         }
         settle(node)
     }
@@ -227,7 +235,7 @@ package final class SimulatedCluster {
         var due: Instant?
         if node.isBlocked {
             due = Instant(nanoseconds: node.now.nanoseconds + node.blockedUntil - now)
-        } else if let engine = node.engine {
+        } else if let engine = node.engine, !engine.core.isResting {
             let tick = engine.nextTickAt(now: node.now)
             due = min(tick, node.offloadDueAt ?? tick)
         }
@@ -259,6 +267,7 @@ package final class SimulatedCluster {
 
     func send(_ frame: [UInt8], from source: Int, to address: String, notBefore: UInt64 = 0) {
         guard let address = reached(from: source, dialling: address), let target = addresses[address] else { return }
+        if DatabaseFrame.isMarked(frame) { databaseFrameCount += 1 }
         if keepsTrace, frame.count > 5 { messageCounts["\(frame[0]).\(frame[0] == 1 ? frame[6] : 0)", default: 0] += 1 }
         if let transcript, let frame = try? ClusterFrame(decoding: frame) {
             transcript.sent(frame, from: nodes[source].name, to: nodes[target].name)

@@ -21,6 +21,8 @@ final class SimulatedNode: MemberHost {
     var engine: MemberEngine?
     var coordinator: CoordinatorEngine?
     var incarnation = 0
+    /// Whether it is in touch with the master of `system`, which is not simulated.
+    var knowsCatalog = true
     var isPaused = false
     /// An old program does not come back once the operator has replaced it.
     var isUpgraded = false
@@ -169,10 +171,20 @@ final class SimulatedNode: MemberHost {
             options: options, coordinators: cluster.coordinatorAddresses, store: store, hardStatePath: "member",
             fileSystem: disk, seed: cluster.random.next(), now: now, host: self)
         if let store { watch(store) }
+        if options.database != .default { cluster.beginBeats(at: self) }
+    }
+
+    /// For a request, which ends the rest of a database.
+    var awakeEngine: MemberEngine? {
+        engine?.wake(now: now)
+        return engine
     }
 
     private func configure(_ options: inout ReplicationOptions) {
         let schedule = cluster.schedule
+        options.database = schedule.database
+        options.mayBeginEmpty = true
+        options.restDelay = schedule.database == .default ? nil : options.usualRestDelay
         options.commitMode = schedule.commitMode
         options.announcesCapabilities = schedule.bulkByteCount != nil
         options.bulkByteCount = schedule.bulkByteCount ?? .max

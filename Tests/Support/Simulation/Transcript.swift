@@ -115,7 +115,8 @@ package final class Transcript {
         case .namesakeQuestion: return ("do you have my id?", false)
         case .namesakeAnswer: return ("yes, and I am at work", false)
         case .pull, .pullReply, .lock, .lockReply, .unlock, .lockCheck, .graphChecksum, .graphChecksumWanted,
-            .graphChecksumFailed, .lockWaiting, .capabilities, .chunk, .chunkReply, .stage, .appendStaged, .unstage:
+            .graphChecksumFailed, .lockWaiting, .capabilities, .chunk, .chunkReply, .stage, .appendStaged, .unstage,
+            .rest:
             return nil
         }
     }

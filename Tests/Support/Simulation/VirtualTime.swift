@@ -50,6 +50,8 @@ struct EventQueue {
 enum SimulationEvent {
     case deliver([UInt8], to: String, from: Int)
     case tick(node: Int, incarnation: Int)
+    /// The member sends its presence, and looks after a database at rest.
+    case beat(node: Int, incarnation: Int)
     case diskSynced(node: Int, incarnation: Int)
     case coordinatorSynced(CoordinatorEngine.Write, node: Int, incarnation: Int)
     case linkDown(node: Int, peerAddress: String)
