@@ -30,7 +30,7 @@ extension RoutingTable {
 
 extension Database {
     package func routingTable(reachedAt address: String?, zone: String?) -> RoutingTable {
-        options.operations.routingTable?(address, zone) ?? RoutingTable(of: status, zone: zone)
+        options.operations.routingTable?(self, address, zone) ?? RoutingTable(of: status, zone: zone)
             ?? RoutingTable(alone: boltAddress)
     }
 }

@@ -81,8 +81,9 @@ public final class BoltService: Sendable {
         let port = channel.localAddress?.port ?? 0
         state.withLock { $0 = State(listener: channel, port: port) }
         database.change { options in
-            options.operations.routingTable = { [weak self] address, zone in
-                self.map { $0.routingTable(of: $0.database, reachedAt: address, zone: zone) }
+            options.operations.routingTable = { [weak self] database, address, zone in
+                guard let self, let database = database as? Database else { return nil }
+                return routingTable(of: database, reachedAt: address, zone: zone)
             }
             options.operations.connections = { [connections] in connections.listed }
         }

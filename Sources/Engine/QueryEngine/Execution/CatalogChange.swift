@@ -36,6 +36,7 @@ struct CatalogChange {
 
     private let writer: CatalogWriter
     private let server: any ServerAdministration
+    private let members: [ServerDescription]
     /// In milliseconds since 1970.
     private let now: Int64
 
@@ -44,6 +45,7 @@ struct CatalogChange {
         try control.requireAdministration()
         guard let server = control.administration else { throw .outsideSystem }
         self.server = server
+        members = control.surroundings?.servers ?? [ServerDescription()]
         self.now = now
         writer = CatalogWriter(transaction)
     }
@@ -144,6 +146,20 @@ struct CatalogChange {
 
     private func confirm(_ entry: DatabaseEntry) throws(GraphError) {
         if !server.isInForce(entry) { try writer.set(entry) }
+    }
+
+    /// Every member holds every database, so TOPOLOGY can only say that. A number that is left out is null.
+    func requireTopology(primaries: Value, secondaries: Value) throws(GraphError) {
+        let secondaryCount = members.count(where: \.isSlaveOnly)
+        let primaryCount = members.count - secondaryCount
+        let fitsPrimaries = primaries.isNull || primaries == .integer(Int64(primaryCount))
+        let fitsSecondaries = secondaries.isNull || secondaries == .integer(Int64(secondaryCount))
+        if fitsPrimaries, fitsSecondaries { return }
+        let problem =
+            members.count == 1
+            ? "a server that stands alone has one copy of a database: say TOPOLOGY 1 PRIMARY"
+            : "every member holds every database: say TOPOLOGY \(primaryCount) PRIMARIES \(secondaryCount) SECONDARIES"
+        throw GraphError(.argumentError, "\(problem), or nothing")
     }
 
     // MARK: Names

@@ -15,11 +15,17 @@ extension Procedure {
             gives: ["id": .string, "addresses": .strings, "databases": .map, "groups": .strings], mode: .dbms,
             "The members and their roles."
         ) { frame, _ in
-            servers(frame).map { server in
-                [
-                    .string(server.id), .strings(["bolt://" + server.address]),
-                    .map([frame.control.databaseName: .string(server.role)]), server.tags,
-                ]
+            var roles: [String: [String: Value]] = [:]
+            for listed in frame.control.administration?.listed ?? [] where listed.entry.id != .system {
+                for server in listed.database?.servers ?? [] {
+                    roles[server.id, default: [:]][listed.entry.name] = .string(server.role)
+                }
+            }
+            return servers(frame).map { server in
+                let own = [frame.control.databaseName: Value.string(server.role)]
+                let all = own.merging(roles[server.id] ?? [:]) { own, _ in own }
+                let byName = MapValue(all.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+                return [.string(server.id), .strings(["bolt://" + server.address]), .map(byName), server.tags]
             }
         },
         Procedure(

@@ -14,7 +14,7 @@ extension Procedure {
                 .any("SECONDARIES"),
             ]
         ) { change, name, arguments throws(GraphError) in
-            try requireOneCopy(primaries: arguments[4], secondaries: arguments[5])
+            try change.requireTopology(primaries: arguments[4], secondaries: arguments[5])
             let options = try CatalogChange.Options(arguments.map(3))
             try change.create(name, options, ifNotExists: arguments.boolean(1), replaces: arguments.boolean(2))
         },
@@ -29,7 +29,7 @@ extension Procedure {
         command(.stop, []) { change, name, _ throws(GraphError) in try change.stop(name) },
         command(.alter, [.boolean("IF EXISTS"), .any("READ ONLY"), .any("PRIMARIES"), .any("SECONDARIES")]) {
             change, name, arguments throws(GraphError) in
-            try requireOneCopy(primaries: arguments[3], secondaries: arguments[4])
+            try change.requireTopology(primaries: arguments[3], secondaries: arguments[4])
             let isReadOnly = arguments[2].isNull ? nil : try arguments.boolean(2)
             try change.alter(name, ifExists: arguments.boolean(1), isReadOnly: isReadOnly)
         },
@@ -68,11 +68,5 @@ extension Procedure {
                 command.procedureName(waits: waits), [.string("name")] + others, waits ? outcome : [], .schema,
                 needs: .operate, "", body)
         }
-    }
-
-    private static func requireOneCopy(primaries: Value, secondaries: Value) throws(GraphError) {
-        if primaries.isNull || primaries == .integer(1), secondaries.isNull || secondaries == .integer(0) { return }
-        throw GraphError(
-            .argumentError, "a server that stands alone has one copy of a database: say TOPOLOGY 1 PRIMARY, or nothing")
     }
 }

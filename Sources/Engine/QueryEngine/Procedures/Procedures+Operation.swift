@@ -10,8 +10,9 @@ package struct ServerOperations: Sendable {
     /// Blocks until this member has what the master has committed.
     package var pullUpdates: (@Sendable () throws(GraphError) -> Void)?
     package var changeSetting: (@Sendable (_ key: String, _ text: String, QueryOrigin?) throws(GraphError) -> Void)?
-    /// The table that Bolt gives to a client in a zone that has used an address.
-    package var routingTable: (@Sendable (_ address: String?, _ zone: String?) -> RoutingTable?)?
+    /// The table of a database that Bolt gives to a client in a zone that has used an address.
+    package var routingTable:
+        (@Sendable (any OperatedSurroundings, _ address: String?, _ zone: String?) -> RoutingTable?)?
     /// The open connections of Bolt, in any order.
     package var connections: (@Sendable () -> [ListedConnection])?
     /// `host:port` of this server's HTTPS.
