@@ -7,7 +7,7 @@ internal import Storage
 // What a member says of itself, from the last snapshot of its thread.
 extension ClusterMember {
     public var status: DatabaseStatus {
-        let member = snapshot.withLock { $0 }
+        let member = current
         let store = openStore.withLock { $0 }
         let now = Instant.now
         let hasLease = member.claimEnd.map { now < $0 } ?? false

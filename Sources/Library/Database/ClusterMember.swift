@@ -42,7 +42,9 @@ public final class ClusterMember: CommitPipeline {
     private let rounds: MemberRounds
     let snapshot = BriefMutex(MemberSnapshot())
     /// The mode of the snapshot, which every write looks at.
-    let isReadOnly = Atomic(false)
+    private let hasReadOnlyMode: Atomic<Bool> = Atomic(false)
+    /// nil for the default database.
+    let shared: SharedConditions?
     let roles = RoleFeed(.pending)
     /// The store that reads use; nil while there is none or it is being replaced.
     let openStore: BriefMutex<Store?>
@@ -59,8 +61,7 @@ public final class ClusterMember: CommitPipeline {
     private let network: any FrameNetwork
     private let copier: any StoreCopier
     let checkpointer = Checkpointer()
-    private let stateSyncer = PeriodicThread(name: "martlet-state")
-    private let remover = PeriodicThread(name: "martlet-remove")
+    let upkeep: MemberUpkeep = MemberUpkeep()
     private let schemaKeeper = SchemaKeeper()
 
     /// Opens the member's store, if it has one. ``start(httpAddress:backupAddress:)`` lets it take part.
@@ -78,10 +79,10 @@ public final class ClusterMember: CommitPipeline {
             note: note, onFailure: onFailure)
     }
 
-    /// - Parameter thread: the one that has the sockets of the network.
+    /// - Parameter thread: for the default database, the one that has the sockets of the network.
     package init(
         _ configuration: Configuration, fileSystem: any FileSystem, network: any FrameNetwork, thread: any MemberThread,
-        copier: any StoreCopier, note: @escaping @Sendable (NoteLevel, String) -> Void,
+        copier: any StoreCopier, shared: SharedConditions? = nil, note: @escaping @Sendable (NoteLevel, String) -> Void,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) throws(GraphError) {
         rounds = MemberRounds(on: thread)
@@ -89,6 +90,7 @@ public final class ClusterMember: CommitPipeline {
         configuration.storeOptions.isClustered = true
         configuration.storeOptions.appliesWholeLog = false
         self.configuration = configuration
+        self.shared = shared
         self.note = note
         self.onFailure = onFailure
         self.fileSystem = fileSystem
@@ -139,7 +141,7 @@ public final class ClusterMember: CommitPipeline {
         options.member.backupAddress = backupAddress
         let host = ClusterMemberHost(
             directory: directory, storeOptions: configuration.storeOptions, summer: summer, meter: meter,
-            network: network, copier: copier,
+            upkeep: upkeep, network: network, copier: copier,
             branchedDataPolicy: configuration.replication.branchedDataPolicy, note: note, onFailure: onFailure)
         let engine = try MemberEngine(
             options: options, coordinators: configuration.coordinators, store: store,
@@ -147,34 +149,14 @@ public final class ClusterMember: CommitPipeline {
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
         engine.sharedSequencer = sequencer
         engine.readIndex = readIndex
-        host.enqueue = { [weak self] job in self?.enqueue(job) }
+        engine.restWatch = shared?.restWatch
+        host.enqueue = { [weak self] job in self?.enqueue(job) ?? false }
         host.noteSync = { [weak rounds] in rounds?.noteSync() }
         host.storeChanged = { [weak self] store in self?.openStore.withLock { $0 = store } }
         if let store { host.watch(store) }
-        let syncAcknowledged = engine.syncAcknowledged
-        var published: (gist: MemberSnapshot.Gist, at: Instant)?
-        rounds.start(engine) { [self] engine, now, isLast in
-            // Under load rounds are short, and nobody needs every commit point.
-            let gist = MemberSnapshot.Gist(engine, now: now)
-            let isDue = published.map { $0.gist != gist || now.milliseconds(since: $0.at) >= Self.publishInterval }
-            if isDue ?? true || isLast || conditions.withLock({ !$0.isEmpty }) {
-                published = (gist, now)
-                publish(engine)
-            }
-            if isLast { end(engine, host) }
-        }
+        upkeep.start(in: directory, syncState: engine.syncAcknowledged, onFailure: onFailure)
+        startRounds(engine, host)
         checkpointer.start(note: { [note] in note(.warning, $0) }) { [weak self] in self?.openStore.withLock { $0 } }
-        remover.start { [directory] in
-            // What cannot be removed now is tried again, and does no harm meanwhile.
-            ((try? directory.removeSome()) ?? false) ? 50_000_000 : 1_000_000_000
-        }
-        stateSyncer.start { [onFailure] in
-            do throws(GraphError) { try syncAcknowledged() } catch {
-                onFailure(error)
-                return 3_600_000_000_000
-            }
-            return 1_000_000_000
-        }
         schemaKeeper.start(
             { [weak self] in self?.openStore.withLock { $0 } },
             mayCommit: { [weak self] in self?.snapshot.withLock { $0.isMaster } ?? false }
@@ -184,7 +166,30 @@ public final class ClusterMember: CommitPipeline {
         }
     }
 
+    private func startRounds(_ engine: MemberEngine, _ host: ClusterMemberHost) {
+        var published: (gist: MemberSnapshot.Gist, at: Instant)?
+        var adopted = SharedConditions.Numbers()
+        let adopt = shared.map { shared in { (engine: MemberEngine) in shared.pass(to: engine, since: &adopted) } }
+        rounds.start(engine, beforeRound: adopt) { [self] engine, now, isLast in
+            defer { if isLast { end(engine, host) } }
+            let gist = MemberSnapshot.Gist(engine, now: now)
+            if gist.isResting, published?.gist.isResting == true { return }
+            // Under load rounds are short, and nobody needs every commit point.
+            let isDue = published.map { $0.gist != gist || now.milliseconds(since: $0.at) >= Self.publishInterval }
+            if isDue ?? true || isLast || engine.isHeldAwake {
+                published = (gist, now)
+                publish(engine, membershipNumber: adopted.membership)
+            }
+        }
+    }
+
     public var id: MemberID { configuration.replication.member.id }
+
+    /// Whether the cluster is in read-only mode.
+    var isReadOnly: Bool { shared?.isReadOnly ?? hasReadOnlyMode.load(ordering: .relaxed) }
+
+    /// Whether frames have come that it has not got to.
+    var isAskedFor: Bool { rounds.hasWaitingJobs }
 
     /// Gives a job to the member's thread; false when it has ended.
     @discardableResult
@@ -200,15 +205,18 @@ public final class ClusterMember: CommitPipeline {
         host.bulkWorkers.close()
     }
 
-    private func publish(_ engine: MemberEngine) {
+    private func publish(_ engine: MemberEngine, membershipNumber: UInt64) {
         var next = MemberSnapshot(engine, now: .now)
         let previous = snapshot.withLock { $0 }
         next.follow(previous)
+        next.membershipNumber = membershipNumber
+        if next.applied != previous.applied || next.acknowledged != previous.acknowledged { upkeep.noteProgress() }
         if next.isLeftAlone && !previous.hasJoined {
             note(.warning, "hears no master: serves reads of what it has, up to \(next.applied)")
         }
-        isReadOnly.store(next.modes.isReadOnly, ordering: .relaxed)
+        hasReadOnlyMode.store(next.modes.isReadOnly, ordering: .relaxed)
         snapshot.withLock { $0 = next }
+        if let shared, next.tellsOthersMore(than: previous) { shared.noteChange() }
         roles.publish(next.role)
         conditions.withLock { conditions in
             conditions.removeAll { condition in
@@ -216,6 +224,7 @@ public final class ClusterMember: CommitPipeline {
                 condition.resume()
                 return true
             }
+            engine.isHeldAwake = !conditions.isEmpty
         }
     }
 
@@ -231,7 +240,8 @@ public final class ClusterMember: CommitPipeline {
         done: @escaping @Sendable () -> Void
     ) {
         // The thread's next round looks at it.
-        let accepted = enqueue { [self] _, _ in
+        let accepted = enqueue { [self] engine, _ in
+            engine.isHeldAwake = true
             conditions.withLock { $0.append(Condition(deadline: deadline, holds: holds, resume: done)) }
         }
         if !accepted { done() }
@@ -245,17 +255,19 @@ public final class ClusterMember: CommitPipeline {
     public func receive(_ frame: [UInt8]) {
         // A frame that cannot be read comes from another version or from nowhere: it is dropped.
         guard let decoded = try? ClusterFrame(decoding: frame) else { return }
-        rounds.receive(decoded, byteCount: frame.count)
+        receive(decoded, byteCount: frame.count)
     }
+
+    func receive(_ frame: ClusterFrame, byteCount: Int) { rounds.receive(frame, byteCount: byteCount) }
 
     /// A peer's machine refused a connection: no process listens there.
     public func connectionRefused(_ address: String) {
-        enqueue { engine, now in engine.connectionRefused(address: address, now: now) }
+        rounds.notify { engine, now in engine.connectionRefused(address: address, now: now) }
     }
 
     /// The connection with a peer broke.
     public func linkDown(_ address: String) {
-        enqueue { engine, now in engine.linkDown(address: address, now: now) }
+        rounds.notify { engine, now in engine.linkDown(address: address, now: now) }
     }
 
     // MARK: CommitPipeline
@@ -302,8 +314,11 @@ public final class ClusterMember: CommitPipeline {
     public func epoch(of transactionID: TransactionID) -> Epoch? { epochs.epoch(of: transactionID) }
 
     public func mayAcknowledge() -> Bool {
-        let (isMaster, end) = snapshot.withLock { ($0.isMaster, $0.answersUntil) }
-        return !isMaster || end.map { Instant.now < $0 } ?? false
+        let (isMaster, end, hasRested) = snapshot.withLock {
+            ($0.isMaster, $0.answersUntil, $0.isResting || $0.isWaking)
+        }
+        // A master rests only after it has acknowledged everything under its lease.
+        return !isMaster || hasRested || end.map { Instant.now < $0 } ?? false
     }
 
     public func mayAcknowledge(_ transactionID: TransactionID) -> Bool {
@@ -325,11 +340,12 @@ public final class ClusterMember: CommitPipeline {
     static let closed = GraphError(.unavailable, "this member is shutting down: nothing was applied")
 
     /// Leaves the cluster's traffic and closes the store.
-    public func close() async {
+    public func close() async { closeBlocking() }
+
+    public func closeBlocking() {
         schemaKeeper.stop()
         checkpointer.stop()
-        stateSyncer.stop()
-        remover.stop()
+        upkeep.stop()
         summer.stop()
         rounds.close()
         openStore.withLock { $0.take() }?.close()

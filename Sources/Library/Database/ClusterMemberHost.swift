@@ -12,13 +12,14 @@ final class ClusterMemberHost: MemberHost {
     private let copier: any StoreCopier
     private let noteLine: @Sendable (NoteLevel, String) -> Void
     private let onFailure: @Sendable (GraphError) -> Void
-    var enqueue: (@Sendable (@escaping ClusterMember.Job) -> Void)?
+    /// Returns false when the member has ended.
+    var enqueue: (@Sendable (@escaping ClusterMember.Job) -> Bool)?
     var noteSync: (@Sendable () -> Void)?
     var storeChanged: (@Sendable (Store?) -> Void)?
     let summer: GraphSummer
     let meter: FetchMeter
-    /// For validating, applying, and the frames of two slaves at the same time.
-    let bulkWorkers = WorkerPool(threadCount: 4, niceness: 5)
+    let bulkWorkers: BulkWorkers = BulkWorkers()
+    private let upkeep: MemberUpkeep
     private var current: Store?
     private let branchedDataPolicy: BranchedDataPolicy
     /// What the store on disk is, from the moment that it turned out to be branched until it is set aside.
@@ -26,13 +27,14 @@ final class ClusterMemberHost: MemberHost {
 
     init(
         directory: StoreDirectory, storeOptions: Store.Options, summer: GraphSummer, meter: FetchMeter,
-        network: any FrameNetwork, copier: any StoreCopier,
+        upkeep: MemberUpkeep, network: any FrameNetwork, copier: any StoreCopier,
         branchedDataPolicy: BranchedDataPolicy, note: @escaping @Sendable (NoteLevel, String) -> Void,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) {
         self.branchedDataPolicy = branchedDataPolicy
         self.summer = summer
         self.meter = meter
+        self.upkeep = upkeep
         self.directory = directory
         self.storeOptions = storeOptions
         self.network = network
@@ -47,19 +49,19 @@ final class ClusterMemberHost: MemberHost {
         let (enqueue, onFailure) = (enqueue, onFailure)
         store.onDurable { [noteSync] _ in noteSync?() }
         store.onFailure { error in
-            enqueue? { engine, _ in engine.fail(error) }
+            _ = enqueue? { engine, _ in engine.fail(error) }
             onFailure(error)
         }
         let summer = summer
         store.onGraphComparison { graph in
             summer.sum(graph) { position, checksum in
-                enqueue? { engine, now in engine.graphSummed(position, checksum, now: now) }
+                _ = enqueue? { engine, now in engine.graphSummed(position, checksum, now: now) }
             }
         }
     }
 
     func send(_ frame: [UInt8], to address: String) { network.send(frame, to: address) }
-    var resume: @Sendable (@escaping ClusterMember.Job) -> Void { { [enqueue] work in enqueue?(work) } }
+    var resume: @Sendable (@escaping ClusterMember.Job) -> Void { { [enqueue] work in _ = enqueue?(work) } }
     func offload(_ work: @escaping @Sendable () -> Void) { bulkWorkers.submit(work) }
     func entryTimestamp() -> Int64 { wallClockMilliseconds() }
     func note(_ level: NoteLevel, _ line: String) { noteLine(level, line) }
@@ -98,7 +100,8 @@ final class ClusterMemberHost: MemberHost {
         let (directory, copier, options, enqueue, meter) = (directory, copier, storeOptions, enqueue, meter)
         let (branch, keepsLast) = (setAside ? branch : nil, branchedDataPolicy == .keepLast)
         // Safety of the hand-over: the thread only computes; the engine takes the result on its own thread.
-        _ = DedicatedThread(name: "martlet-copy") { [storeChanged] in
+        upkeep.isCopying = true
+        _ = DedicatedThread(name: "martlet-copy") { [storeChanged, upkeep] in
             lowerThreadPriority()
             let result = Result { () throws(GraphError) -> Store in
                 old?.close()
@@ -120,12 +123,16 @@ final class ClusterMemberHost: MemberHost {
                 // The source may be gone for good, and this member's vote be needed.
                 former = directory.openFormer(options)
             }
-            enqueue? { [former] engine, now in
+            let isTaken = enqueue? { [former] engine, now in
+                upkeep.isCopying = false
                 let host = engine.host as? ClusterMemberHost
                 if case .success = result { host?.branch = nil }
                 if let store = (try? result.get()) ?? former { host?.watch(store) }
                 engine.storeCopied(result, former: former, now: now) { storeChanged?($0) }
             }
+            guard isTaken != true else { return }
+            ((try? result.get()) ?? former)?.close()
+            upkeep.isCopying = false
         }
     }
 }

@@ -8,13 +8,14 @@ extension Database {
     /// By this server's setting, by the mode of its cluster, or by its own access.
     package var isReadOnly: Bool { sharedOptions.all.isReadOnly || isClusterReadOnly || isAccessReadOnly }
 
-    private var isClusterReadOnly: Bool { clusterMember?.isReadOnly.load(ordering: .relaxed) ?? false }
+    private var isClusterReadOnly: Bool { clusterMember?.isReadOnly ?? false }
 
     var refusalOfCluster: GraphError? { isClusterReadOnly ? MemberEngine.readOnlyRefusal : nil }
 
     /// Returns once the coordinators have recorded it, and no transaction of before can commit any more. Only the master can.
     package func setClusterReadOnly(_ isOn: Bool) async throws(GraphError) {
         try await requireMember().change(.readOnly(isOn))
+        try await context.databases.clusterKeeper?.group.confirmReadOnly(isOn)
     }
 
     /// Keeps a member drained through its restarts, or no longer. Only the master can.

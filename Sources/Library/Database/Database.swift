@@ -174,6 +174,7 @@ public final class Database: Sendable {
 
     public var status: DatabaseStatus {
         var status = pipeline.status
+        if clusterMember != nil { context.databases.clusterKeeper?.complete(&status, of: id) }
         if isAccessReadOnly { status.isReadOnly = true }
         if sharedOptions.all.isReadOnly {
             status.isReadOnly = true
@@ -260,6 +261,7 @@ public final class Database: Sendable {
     /// master may answer.
     public func waitUntilReady(for request: RequestOptions) async throws(GraphError) {
         if request.isLinearizable {
+            await clusterMember?.untilAwake()
             // In this order: the lease proves that no other master had committed anything when the index was read.
             let readIndex = clusterMember?.readIndex.transactionID
             try pipeline.requireLinearizable()

@@ -8,29 +8,21 @@ final class GraphSummer: Sendable {
     private struct State {
         /// Waits for the one before; a newer one takes its place.
         var next: MarkedGraph?
-        var hasStarted = false
+        var isRunning = false
     }
     private let state = Monitor(State())
     private let isStopped = Atomic<Bool>(false)
-    private let thread = Mutex<DedicatedThread?>(nil)
 
     /// Hands over a graph; `done` is called with its checksum, unless it is stopped, the store is damaged, or a newer graph
     /// comes before this one has its turn.
     func sum(_ graph: MarkedGraph, done: @escaping @Sendable (LogPosition, GraphChecksum) -> Void) {
-        let isFirst = state.withLock { state in
-            defer { state.hasStarted = true }
+        let wasRunning = state.withLock { state in
             state.next = graph
-            return !state.hasStarted
+            return exchange(&state.isRunning, with: true)
         }
-        state.signal()
-        guard isFirst else { return }
-        let started = DedicatedThread(name: "martlet-sums", niceness: 19) { [self] in
-            while let graph = state.wait({ state -> MarkedGraph?? in
-                if isStopped.load(ordering: .relaxed) { return .some(nil) }
-                guard let next = state.next else { return nil }
-                state.next = nil
-                return .some(next)
-            }) ?? nil {
+        if wasRunning { return }
+        ThreadStarter.shared.insist(name: "martlet-sums", niceness: 19) { [self] in
+            while let graph = takeNext() {
                 // Damage has been noted in the store, which answers for it.
                 guard let checksum = (try? graph.checksum { isStopped.load(ordering: .relaxed) }) ?? nil else {
                     continue
@@ -38,15 +30,20 @@ final class GraphSummer: Sendable {
                 done(graph.position, checksum)
             }
         }
-        thread.withLock { $0 = started }
+    }
+
+    /// nil when the thread has to end.
+    private func takeNext() -> MarkedGraph? {
+        defer { state.signal() }
+        return state.withLock { state in
+            if isStopped.load(ordering: .relaxed) { state.next = nil }
+            state.isRunning = state.next != nil
+            return state.next.take()
+        }
     }
 
     func stop() {
         isStopped.store(true, ordering: .relaxed)
-        state.signal()
-        thread.withLock { thread in
-            thread?.join()
-            thread = nil
-        }
+        _ = state.wait { $0.isRunning ? nil : true }
     }
 }

@@ -16,6 +16,8 @@ final class MemberRounds: @unchecked Sendable {
         /// Whether the log has been synced since the last round, and whether that is worth a round.
         var isSynced = false
         var awaitsSync = true
+        /// Whether a job among them needs the database awake.
+        var wakes: Bool = false
         var hasStarted = false
         /// Whether the thread has been asked for a round that has not taken the jobs yet.
         var isRoundAsked = false
@@ -29,6 +31,7 @@ final class MemberRounds: @unchecked Sendable {
     private let queue = Monitor(Queue())
     private let thread: any MemberThread
     private var engine: MemberEngine?
+    private var beforeRound: ((MemberEngine) -> Void)?
     private var afterRound: ((MemberEngine, Instant, _ isLast: Bool) -> Void)?
     /// The memory of the last round's jobs, for the next but one.
     private var spareJobs: [Job] = []
@@ -39,15 +42,29 @@ final class MemberRounds: @unchecked Sendable {
 
     /// Jobs that came before wait for this.
     ///
-    /// - Parameter afterRound: is called on the member's thread, and released after the last round.
-    func start(_ engine: MemberEngine, afterRound: @escaping (MemberEngine, Instant, _ isLast: Bool) -> Void) {
+    /// The closures are called on the member's thread, and released after the last round.
+    func start(
+        _ engine: MemberEngine, beforeRound: ((MemberEngine) -> Void)?,
+        afterRound: @escaping (MemberEngine, Instant, _ isLast: Bool) -> Void
+    ) {
         self.engine = engine
+        self.beforeRound = beforeRound
         self.afterRound = afterRound
         change { $0.hasStarted = true }
     }
 
     /// Gives a job to the member's thread; false when it has ended.
-    func enqueue(_ job: @escaping Job) -> Bool { change { $0.jobs.append(job) } }
+    func enqueue(_ job: @escaping Job) -> Bool {
+        change { queue in
+            queue.jobs.append(job)
+            queue.wakes = true
+        }
+    }
+
+    /// The same for news that a database at rest does without.
+    func notify(_ job: @escaping Job) { change { if $0.hasStarted { $0.jobs.append(job) } } }
+
+    var hasWaitingJobs: Bool { queue.withLock { !$0.jobs.isEmpty } }
 
     /// The same for a frame. A member that is held up drops what it cannot get to; the protocols send again.
     func receive(_ frame: ClusterFrame, byteCount: Int) {
@@ -91,17 +108,21 @@ final class MemberRounds: @unchecked Sendable {
     private func runRound(isAsked: Bool) {
         guard let engine else { return }
         var jobs = exchange(&spareJobs, with: [])
-        let (isSynced, isLast) = queue.withLock { queue in
+        let (isSynced, wakes, isLast) = queue.withLock { queue in
             swap(&jobs, &queue.jobs)
             queue.frameByteCount = 0
             if isAsked { queue.isRoundAsked = false }
-            return (exchange(&queue.isSynced, with: false), queue.isClosed)
+            return (exchange(&queue.isSynced, with: false), exchange(&queue.wakes, with: false), queue.isClosed)
         }
         let now = Instant.now
         if isAsked || isSynced || !jobs.isEmpty || now >= tickAt || isLast {
             Wakeups.gathering {
+                if wakes { engine.wake(now: now) }
+                beforeRound?(engine)
                 if isSynced { engine.durable(now: now) }
                 for job in jobs { job(engine, now) }
+                // A frame among them may have let it rest again.
+                if wakes { engine.wake(now: now) }
                 jobs.removeAll(keepingCapacity: true)
                 if Instant.now >= min(tickAt, engine.nextTickAt(now: now)) { engine.tick(now: .now) }
                 engine.flush(now: .now)
@@ -112,7 +133,14 @@ final class MemberRounds: @unchecked Sendable {
             setAwaitsSync(engine.awaitsOwnDisk)
         }
         spareJobs = jobs
-        if isLast { end() } else { keepAlarm() }
+        if isLast {
+            end()
+        } else if engine.core.isResting {
+            alarmAt = nil
+            thread.cancelAlarm()
+        } else {
+            keepAlarm()
+        }
     }
 
     /// A sync that has ended during the round went by the old value.
@@ -136,8 +164,9 @@ final class MemberRounds: @unchecked Sendable {
 
     private func end() {
         engine = nil
+        beforeRound = nil
         afterRound = nil
-        thread.end()
+        thread.cancelAlarm()
         queue.change { $0.hasEnded = true }
     }
 }

@@ -52,6 +52,7 @@ struct MemberSnapshot: Sendable {
     /// nil until the member has started.
     var agreedVersion: UInt16?
     var applied = TransactionID.zero
+    var acknowledged: LogPosition = .zero
     var receivedLogByteCount: UInt64 = 0
     var graphComparison: GraphComparison?
     /// The role at the end of the round, and since when, in milliseconds of the wall clock.
@@ -59,6 +60,17 @@ struct MemberSnapshot: Sendable {
     var roleSince: Int64?
     /// When data last came from a master, likewise.
     var lastUpdate: Int64?
+
+    /// Then it is the last one until the database wakes. See ``ClusterMember/current``.
+    var isResting: Bool = false
+    /// It is a master that has rested, and waits for its lease.
+    var isWaking: Bool = false
+    /// Whether a client's transaction may still commit under this member's mastership.
+    var mayCommit: Bool = false
+    var removed: [MemberID] = []
+    var coordinators: [String] = []
+    /// The ``SharedConditions/membershipNumber`` that it has acted on.
+    var membershipNumber: UInt64 = 0
 
     /// What nobody may learn late.
     struct Gist: Equatable {
@@ -73,6 +85,7 @@ struct MemberSnapshot: Sendable {
         let hasStore: Bool
         let isHandingOver: Bool
         let hasFailed: Bool
+        let isResting: Bool
 
         init(_ engine: MemberEngine, now: Instant) {
             isMaster = engine.core.isMaster
@@ -86,6 +99,7 @@ struct MemberSnapshot: Sendable {
             hasStore = engine.store != nil
             isHandingOver = engine.core.isHandingOver
             hasFailed = engine.hasFailed
+            isResting = engine.core.isResting
         }
     }
 
@@ -99,7 +113,12 @@ struct MemberSnapshot: Sendable {
         followed = core.followed
         epoch = core.masterEpoch ?? core.register?.epoch ?? .zero
         leaseEnd = core.leaseEnd(now: now)
-        claimEnd = core.claimEnd(now: now)
+        claimEnd = core.claimEnd(now: now) ?? core.claimWhileWaking(now: now)
+        isResting = core.isResting
+        isWaking = core.isWaking(now: now)
+        mayCommit = core.isMaster && (!engine.refusesWrites || engine.hasOrders)
+        removed = core.register?.removed ?? []
+        coordinators = engine.coordinators
         lockSite = engine.lockSite(now: now)
         answersUntil = core.answersUntil(now: now)
         commitPoint = core.commitPoint
@@ -127,6 +146,7 @@ struct MemberSnapshot: Sendable {
         clusterVersion = core.clusterVersion
         agreedVersion = core.agreedVersion
         applied = engine.store?.applied.transactionID ?? .zero
+        acknowledged = core.hard.acknowledged
         receivedLogByteCount = core.receivedLogByteCount
         graphComparison = engine.graphComparison
         role = role(now: now)
@@ -150,6 +170,28 @@ struct MemberSnapshot: Sendable {
     /// Whether another member of the sync set has answered this master lately.
     func hearsAnybody(now: Instant, within time: Milliseconds) -> Bool {
         syncSet.contains { id in peers[id]?.lastContact.map { now.milliseconds(since: $0) <= time } ?? false }
+    }
+
+    /// Whether a presence, or the status of the whole member, may differ for the two.
+    func tellsOthersMore(than previous: MemberSnapshot) -> Bool {
+        let isSameState =
+            isResting == previous.isResting && hasJoined == previous.hasJoined && hasStore == previous.hasStore
+            && startedAt == previous.startedAt && membershipNumber == previous.membershipNumber
+        let isSameHealth =
+            isFarBehind == previous.isFarBehind && mayCommit == previous.mayCommit && obstacle == previous.obstacle
+            && syncSet == previous.syncSet
+        return !isSameState || !isSameHealth
+    }
+
+    /// Brings the last snapshot of a resting database up to date. Its partners' confirmations count as heartbeats.
+    mutating func advance(by watch: RestWatch, of database: DatabaseID, leaseTime: Milliseconds, now: Instant) {
+        let confirmedAt = watch.confirmation(of: database, now: now) ?? takenAt
+        takenAt = now
+        if isMaster { claimEnd = confirmedAt + leaseTime } else { heardMasterAt = confirmedAt }
+        for (member, confirmedAt) in watch.confirmations(of: database) { peers[member]?.hear(at: confirmedAt) }
+        guard now >= confirmedAt + leaseTime else { return }
+        obstacle = isMaster ? .noQuorum : .noMaster
+        if !isMaster { master = nil }
     }
 
     /// Takes over what outlasts a round.

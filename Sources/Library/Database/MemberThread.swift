@@ -6,37 +6,43 @@ package protocol MemberThread: Sendable {
     func execute(_ work: @escaping @Sendable () -> Void)
     /// Runs `work` after a time, instead of an alarm that was set before. Only the thread itself may call it.
     func setAlarm(inNanoseconds delay: UInt64, _ work: @escaping @Sendable () -> Void)
-    /// The member has no more work for it. Likewise.
-    func end()
+    /// The member rests, or has ended. Likewise.
+    func cancelAlarm()
 }
 
-/// The thread of a member whose network has none to offer. It begins with its first work.
+/// The thread of a member whose network has none to offer. It exists only while there is work or an alarm.
 final class PlainMemberThread: MemberThread {
     private struct State {
         var work: [@Sendable () -> Void] = []
         var alarm: (at: UInt64, work: @Sendable () -> Void)?
-        var thread: DedicatedThread?
-        var hasEnded = false
+        var isRunning: Bool = false
     }
 
-    private let state = Monitor(State())
+    private let state: Monitor<State> = Monitor(State())
 
     func execute(_ work: @escaping @Sendable () -> Void) {
-        state.change { state in
-            if state.hasEnded { return }
+        let wasRunning = state.withLock { state in
             state.work.append(work)
-            if state.thread == nil { state.thread = DedicatedThread(name: "martlet-member") { [self] in run() } }
+            return exchange(&state.isRunning, with: true)
         }
+        if wasRunning { state.signal() } else { ThreadStarter.shared.insist(name: "martlet-member", run) }
     }
 
     func setAlarm(inNanoseconds delay: UInt64, _ work: @escaping @Sendable () -> Void) {
         state.withLock { $0.alarm = (monotonicNanoseconds() + delay, work) }
     }
 
-    func end() { state.withLock { $0 = State(hasEnded: true) } }
+    func cancelAlarm() { state.withLock { $0.alarm = nil } }
 
-    private func run() {
-        while !state.withLock({ $0.hasEnded }) {
+    private func goesOn() -> Bool {
+        state.withLock { state in
+            state.isRunning = !state.work.isEmpty || state.alarm != nil
+            return state.isRunning
+        }
+    }
+
+    @Sendable private func run() {
+        while goesOn() {
             let due = state.wait(untilNanoseconds: state.withLock { $0.alarm?.at }) { state in
                 state.work.isEmpty ? nil : exchange(&state.work, with: [])
             }
@@ -45,6 +51,17 @@ final class PlainMemberThread: MemberThread {
                 continue
             }
             for work in due { work() }
+        }
+    }
+}
+
+extension ThreadStarter {
+    /// Where the system has no thread to give, it tries again until one has ended.
+    func insist(name: String, niceness: Int32 = 0, _ body: @escaping @Sendable () -> Void) {
+        start(name: name, niceness: niceness, body) { [self] in
+            let retryNanoseconds: UInt64 = 1_000_000
+            pauseThread(nanoseconds: retryNanoseconds)
+            insist(name: name, niceness: niceness, body)
         }
     }
 }

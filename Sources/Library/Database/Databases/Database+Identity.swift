@@ -1,4 +1,3 @@
-internal import FileSystem
 package import GraphModel
 internal import QueryEngine
 internal import Storage
@@ -75,13 +74,8 @@ extension Database {
     /// Waits until the server has done what a committed transaction has written into the catalog.
     func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) { try context.databases.keeper?.settle(entries) }
 
-    /// The same on a thread of its own, because the query threads may refuse work, and this has to be done.
+    /// The same on a thread of its own.
     func putIntoForceAside(_ entries: [DatabaseEntry]) async throws(GraphError) {
-        let outcome = await withCheckedContinuation { continuation in
-            _ = DedicatedThread(name: "martlet-command") { [self] in
-                continuation.resume(returning: Result { () throws(GraphError) in try putIntoForce(entries) })
-            }
-        }
-        try outcome.get()
+        try await onOwnThread { [self] in Result { () throws(GraphError) in try putIntoForce(entries) } }.get()
     }
 }

@@ -6,7 +6,7 @@ package import Storage
 package struct DatabaseDirectories: Sendable {
     package let layout: InstallationLayout
     let fileSystem: any FileSystem
-    private let options: Store.Options
+    let options: Store.Options
 
     /// - Parameter options: for all of these stores.
     package init(beside location: String, fileSystem: any FileSystem, options: Store.Options) {

@@ -1,26 +1,7 @@
 internal import FileSystem
 package import GraphModel
-internal import QueryEngine
-internal import Storage
+package import Storage
 internal import Synchronization
-
-/// What a server brings to its ``DatabaseKeeper``.
-package struct DatabaseHosting: Sendable {
-    /// The directory that a `seedURI` means. Throws `.argumentError`.
-    package var locateSeed: @Sendable (_ address: String) throws(GraphError) -> String = { _ throws(GraphError) in
-        throw GraphError(.argumentError, "this server takes no seedURI")
-    }
-    /// Copies a store to a directory, which has either all of it or nothing, also after a crash.
-    package var copySeed: @Sendable (_ source: String, _ target: String) throws(GraphError) -> Void = { _, _ in }
-    /// Starts the server's own work on an open database, and returns what ends that.
-    package var attend: @Sendable (any CommitPipeline) -> @Sendable () -> Void = { _ in {} }
-    package var isReadOnlyBySetting: @Sendable (_ name: String) -> Bool = { _ in false }
-    package var note: @Sendable (NoteLevel, String) -> Void = { _, _ in }
-    /// Milliseconds since 1970.
-    package var clock: @Sendable () -> Int64 = wallClockMilliseconds
-
-    package init() {}
-}
 
 /// Creates, opens, closes and removes the stores of a server that stands alone, as its catalog says.
 ///
@@ -36,14 +17,9 @@ package struct DatabaseHosting: Sendable {
 /// | destroyed | removes the files, and then has the catalog forget the entry |
 ///
 /// No client writes to a store before `online` is committed, and no file goes before `destroyed` is.
-package final class DatabaseKeeper: Sendable {
-    private struct Open {
-        let database: Database
-        let endAttending: @Sendable () -> Void
-    }
-
+package final class DatabaseKeeper: DatabaseKeeping {
     private struct Stores {
-        var open: [DatabaseID: Open] = [:]
+        var open: [DatabaseID: OfferedDatabase] = [:]
         var failures: [DatabaseID: GraphError] = [:]
     }
 
@@ -51,8 +27,8 @@ package final class DatabaseKeeper: Sendable {
     /// Between two parts of a removal, so that others get to the disk.
     private static let removalPauseNanoseconds: UInt64 = 10_000_000
 
-    let directories: DatabaseDirectories
-    let hosting: DatabaseHosting
+    package let directories: DatabaseDirectories
+    package let hosting: DatabaseHosting
     private let defaultDatabase: Database
     /// Held while stores are opened and closed. True once the keeper is closed.
     private let turn: Mutex<Bool> = Mutex(false)
@@ -84,31 +60,22 @@ package final class DatabaseKeeper: Sendable {
         }
     }
 
-    /// Closes all databases but the default one.
     package func close() {
         turn.withLock { $0 = true }
         background.stop()
-        for id in stores.withLock({ Array($0.open.keys) }) { close(id, because: Self.closed) }
+        for id in stores.withLock({ Array($0.open.keys) }) { close(id, because: .serverIsStopping) }
         registry.system?.closeBlocking()
         registry.keeper = nil
     }
 
-    private static let closed: GraphError = GraphError(.unavailable, "this server is stopping: try again")
+    package func failure(of id: DatabaseID) -> GraphError? { stores.withLock { $0.failures[id] } }
 
-    /// Why a database could not be created or opened.
-    func failure(of id: DatabaseID) -> GraphError? { stores.withLock { $0.failures[id] } }
-
-    /// Of a created database.
-    func isReadOnly(_ entry: DatabaseEntry) -> Bool { entry.isReadOnly || hosting.isReadOnlyBySetting(entry.name) }
-
-    func isOpen(_ id: DatabaseID) -> Bool { stores.withLock { $0.open[id] != nil } }
+    package func isOpen(_ id: DatabaseID) -> Bool { stores.withLock { $0.open[id] != nil } }
 
     // MARK: After a commit
 
-    /// Does what a committed transaction has written. Blocks. Throws `.databaseNotStarted`.
-    func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
-        // A transaction may have written an entry several times.
-        let wanted = Dictionary(entries.map { ($0.id, $0) }) { $1 }.values.sorted { $0.id < $1.id }
+    package func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
+        let wanted = entries.latest
         stores.withLock { stores in
             for entry in wanted where entry.state == .online { stores.failures[entry.id] = nil }
         }
@@ -116,17 +83,10 @@ package final class DatabaseKeeper: Sendable {
             try align()
             for entry in wanted where entry.state == .creating { try create(entry) }
         } catch  where error.code != .databaseNotStarted {
-            throw GraphError(
-                .databaseNotStarted,
-                "the command is committed, but not in force yet: \(error.message). The server goes on trying; SHOW DATABASES tells"
-            )
+            throw .notInForce(error.message)
         }
         for entry in wanted where entry.state == .online || entry.state == .creating {
-            if let failure = failure(of: entry.id) {
-                throw GraphError(
-                    .databaseNotStarted,
-                    "the database \"\(entry.name)\" cannot be opened: \(failure.message). START DATABASE tries again")
-            }
+            if let failure = failure(of: entry.id) { throw .notOpened(entry.name, failure) }
         }
     }
 
@@ -135,7 +95,7 @@ package final class DatabaseKeeper: Sendable {
     /// Makes the open databases those that the catalog has online.
     private func align() throws(GraphError) {
         try turn.withLock { isClosed throws(GraphError) in
-            if isClosed { throw Self.closed }
+            if isClosed { throw .serverIsStopping }
             // Also after a failure, because the background tries again.
             defer { startBackgroundIfNeeded() }
             try SystemFounding(defaultDatabase: defaultDatabase, directories: directories, note: hosting.note).proceed()
@@ -145,7 +105,7 @@ package final class DatabaseKeeper: Sendable {
             for (id, open) in stores.withLock({ $0.open }) {
                 let name = open.database.name
                 if let entry = catalog[id], entry.state == .online, entry.name == name {
-                    open.database.isAccessReadOnly = isReadOnly(entry)
+                    open.database.isAccessReadOnly = hosting.isReadOnly(entry)
                 } else {
                     close(id, because: GraphError(.unavailable, "the database \"\(name)\" was stopped or dropped"))
                 }
@@ -165,10 +125,7 @@ package final class DatabaseKeeper: Sendable {
             let store = try directories.open(entry.id)
             if let line = store.recoveryNote { note(.warning, line) }
             let pipeline = try Self.pipeline(of: store) { note(.warning, $0) }
-            let database = Database(
-                pipeline, beside: defaultDatabase, as: .other(entry.id, name: entry.name),
-                isAccessReadOnly: isReadOnly(entry))
-            let open = Open(database: database, endAttending: hosting.attend(pipeline))
+            let open = OfferedDatabase(pipeline, as: entry, beside: defaultDatabase, hosting)
             stores.withLock { $0.open[entry.id] = open }
             note(.info, "the database is online, in \(store.directory)")
         } catch {
@@ -194,10 +151,7 @@ package final class DatabaseKeeper: Sendable {
 
     private func close(_ id: DatabaseID, because reason: GraphError) {
         guard let open = stores.withLock({ $0.open[id] }) else { return }
-        registry.remove(open.database)
-        open.database.engine.running.terminateAll(because: reason)
-        open.endAttending()
-        open.database.closeBlocking()
+        open.withdraw(because: reason)
         stores.withLock { $0.open[id] = nil }
         hosting.note(.info, "\(open.database.name): the database is closed")
     }
@@ -230,12 +184,10 @@ package final class DatabaseKeeper: Sendable {
                 problem = error.message
                 hosting.note(.error, "\(entry.name): the database is not created: \(problem)")
             }
-            try change(entry.id, from: .creating, to: next)
+            try registry.system?.pipeline.change(entry.id, from: .creating, to: next)
         }
         try align()
-        guard registry.catalog[entry.id]?.holdsName == true else {
-            throw GraphError(.databaseNotStarted, "the database \"\(entry.name)\" is not created: \(problem)")
-        }
+        guard registry.catalog[entry.id]?.holdsName == true else { throw .notCreated(entry.name, problem) }
     }
 
     private func makeStore(of entry: DatabaseEntry) throws(GraphError) {
@@ -245,22 +197,7 @@ package final class DatabaseKeeper: Sendable {
         }
         let pipeline = try Self.pipeline(of: directories.openOrCreate(entry.id)) { _ in }
         defer { pipeline.closeBlocking() }
-        try pipeline.commitOwnChange { transaction throws(GraphError) in
-            if let mode = entry.captureMode { try transaction.setCaptureMode(mode) }
-        }
-    }
-
-    /// Does nothing if a command has changed the state meanwhile.
-    private func change(
-        _ id: DatabaseID, from state: DatabaseEntry.State, to next: DatabaseEntry.State,
-        if isDue: (DatabaseEntry) -> Bool = { _ in true }
-    ) throws(GraphError) {
-        try registry.system?.pipeline.commitOwnChange { transaction throws(GraphError) in
-            let writer = CatalogWriter(transaction)
-            guard var entry = writer.catalog[id], entry.state == state, isDue(entry) else { return }
-            entry.state = next
-            try writer.set(entry)
-        }
+        try pipeline.initialize(as: entry)
     }
 
     // MARK: In the background
@@ -277,7 +214,7 @@ package final class DatabaseKeeper: Sendable {
                 upkeep.succeeded(note)
                 return hasMore ? Self.removalPauseNanoseconds : Self.pauseNanoseconds
             } catch {
-                return error == Self.closed ? Self.pauseNanoseconds : upkeep.failed(error, note)
+                return error == .serverIsStopping ? Self.pauseNanoseconds : upkeep.failed(error, note)
             }
         }
     }
@@ -290,7 +227,7 @@ package final class DatabaseKeeper: Sendable {
         if let entry = entries.first(where: { $0.state == .creating }) {
             do throws(GraphError) { try create(entry) } catch  where error.code == .databaseNotStarted {}
         } else if let entry = entries.first(where: { $0.state == .dropped && $0.keptUntil <= now }) {
-            try change(entry.id, from: .dropped, to: .destroyed) { $0.keptUntil <= now }
+            try registry.system?.pipeline.change(entry.id, from: .dropped, to: .destroyed) { $0.keptUntil <= now }
         } else if let entry = entries.first(where: { $0.state == .destroyed }) {
             try removeSome(of: entry)
         } else {
@@ -305,9 +242,7 @@ package final class DatabaseKeeper: Sendable {
             isOpen(entry.id) ? false : try !directories.removeSome(of: entry.id)
         }
         guard isGone else { return }
-        try registry.system?.pipeline.commitOwnChange { transaction throws(GraphError) in
-            try CatalogWriter(transaction).forget(entry.id)
-        }
+        try registry.system?.pipeline.forget(entry.id)
         hosting.note(.info, "\(entry.name): the files of the dropped database are removed")
     }
 }

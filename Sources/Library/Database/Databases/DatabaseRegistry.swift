@@ -21,7 +21,9 @@ package final class DatabaseRegistry: Sendable {
 
     private let state: BriefMutex<State> = BriefMutex(State())
     private let currentPolicy: Mutex<DatabasePolicy> = Mutex(DatabasePolicy())
-    private let currentKeeper: Mutex<DatabaseKeeper?> = Mutex(nil)
+    private let currentKeeper: Mutex<(any DatabaseKeeping)?> = Mutex(nil)
+    private let lastCatalog: Mutex<Catalog> = Mutex(Catalog())
+    private let refusesOnlyOldCluster: Atomic<Bool> = Atomic(false)
     /// Spares a server with one database all work for several.
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)
 
@@ -30,14 +32,32 @@ package final class DatabaseRegistry: Sendable {
     package var defaultNames: DefaultDatabaseNames { state.withLock { $0.defaultNames } }
 
     package var policy: DatabasePolicy {
-        get { currentPolicy.withLock { $0 } }
+        get {
+            var policy = currentPolicy.withLock { $0 }
+            if refusesOnlyOldCluster.load(ordering: .relaxed), clusterKeeper?.allowsCommands == true {
+                policy.refusal = nil
+            }
+            return policy
+        }
         set { currentPolicy.withLock { $0 = newValue } }
     }
 
+    /// Lets the policy's refusal lapse in a cluster that has begun with the commands allowed, or has several databases. A
+    /// member learns that only after it has joined.
+    package func allowCommandsInNewCluster() { refusesOnlyOldCluster.store(true, ordering: .relaxed) }
+
     /// nil where nothing follows the catalog.
-    var keeper: DatabaseKeeper? {
+    var keeper: (any DatabaseKeeping)? {
         get { currentKeeper.withLock { $0 } }
         set { currentKeeper.withLock { $0 = newValue } }
+    }
+
+    package var clusterKeeper: ClusterKeeper? { keeper as? ClusterKeeper }
+
+    /// What a member of a cluster goes by while it has no store of `system` to read.
+    var knownCatalog: Catalog {
+        get { lastCatalog.withLock { $0 } }
+        set { lastCatalog.withLock { $0 = newValue } }
     }
 
     /// nil while `system` is a name of the default database.
@@ -51,7 +71,7 @@ package final class DatabaseRegistry: Sendable {
     }
 
     /// Empty while there is no `system`.
-    package var catalog: Catalog { (try? system?.pipeline.readableStore()).map { Catalog(of: $0) } ?? Catalog() }
+    package var catalog: Catalog { (try? system?.pipeline.readableStore()).map { Catalog(of: $0) } ?? knownCatalog }
 
     // MARK: Finding a database
 
@@ -70,6 +90,7 @@ package final class DatabaseRegistry: Sendable {
         }
         if let database = current.others[name] ?? current.others[name.lowercased()] { return database }
         guard let entry = catalog[named: name.lowercased()] else {
+            if current.system == nil, let home = current.defaultDatabase { try requireAdministration(in: home) }
             throw current.defaultNames.notFound(name, hasOthers: current.system != nil || !current.others.isEmpty)
         }
         throw unavailability(of: entry)
@@ -88,7 +109,21 @@ package final class DatabaseRegistry: Sendable {
     }
 
     /// The database that has the users and the catalog. Throws `.unavailable` once it is closed.
-    package func administering() throws(GraphError) -> Database { if let system { system } else { try resolve(nil) } }
+    package func administering() throws(GraphError) -> Database {
+        if let system { return system }
+        let home = try resolve(nil)
+        try requireAdministration(in: home)
+        return home
+    }
+
+    /// A member may have a default store that has handed over, and no copy of `system` yet. Then it knows neither users nor
+    /// databases, and must not say that there are none.
+    private func requireAdministration(in home: Database) throws(GraphError) {
+        guard home.clusterMember != nil, Catalog(of: try home.pipeline.readableStore()).role == .handedOver else {
+            return
+        }
+        throw GraphError(.unavailable, "this member has no copy of the database system yet: try again")
+    }
 
     /// Waits until `system` has the users and the catalog, if they are on their way there.
     package func untilAdministrationHasMoved() async throws(GraphError) { try await resolve(nil).putIntoForceAside([]) }
@@ -169,10 +204,12 @@ package final class DatabaseRegistry: Sendable {
 extension DatabaseRegistry: ServerAdministration {
     package func accounts() throws(GraphError) -> Accounts {
         if let system { return try system.pipeline.readableStore().accounts }
-        let ofDefault = try resolve(nil).pipeline.readableStore().accounts
+        let home = try resolve(nil)
+        let ofDefault = try home.pipeline.readableStore().accounts
         // The default store gives up its users only after `system` is here.
-        guard let system else { return ofDefault }
-        return try system.pipeline.readableStore().accounts
+        if let system { return try system.pipeline.readableStore().accounts }
+        if ofDefault.isEmpty { try requireAdministration(in: home) }
+        return ofDefault
     }
 
     package var listed: [ListedDatabase] {
@@ -202,7 +239,7 @@ extension DatabaseRegistry: ServerAdministration {
         guard let database = state.withLock({ $0.others[entry.name] }), database.id == entry.id else {
             return entry.state == .stopped && keeper?.isOpen(entry.id) != true
         }
-        return entry.state == .online && database.isAccessReadOnly == keeper?.isReadOnly(entry)
+        return entry.state == .online && database.isAccessReadOnly == keeper?.hosting.isReadOnly(entry)
     }
 
     package func firstUnusedID() throws(GraphError) -> DatabaseID {

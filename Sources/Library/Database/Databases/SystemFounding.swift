@@ -26,26 +26,40 @@ struct SystemFounding {
     func proceed() throws(GraphError) {
         let store = try defaultDatabase.pipeline.readableStore()
         let role = Catalog(of: store).role
-        guard role != .system else {
-            throw GraphError(
-                .configuration,
-                "\(directories.path(of: .default)) is a store of the database system: move it to \(directories.path(of: .system))"
-            )
-        }
+        try requireNoSystemStore(as: role)
         if registry.system == nil { try openSystem(beside: store, role) }
         guard !directories.isReadOnly else { return }
         if registry.system != nil, role != .handedOver {
-            if role == .standard, !store.accounts.isEmpty {
-                note(.warning, "the users of the default store are dropped: those of the database system count")
-            }
-            try setRole(.handedOver)
+            try handOver(from: store)
         } else if registry.system == nil, role == .handedOver {
-            note(
-                .warning,
-                "\(directories.layout.directory) is missing: this store had its users and other databases there. It goes on alone, without them"
-            )
-            try setRole(.standard)
+            try goOnAlone()
         }
+    }
+
+    /// Step 4.
+    func handOver(from store: Store) throws(GraphError) {
+        if Catalog(of: store).role == .standard, !store.accounts.isEmpty {
+            note(.warning, "the users of the default store are dropped: those of the database system count")
+        }
+        try setRole(.handedOver)
+    }
+
+    /// For a default store that has handed over, and was restored without `system`.
+    func goOnAlone() throws(GraphError) {
+        try setRole(.standard)
+        note(
+            .warning,
+            "\(directories.layout.directory) is missing: this store had its users and other databases there. It goes on alone, without them"
+        )
+    }
+
+    /// Throws `.configuration`.
+    func requireNoSystemStore(as role: StoreRole) throws(GraphError) {
+        guard role == .system else { return }
+        throw GraphError(
+            .configuration,
+            "\(directories.path(of: .default)) is a store of the database system: move it to \(directories.path(of: .system))"
+        )
     }
 
     private func openSystem(beside store: Store, _ role: StoreRole) throws(GraphError) {
@@ -58,7 +72,7 @@ struct SystemFounding {
             if Catalog(of: try system.readableStore()).role != .system {
                 try requireNoOtherStores()
                 guard mayFound else { return system.closeBlocking() }
-                try copy(from: store, to: system)
+                try Self.copy(from: store, to: system)
                 note(.info, "the users and the catalog are in \(directories.path(of: .system)) from now on")
             }
         } catch {
@@ -77,7 +91,8 @@ struct SystemFounding {
         )
     }
 
-    private func copy(from store: Store, to system: SingleDatabase) throws(GraphError) {
+    /// Step 2.
+    static func copy(from store: Store, to system: any CommitPipeline) throws(GraphError) {
         try system.commitOwnChange { transaction throws(GraphError) in
             let writer = CatalogWriter(transaction)
             try writer.setRole(.system)

@@ -148,7 +148,10 @@ final class ClusterLocks: LockAuthority {
     // MARK: The end
 
     /// Whether ``confirm(_:)`` waits for the member's thread.
-    var needsConfirmation: Bool { state.withLock { $0.witness != nil } }
+    var needsConfirmation: Bool {
+        let (hasWitness, hasLocksHere) = state.withLock { ($0.witness != nil, $0.epoch != nil) }
+        return hasWitness || hasLocksHere && member.lacksLeaseForRest
+    }
 
     /// Throws unless the locks have held until now. For a transaction without a write set, whose commit would tell.
     ///
@@ -156,6 +159,7 @@ final class ClusterLocks: LockAuthority {
     func confirm(_ cancellation: (any CancellationToken)?) throws(GraphError) {
         let (epoch, witness) = state.withLock { ($0.epoch, $0.witness) }
         if let epoch {
+            if member.lacksLeaseForRest { whileBlocked { waitForOutcome { done in member.whenAwake { done(()) } } } }
             let rulesUntil = member.snapshot.withLock { $0.epoch == epoch ? $0.answersUntil : nil }
             guard let rulesUntil, Instant.now < rulesUntil else {
                 throw MemberEngine.lostLocks("this member lost the mastership of \(epoch), or its lease")

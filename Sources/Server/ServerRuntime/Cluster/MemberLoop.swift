@@ -54,7 +54,7 @@ final class MemberLoop: MemberThread, @unchecked Sendable {
         alarm = loop.scheduleTask(in: .nanoseconds(Int64(clamping: delay)), work)
     }
 
-    func end() {
+    func cancelAlarm() {
         alarm?.cancel()
         alarm = nil
     }

@@ -1,0 +1,102 @@
+internal import Coordination
+internal import FileSystem
+package import GraphModel
+internal import Replication
+package import Storage
+
+// What a command waits for after its commit: until every member that is heard has done what the catalog says.
+extension ClusterKeeper {
+    private static let commandTimeout: Milliseconds = 30_000
+    /// The other members copy a seeded store, which may be large.
+    private static let seedTimeout: Milliseconds = 86_400_000
+
+    package func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
+        let wanted = entries.latest
+        let deadline = Instant.now + Self.commandTimeout
+        try wait(until: deadline) { registry.system == nil ? "the database system has not begun here" : nil }
+        let seeded = wanted.filter { $0.state == .creating && !$0.seed.isEmpty }
+        for entry in seeded { try bringSeed(of: entry) }
+        let limit = seeded.isEmpty ? deadline : .now + Self.seedTimeout
+        for entry in wanted where entry.state == .creating { try awaitCreation(of: entry, until: limit) }
+        guard !wanted.isEmpty, let system = try? registry.system?.pipeline.readableStore() else { return }
+        let transaction = system.applied.transactionID
+        try wait(until: limit) { obstacle(to: wanted, at: transaction) }
+        for entry in wanted where entry.isRunning {
+            if let failure = failure(of: entry.id) { throw .notOpened(entry.name, failure) }
+        }
+    }
+
+    /// Returns once ``isStarting`` is false, or the keeper is closed.
+    package func untilStarted() async {
+        guard isStarting else { return }
+        await onOwnThread { [self] in
+            try? wait(until: Instant(nanoseconds: .max)) { isStarting ? "its databases are starting" : nil }
+        }
+    }
+
+    /// - Parameter obstacle: what is still waited for; nil ends the wait.
+    private func wait(until deadline: Instant, for obstacle: () -> String?) throws(GraphError) {
+        var last: String?
+        _ = try group.wait(until: deadline) { () throws(GraphError) -> Bool? in
+            if isClosed { throw .notInForce(GraphError.serverIsStopping.message) }
+            last = obstacle()
+            return last == nil ? true : nil
+        }
+        if let last { throw .notInForce(last) }
+    }
+
+    private func awaitCreation(of entry: DatabaseEntry, until deadline: Instant) throws(GraphError) {
+        try wait(until: deadline) {
+            guard registry.catalog[entry.id]?.state == .creating else { return nil }
+            return failure(of: entry.id)?.message ?? "\"\(entry.name)\" has no master with a majority of the members"
+        }
+        guard registry.catalog[entry.id]?.holdsName == true else {
+            throw .notCreated(entry.name, "it was dropped meanwhile, or another try has failed")
+        }
+    }
+
+    private func obstacle(to wanted: [DatabaseEntry], at transaction: TransactionID) -> String? {
+        let (presences, catalog) = (group.presences, registry.catalog)
+        let online = wanted.filter { $0.isRunning && catalog[$0.id]?.state == .online }
+        for member in group.expected {
+            // One that is starting serves no clients yet, and reads the catalog before it does.
+            guard presences[member]?.catalogTransaction ?? .zero > .zero || servesDefaultDatabase(member) else {
+                continue
+            }
+            guard let presence = presences[member], presence.catalogTransaction >= transaction else {
+                return "member \(member.rawValue) has not read the catalog"
+            }
+            for entry in online where !presence.failed.contains(entry.id) {
+                if presence.reports[entry.id]?.isServing == true { continue }
+                return "member \(member.rawValue) does not serve \"\(entry.name)\""
+            }
+        }
+        let leaderless = online.first { entry in group.member(of: entry.id).map { $0.current.master == nil } ?? false }
+        return leaderless.map { "\"\($0.name)\" has no master" }
+    }
+
+    private func servesDefaultDatabase(_ member: MemberID) -> Bool {
+        defaultDatabase.pipeline.status.members.contains { $0.id == member && $0.role != .pending }
+    }
+
+    // MARK: Seeds
+
+    /// Copies the seed here, unless some member has founded the database. The next pass opens it, and the others copy it.
+    private func bringSeed(of entry: DatabaseEntry) throws(GraphError) {
+        _ = seeding.wait { $0.insert(entry.id).inserted ? true : nil }
+        defer { seeding.change { $0.remove(entry.id) } }
+        let isFounded = group.member(of: entry.id)?.current.storeID ?? .none != .none
+        let isHere =
+            directories.holdsSeed(of: entry.id)
+            || directories.holdsStore(entry.id) && directories.hasMemberState(entry.id)
+        guard registry.catalog[entry.id]?.state == .creating, !isFounded, !isHere else { return }
+        let source: String
+        do throws(GraphError) { source = try hosting.locateSeed(entry.seed) } catch { throw .notInForce(error.message) }
+        do throws(GraphError) { try hosting.copySeed(source, directories.seedPath(of: entry.id)) } catch {
+            hosting.note(.error, "\(entry.name): the database is not created: \(error.message)")
+            try registry.system?.pipeline.change(entry.id, from: .creating, to: .destroyed)
+            throw .notCreated(entry.name, error.message)
+        }
+        nudge()
+    }
+}

@@ -1,0 +1,93 @@
+internal import FileSystem
+internal import GraphModel
+internal import Replication
+internal import Storage
+
+// What the status of one database says of the whole member, and the other way round.
+extension ClusterKeeper {
+    /// So many databases are named at most.
+    private static let namedCountMaximum: Int = 5
+
+    func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
+        guard id != .default else {
+            let (problem, warning) = outcome.withLock { ($0.problem, $0.warning) }
+            // A member that is cut off has that problem with all of them.
+            status.problem = status.problem ?? problem
+            if let warning { status.warning = status.warning.map { $0 + "; " + warning } ?? warning }
+            return
+        }
+        let cluster = defaultDatabase.pipeline.status
+        status.coordinators = cluster.coordinators
+        status.isDrained = cluster.isDrained
+        if group.shared.isReadOnly {
+            status.isReadOnly = true
+            status.obstacle = status.obstacle ?? DatabaseStatus.Obstacle(.readOnly, isMaster: status.role == .master)
+        }
+        let presences = group.presences
+        for (index, member) in status.members.enumerated() {
+            guard let known = cluster.members.first(where: { $0.id == member.id }) else { continue }
+            status.members[index].complete(from: known)
+            if member.id == status.serverID {
+                if !status.isReadable { status.members[index].boltAddress = "" }
+            } else {
+                status.members[index].complete(from: presences[member.id], of: id)
+            }
+        }
+    }
+
+    /// Names the databases that do not work here, or do not count on this member. It is not safe to stop another one then.
+    func problem(with catalog: Catalog) -> String? {
+        let troubles = catalog.entries.filter { $0.isRunning && $0.state == .online }.compactMap { entry -> String? in
+            guard let member = group.member(of: entry.id) else { return "\(entry.name) is not open here" }
+            return member.trouble.map { "\(entry.name) \($0)" }
+        }
+        let ofSystem = group.member(of: .system)?.trouble.map { ["\(DatabaseName.system) \($0)"] } ?? []
+        return Self.list(ofSystem + troubles).map { "the database " + $0 }
+    }
+
+    /// Names the databases that this member cannot copy, because they are stopped.
+    func warning(about catalog: Catalog) -> String? {
+        let missing = catalog.entries.filter { $0.state == .stopped && !directories.holdsStore($0.id) }
+        return Self.list(missing.map(\.name)).map { "this member has no copy of these stopped databases: " + $0 }
+    }
+
+    private static func list(_ items: [String]) -> String? {
+        if items.isEmpty { return nil }
+        let more = items.count > namedCountMaximum ? ", and \(items.count - namedCountMaximum) more" : ""
+        return items.prefix(namedCountMaximum).joined(separator: ", ") + more
+    }
+}
+
+extension ClusterMember {
+    /// What is wrong with its database here, to follow its name; nil if nothing is.
+    fileprivate var trouble: String? {
+        let (isResting, isInSyncSet) = snapshot.withLock { ($0.isResting, $0.syncSet.contains(id)) }
+        // One that rests wakes within three leases when anything is wrong.
+        if isResting { return nil }
+        let snapshot = current
+        if !snapshot.hasStore { return "has no store here yet" }
+        if snapshot.obstacle != nil { return "takes no writes here" }
+        return isInSyncSet || configuration.replication.member.isSlaveOnly ? nil : "has not caught up here"
+    }
+}
+
+extension DatabaseStatus.Member {
+    /// - Parameter known: the same member, as the default database sees it.
+    fileprivate mutating func complete(from known: DatabaseStatus.Member) {
+        boltAddress = known.boltAddress
+        version = known.version
+        isDrained = known.isDrained
+        isDrainHeld = known.isDrainHeld
+        if !isRoleKnown { unreachableSince = known.unreachableSince }
+    }
+
+    /// - Parameter presence: nil if the member is not heard.
+    fileprivate mutating func complete(from presence: Presence?, of database: DatabaseID) {
+        let report = presence?.reports[database]
+        if presence != nil { isRoleKnown = true }
+        isFarBehind = report?.isFarBehind ?? false
+        guard report?.isServing != true else { return }
+        boltAddress = ""
+        if role != .master { role = .pending }
+    }
+}

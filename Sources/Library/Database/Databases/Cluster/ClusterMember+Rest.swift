@@ -1,0 +1,30 @@
+internal import FileSystem
+internal import GraphModel
+internal import Replication
+
+// A member whose database may rest. See `MemberCore+Rest.swift`.
+extension ClusterMember {
+    /// The last snapshot, as it would be now.
+    var current: MemberSnapshot {
+        var current = snapshot.withLock { $0 }
+        guard current.isResting else { return current }
+        let options = configuration.replication
+        shared?.restWatch.withLock {
+            current.advance(by: $0, of: options.database, leaseTime: options.leaseTime, now: .now)
+        }
+        return current
+    }
+
+    /// Whether it is master, and has given up its lease to rest.
+    var lacksLeaseForRest: Bool { shared != nil && snapshot.withLock { $0.isMaster && ($0.isResting || $0.isWaking) } }
+
+    /// Wakes the database, and calls `done` once a master has its lease again, or has waited for it in vain.
+    func whenAwake(done: @escaping @Sendable () -> Void) {
+        wait(deadline: nil, until: { !$0.isResting && !$0.isWaking }, done: done)
+    }
+
+    func untilAwake() async {
+        guard lacksLeaseForRest else { return }
+        await withCheckedContinuation { continuation in whenAwake { continuation.resume() } }
+    }
+}

@@ -1,0 +1,69 @@
+internal import Coordination
+internal import FileSystem
+package import GraphModel
+internal import Replication
+
+// What operators ask of a whole member, and so of each of its databases.
+extension MemberGroup {
+    /// Lets other members take over all masterships while this one still serves.
+    package func handOver() async {
+        await withTaskGroup(of: Void.self) { tasks in
+            for member in [home] + all.values where member.snapshot.withLock({ $0.isMaster }) {
+                tasks.addTask { await member.handOver() }
+            }
+        }
+    }
+
+    /// See ``ClusterMember/takeOver()``. If the default database has a master, it is for the databases that wait for votes.
+    package func takeOver() async throws(GraphError) -> MemberID {
+        let master = home.current.master
+        let orphans = all.values.filter { member in
+            let snapshot = member.current
+            return snapshot.hasStore && snapshot.master == nil && (master == nil || snapshot.obstacle == .noVoters)
+        }
+        for member in orphans { member.enqueue { engine, now in engine.takeOver(now: now) } }
+        let deadline = Instant.now + options.leaseTime * 6
+        let elected = if let master, !orphans.isEmpty { master } else { try await home.takeOver() }
+        for member in orphans { await member.wait(deadline: deadline) { $0.master != nil } }
+        let leftCount = orphans.count { $0.current.master == nil }
+        guard leftCount == 0 else {
+            throw GraphError(
+                .unavailable,
+                "\(leftCount) of the databases have no master yet: SHOW DATABASES names them. Repeat the take-over")
+        }
+        return elected
+    }
+
+    /// Returns once every member that is heard goes by the mode in all its databases. With read-only mode, nothing that
+    /// their masters have ordered is under way any more.
+    func confirmReadOnly(_ isOn: Bool) async throws(GraphError) {
+        guard member(of: .system) != nil else { return }
+        let deadline = Instant.now + options.handoverTimeout * 2
+        let isConfirmed = await onOwnThread { [self] in
+            try? wait(until: deadline) { goesByMode(isReadOnly: isOn) ? true : nil }
+        }
+        guard isConfirmed == nil else { return }
+        throw GraphError(
+            .unavailable,
+            "the change is not confirmed for all databases, and may still take effect: a master lacks its quorum, or is not heard. Repeat it"
+        )
+    }
+
+    private func goesByMode(isReadOnly: Bool) -> Bool {
+        let presences = presences
+        guard presences[home.id] != nil, presences.values.allSatisfy({ $0.isReadOnly == isReadOnly }) else {
+            return false
+        }
+        guard isReadOnly else { return true }
+        let hasOrders = presences.values.contains { $0.reports.values.contains(where: \.hasOrders) }
+        let hasUnheardMaster = all.values.contains { $0.current.master.map { presences[$0] == nil } ?? false }
+        return !hasOrders && !hasUnheardMaster
+    }
+}
+
+/// Runs work that blocks on a thread of its own, because the query threads may refuse work.
+func onOwnThread<Outcome: Sendable>(_ work: @escaping @Sendable () -> Outcome) async -> Outcome {
+    await withCheckedContinuation { continuation in
+        _ = DedicatedThread(name: "martlet-command") { continuation.resume(returning: work()) }
+    }
+}

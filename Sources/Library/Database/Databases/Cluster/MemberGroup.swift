@@ -1,0 +1,317 @@
+package import FileSystem
+package import GraphModel
+package import Replication
+internal import Coordination
+internal import Storage
+internal import Synchronization
+
+/// One process in a cluster: a ``ClusterMember`` for each of its databases, all on the network of the default one.
+///
+/// It hands each frame to its database. Once in a heartbeat interval it sends a ``Presence`` to the other processes, passes on
+/// what the default database knows of the cluster, and wakes the databases that must not rest any longer.
+package final class MemberGroup: Sendable {
+    /// What the keeper of the databases has to say.
+    struct Progress: Equatable {
+        var catalogTransaction: TransactionID = .zero
+        /// Those that clients can name here.
+        var offered: Set<DatabaseID> = []
+        var failed: [DatabaseID] = []
+    }
+
+    /// This member's last presence.
+    private struct Told {
+        var presence: Presence
+        var progress: Progress = Progress()
+        var frame: [UInt8] = []
+        var disturbed: [DatabaseID] = []
+        var changeCount: UInt64?
+        var reportedAt: Instant = .now
+    }
+
+    private struct News {
+        var presences: [MemberID: (presence: Presence, frame: [UInt8], at: Instant)] = [:]
+        /// The databases that the coordinators are asked to retire, and whether they have.
+        var retirements: [DatabaseID: Bool] = [:]
+        var count: UInt64 = 0
+    }
+
+    /// So many databases are woken in a heartbeat interval, unless their clients do it. All at once could keep this member from
+    /// answering, and so wake those of the others too.
+    private static let wakeCountMaximum: Int = 32
+    /// While so many are awake, only a few are woken for work that can wait.
+    private static let crowdCount: Int = 32
+    private static let wakeCountMinimum: Int = 2
+    /// A presence is made anew after so long even if no engine has news, because a scrub may have found damage.
+    private static let reportLifetime: Milliseconds = 2000
+    /// Each database keeps so much of its log in memory while it is awake.
+    private static let logTailByteCount: Int = 1 << 20
+
+    /// The member of the default database.
+    package let home: ClusterMember
+    let shared: SharedConditions
+    private let told: Mutex<Told>
+    private let network: any FrameNetwork
+    private let fileSystem: any FileSystem
+    private let makeCopier: @Sendable (DatabaseID) -> any StoreCopier
+    private let members: BriefMutex<[DatabaseID: ClusterMember]> = BriefMutex([:])
+    private let addresses: Mutex<(http: String, backup: String)?> = Mutex(nil)
+    private let news: Monitor<News> = Monitor(News())
+    private let beats: PeriodicThread = PeriodicThread(name: "martlet-beat", isUrgent: true)
+    private let isBeating: Atomic<Bool> = Atomic(false)
+
+    package init(
+        home: ClusterMember, fileSystem: any FileSystem, network: any FrameNetwork,
+        makeCopier: @escaping @Sendable (DatabaseID) -> any StoreCopier
+    ) {
+        self.home = home
+        self.fileSystem = fileSystem
+        self.network = network
+        self.makeCopier = makeCopier
+        told = Mutex(Told(presence: Presence(of: home.id)))
+        shared = SharedConditions(leaseTime: home.configuration.replication.leaseTime)
+    }
+
+    var options: ReplicationOptions { home.configuration.replication }
+
+    /// Without the default one.
+    var all: [DatabaseID: ClusterMember] { members.withLock { $0 } }
+
+    func member(of database: DatabaseID) -> ClusterMember? { members.withLock { $0[database] } }
+
+    // MARK: Opening and closing
+
+    /// Joins the cluster with the default database. The others can start from then on.
+    package func start(httpAddress: String, backupAddress: String) throws(GraphError) {
+        try home.start(httpAddress: httpAddress, backupAddress: backupAddress)
+        addresses.withLock { $0 = (httpAddress, backupAddress) }
+    }
+
+    /// Opens the store of a database, if there is one. Frames for it wait until ``start(_:)``.
+    func open(
+        _ database: DatabaseID, in directories: DatabaseDirectories, mayBeginEmpty: Bool,
+        note: @escaping @Sendable (NoteLevel, String) -> Void, onFailure: @escaping @Sendable (GraphError) -> Void
+    ) throws(GraphError) -> ClusterMember {
+        var configuration = home.configuration
+        configuration.directory = directories.path(of: database)
+        configuration.storeOptions = directories.options
+        configuration.storeOptions.logTailByteCountMaximum = Self.logTailByteCount
+        configuration.replication.serve(database, mayBeginEmpty: mayBeginEmpty)
+        try directories.makeParent()
+        let member = try ClusterMember(
+            configuration, fileSystem: fileSystem, network: network, thread: PlainMemberThread(),
+            copier: makeCopier(database), shared: shared, note: note, onFailure: onFailure)
+        members.withLock { $0[database] = member }
+        return member
+    }
+
+    /// Whether the default database has read its register, or has given up waiting for it.
+    var mayStartOthers: Bool { home.snapshot.withLock { $0.hasJoined } }
+
+    func start(_ member: ClusterMember) throws(GraphError) {
+        guard let addresses = addresses.withLock({ $0 }) else { throw ClusterMember.closed }
+        updateConditions()
+        try member.start(httpAddress: addresses.http, backupAddress: addresses.backup)
+        guard !isBeating.exchange(true, ordering: .relaxed) else { return }
+        beats.start { [self] in
+            beat()
+            return options.heartbeatInterval.rawValue * 1_000_000
+        }
+    }
+
+    /// Blocks until its store is closed.
+    func close(_ database: DatabaseID) {
+        members.withLock { $0.removeValue(forKey: database) }?.closeBlocking()
+        shared.restWatch.withLock { $0.forget(database) }
+        shared.noteChange()
+    }
+
+    /// Ends the thread. Call it when the databases are closed.
+    func stop() { beats.stop() }
+
+    // MARK: The network
+
+    /// Takes a frame that has come for this process; false if it is about the default database.
+    package func received(_ frame: [UInt8]) -> Bool {
+        if Presence.isMarked(frame) {
+            takePresence(frame)
+            return true
+        }
+        guard DatabaseFrame.isMarked(frame) else { return false }
+        guard let decoded = try? DatabaseFrame(decoding: frame) else { return true }
+        if case .registerReply(let reply) = decoded.content, reply.saysRetired {
+            news.change { if $0.retirements[decoded.database] != nil { $0.retirements[decoded.database] = true } }
+        }
+        member(of: decoded.database)?.receive(decoded.content, byteCount: frame.count)
+        return true
+    }
+
+    private func takePresence(_ frame: [UInt8]) {
+        // Mostly it is the same as the last one.
+        let known = news.withLock { $0.presences.values.first { $0.frame == frame }?.presence }
+        guard let presence = known ?? (try? Presence(decoding: frame)) else { return }
+        let now = Instant.now
+        shared.restWatch.withLock { $0.received(presence, now: now) }
+        news.change { news in
+            news.presences[presence.sender] = (presence, frame, now)
+            news.count += 1
+        }
+    }
+
+    package func linkDown(_ address: String) {
+        home.linkDown(address)
+        if let peer = home.snapshot.withLock({ $0.members.first { $0.address == address } }) {
+            shared.restWatch.withLock { $0.linkBroke(to: peer.id, now: .now) }
+        }
+        for member in awake { member.linkDown(address) }
+    }
+
+    package func connectionRefused(_ address: String) {
+        home.connectionRefused(address)
+        for member in awake { member.connectionRefused(address) }
+    }
+
+    private var awake: [ClusterMember] {
+        let all = all
+        return shared.restWatch.withLock { watch in all.filter { watch.position(of: $0.key) == nil }.map(\.value) }
+    }
+
+    /// Asks the coordinators to end the register of a dropped database. Returns true once, after they have done so.
+    func retire(_ database: DatabaseID) -> Bool {
+        let isDone = news.withLock { news in
+            let isDone = news.retirements[database] ?? false
+            news.retirements[database] = isDone ? nil : false
+            return isDone
+        }
+        if isDone { return true }
+        let request = RegisterRequest(id: 0, operation: .retire)
+        let frame = DatabaseFrame(.registerRequest(request, from: options.member.address), for: database).encode()
+        for coordinator in shared.conditions.coordinators { network.send(frame, to: coordinator) }
+        return false
+    }
+
+    // MARK: What the processes tell each other
+
+    /// Of each process that has been heard within a lease, this one too.
+    var presences: [MemberID: Presence] {
+        let now = Instant.now
+        return news.withLock { $0.presences }.compactMapValues { now < $0.at + options.leaseTime ? $0.presence : nil }
+    }
+
+    /// Blocks until `outcome` has a value, or the deadline. It is asked after each presence, also this member's own.
+    func wait<Outcome>(until deadline: Instant, for outcome: () throws(GraphError) -> Outcome?) throws(GraphError)
+        -> Outcome?
+    {
+        while true {
+            let count = news.withLock { $0.count }
+            if let outcome = try outcome() { return outcome }
+            let now = Instant.now
+            if now >= deadline { return nil }
+            let limit = min(deadline, now + options.heartbeatInterval)
+            _ = news.wait(untilNanoseconds: limit.nanoseconds) { $0.count == count ? nil : true }
+        }
+    }
+
+    private func beat() {
+        updateConditions()
+        let disturbed = tell()
+        let (due, restingCount) = shared.restWatch.withLock { ($0.due(now: .now), $0.restingCount) }
+        let urgent = due.slaves.prefix(Self.wakeCountMaximum)
+        let awakeCount = members.withLock { $0.count } - restingCount + urgent.count
+        let others = (due.masters + disturbed).prefix(max(Self.wakeCountMinimum, Self.crowdCount - awakeCount))
+        for database in urgent + others { member(of: database)?.enqueue { _, _ in } }
+    }
+
+    private func updateConditions() {
+        let cluster = home.snapshot.withLock { $0 }
+        var conditions = ServerConditions()
+        for member in cluster.members { conditions.membership.profiles[member.id] = cluster.placement[member.id] }
+        conditions.membership.electable = cluster.members.filter { !$0.isSlaveOnly }.map(\.id)
+        conditions.membership.removed = cluster.removed
+        conditions.absent = cluster.silentMembers
+        conditions.isReadOnly = cluster.modes.isReadOnly
+        conditions.coordinators = cluster.coordinators
+        let system = member(of: .system)?.status
+        conditions.knowsCatalog = system.map { $0.servingRole != .pending && !$0.isCutOff } ?? false
+        shared.update(to: conditions)
+    }
+
+    /// Takes what the keeper has to say, and tells the others at once if that is news.
+    func announce(_ progress: Progress) {
+        guard told.withLock({ exchange(&$0.progress, with: progress) != progress }) else { return }
+        shared.noteChange()
+        tell()
+    }
+
+    /// Sends this member's presence. Returns the resting databases that have something to do here.
+    @discardableResult
+    private func tell() -> [DatabaseID] {
+        let peers = home.snapshot.withLock { $0.members }.filter { $0.id != home.id }
+        // Under the lock, so that an older one does not overtake it.
+        let (presence, disturbed) = told.withLock { told in
+            let changeCount = shared.changeCount
+            if changeCount != told.changeCount || .now >= told.reportedAt + Self.reportLifetime {
+                (told.presence, told.disturbed) = report(told.progress)
+                told.frame = told.presence.encode()
+                told.changeCount = changeCount
+                told.reportedAt = .now
+            }
+            for peer in peers { network.send(told.frame, to: peer.address) }
+            return (told.presence, told.disturbed)
+        }
+        news.change { news in
+            news.presences[home.id] = (presence, [], .now)
+            news.count += 1
+        }
+        return disturbed
+    }
+
+    private func report(_ progress: Progress) -> (presence: Presence, disturbed: [DatabaseID]) {
+        var presence = Presence(of: home.id)
+        presence.catalogTransaction = progress.catalogTransaction
+        presence.failed = progress.failed
+        presence.isReadOnly = shared.isReadOnly
+        let (all, membershipNumber) = (all, shared.membershipNumber)
+        let watch = shared.restWatch.withLock { $0 }
+        var disturbed: [DatabaseID] = []
+        presence.reports.reserveCapacity(all.count)
+        for (database, member) in all {
+            let isSound = member.openStore.withLock { $0.map { $0.foundDamage == nil } ?? false }
+            var report = Presence.Report()
+            report.restingAt = watch.position(of: database)
+            let adoptedNumber: UInt64? = member.snapshot.withLock { snapshot in
+                report.isServing = snapshot.hasJoined && isSound && progress.offered.contains(database)
+                report.isFarBehind = snapshot.isFarBehind
+                report.hasOrders = snapshot.mayCommit && report.restingAt == nil
+                return snapshot.startedAt == nil ? nil : snapshot.membershipNumber
+            }
+            guard let adoptedNumber else { continue }
+            presence.reports[database] = report
+            if report.restingAt != nil, !isSound || adoptedNumber != membershipNumber { disturbed.append(database) }
+        }
+        return (presence, disturbed)
+    }
+}
+
+extension ReplicationOptions {
+    /// Turns those of the default database into those of another one.
+    fileprivate mutating func serve(_ database: DatabaseID, mayBeginEmpty: Bool) {
+        self.database = database
+        self.mayBeginEmpty = mayBeginEmpty
+        member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
+        foundingVersion = nil
+        foundsWithDatabases = false
+        // The setting is about founding a cluster.
+        mayFound = true
+        // Logins and the sync sets of all others depend on `system` being in touch.
+        restDelay = database == .system ? nil : usualRestDelay
+    }
+}
+
+extension RegisterReply {
+    fileprivate var saysRetired: Bool {
+        switch outcome {
+        case .written(let register), .conflict(let register): register.isRetired
+        default: false
+        }
+    }
+}
