@@ -51,18 +51,32 @@ extension BoltConnection {
     private static let electionTimeout: Milliseconds = 5000
 
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
-        var options = Database.RequestOptions()
         do throws(GraphError) {
             settings = try TransactionSettings(request, home: identity.access.home, backend.context.databases)
-            options.bookmark = settings.bookmark[database.id]
-            let mayBegin = database.isReady(for: options) && (request.isReadOnly || database.hasMaster)
-            if mayBegin { return try beginAtOnce(request) }
+            if mayBegin(request) { return try beginAtOnce(request) }
         } catch {
             return .failed(error)
         }
-        Task(executorPreference: executor) { [self, options] in
+        return whenReady(for: request) { [self] () throws(GraphError) in try beginAtOnce(request) }
+    }
+
+    private var awaitedBookmark: Database.RequestOptions {
+        var options = Database.RequestOptions()
+        options.bookmark = settings.bookmark[database.id]
+        return options
+    }
+
+    private func mayBegin(_ request: TransactionRequest) -> Bool {
+        database.isReady(for: awaitedBookmark) && (request.isReadOnly || database.hasMaster)
+    }
+
+    /// Goes on with a request once its database has what the bookmark names, and a master if the transaction may write.
+    private func whenReady(
+        for request: TransactionRequest, _ proceed: @escaping @Sendable () throws(GraphError) -> BoltSession.Ending?
+    ) -> BoltSession.Ending? {
+        Task(executorPreference: executor) { [self] in
             do throws(GraphError) {
-                try await database.waitUntilReady(for: options)
+                try await database.waitUntilReady(for: awaitedBookmark)
                 // A transaction that begins without a master would fail at its end, and its driver would pause before it
                 // runs it again.
                 if !request.isReadOnly, !database.hasMaster {
@@ -70,7 +84,7 @@ extension BoltConnection {
                 }
                 // Nobody would end it.
                 if isClosing { return }
-                ended(try beginAtOnce(request))
+                if let ending = try proceed() { ended(ending) }
             } catch {
                 ended(.failed(error))
             }
@@ -114,22 +128,26 @@ extension BoltConnection {
         }
     }
 
-    /// Begins the transaction anew in the database of its first statement. Returns whether this is the first one.
-    private func followIfFirst(_ query: Query) throws(GraphError) -> Bool {
+    /// The first statement may take the transaction to another database, where it begins anew.
+    func runInTransaction(_ query: Query, queryID: Int?) throws(GraphError) -> BoltSession.Ending? {
         guard let request = transaction?.request.take() else {
             try settings.requireSameDatabase(query.text, query.parameters)
-            return false
+            return try run(query, queryID: queryID, isFirst: false)
         }
-        guard settings.follow(query.text, query.parameters), let begun = transaction else { return true }
+        guard settings.follow(query.text, query.parameters), let begun = transaction else {
+            return try run(query, queryID: queryID, isFirst: true)
+        }
         try begun.requireTime()
         if case .writes(let detached) = begun.work { try detached.rollBack() }
-        // A server with several databases stands alone, so it has all that a bookmark can name.
-        try open(request, until: begun.deadline)
-        return true
+        let proceed: @Sendable () throws(GraphError) -> BoltSession.Ending? = {
+            [self, deadline = begun.deadline] () throws(GraphError) in
+            try open(request, until: deadline)
+            return try run(query, queryID: queryID, isFirst: true)
+        }
+        return mayBegin(request) ? try proceed() : whenReady(for: request, proceed)
     }
 
-    func runInTransaction(_ query: Query, queryID: Int?) throws(GraphError) -> BoltSession.Ending? {
-        let isFirst = try followIfFirst(query)
+    private func run(_ query: Query, queryID: Int?, isFirst: Bool) throws(GraphError) -> BoltSession.Ending? {
         guard let transaction else { throw GraphError(.transactionClosed, "there is no transaction") }
         try transaction.requireTime()
         var statement = Statement(query.text, parameters: query.parameters)
