@@ -160,6 +160,14 @@ groups:
           summary: "{{ $labels.instance }}: the database {{ $labels.database }} does not serve"
           description: "SHOW DATABASES YIELD name, statusMessage says why."
 
+      - alert: MartletDatabaseHasNoMaster
+        expr: max by (job, database) (martlet_database_master) == 0 and on (job) max by (job) (martlet_writable_master) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the database {{ $labels.database }} has no master"
+          description: "See In a cluster in docs/operating/databases.md."
+
       - alert: MartletNoBackup
         expr: absent(martlet_backup_last_success_timestamp_seconds)
         for: 26h

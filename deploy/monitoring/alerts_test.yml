@@ -139,6 +139,18 @@ tests:
         eval_time: 6m
         exp_samples: [{ value: 2 }]
 
+  - name: one database has no master, while the default one takes writes
+    interval: 1m
+    input_series:
+      - { series: 'martlet_writable_master{job="martlet", instance="a"}', values: 1x5 }
+      - { series: 'martlet_database_master{job="martlet", instance="a", database="shop"}', values: 0x5 }
+      - { series: 'martlet_database_master{job="martlet", instance="a", database="blog"}', values: 0x5 }
+      - { series: 'martlet_database_master{job="martlet", instance="b", database="blog"}', values: 1x5 }
+    promql_expr_test:
+      - expr: 'count by (database) (ALERTS{alertname="MartletDatabaseHasNoMaster", alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: [{ labels: '{database="shop"}', value: 1 }]
+
   - name: read-only mode wakes nobody, but is not forgotten
     interval: 1m
     input_series:

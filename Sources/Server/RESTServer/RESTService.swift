@@ -60,8 +60,9 @@ public final class RESTService: Sendable {
         public var logsAgents = false
         /// What the process uses, for `/metrics`; called on event loops. nil where it is not known.
         public var resourceUsage: @Sendable () -> ResourceUsage? = { nil }
-        /// Whether clients have to log in and there is no user yet. Load balancers are told to send nobody then.
-        package var lacksFirstUser: @Sendable () -> Bool = { false }
+        /// Whether there is no user yet who could log in, or further databases have not started. Load balancers are told to
+        /// send nobody then.
+        package var isStarting: @Sendable () -> Bool = { false }
         /// Consoles of the web administration that are on.
         public var consoleEngines = ConsoleEngine.allCases
         /// Where the history of this server's activity outlasts a restart; nil: nowhere.
@@ -157,7 +158,7 @@ public final class RESTService: Sendable {
         ChangeRoutes(access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes().add(to: &table)
         StatusRoutes(
-            database: database, control: control, isDraining: isDraining, lacksFirstUser: options.lacksFirstUser,
+            database: database, control: control, isDraining: isDraining, isStarting: options.isStarting,
             asksForLogin: options.authenticator != nil
         ).add(to: &table)
         let page = MetricsPage(

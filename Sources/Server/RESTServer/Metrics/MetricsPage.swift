@@ -57,6 +57,20 @@ struct MetricsPage: Sendable {
             let serves = (listed.database as? Database)?.status.isReadable ?? false
             page.line("martlet_database_online", "database=\"\(listed.entry.name)\"", serves ? 1 : 0)
         }
+        let statuses = databases.all.map { (label: "database=\"\($0.name)\"", status: $0.status) }
+        func state(_ name: String, _ help: String, _ value: (DatabaseStatus) -> UInt64) {
+            page.head(name, "gauge", help)
+            for (label, status) in statuses { page.line(name, label, value(status)) }
+        }
+        state("martlet_database_master", "1 where this server is the master, by database") {
+            $0.role == .master ? 1 : 0
+        }
+        state("martlet_database_writable", "1 while a write that is sent here can commit, by database") {
+            $0.obstacle == nil && !$0.isReadOnly ? 1 : 0
+        }
+        state("martlet_database_lag_transactions", "Commits that are not readable here yet, by database") {
+            $0.lagTransactions
+        }
         let stores = databases.all.compactMap { open in (try? open.pipeline.readableStore()).map { (open.name, $0) } }
         func gauge(_ name: String, _ help: String, _ value: (Store) -> UInt64) {
             page.head(name, "gauge", help)

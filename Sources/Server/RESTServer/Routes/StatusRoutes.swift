@@ -9,7 +9,7 @@ struct StatusRoutes: Sendable {
     let database: Database
     let control: (any ClusterControl)?
     let isDraining: @Sendable () -> Bool
-    let lacksFirstUser: @Sendable () -> Bool
+    let isStarting: @Sendable () -> Bool
     let asksForLogin: Bool
 
     func add(to table: inout RouteTable) {
@@ -97,7 +97,7 @@ struct StatusRoutes: Sendable {
     }
 
     private func readiness(_ status: DatabaseStatus) -> Readiness {
-        Readiness(status, isDraining: isDraining() || lacksFirstUser())
+        Readiness(status, isDraining: isDraining() || isStarting())
     }
 
     private func master(_ call: Call) -> Answer { yes(current.readiness.isMaster) }
@@ -145,7 +145,7 @@ struct StatusRoutes: Sendable {
     private func health(_ call: Call) -> Answer {
         let (status, readiness) = current
         let isDraining = status.isDraining || isDraining()
-        let isBroken = status.mode == .single && (!status.isReadable || lacksFirstUser())
+        let isBroken = status.mode == .single && (!status.isReadable || isStarting())
         var json = JSONWriter(.manual)
         json.beginObject()
         json.key("status")

@@ -11,6 +11,7 @@ internal import Transport
 /// Store copies for a member that is new or too far behind: the same stream as a full backup.
 struct BackupStoreCopier: StoreCopier {
     let clusterName: String
+    let database: DatabaseID
     let security: TLSClient?
     let fallback: PeerFallback?
     let logger: Logger
@@ -36,6 +37,7 @@ struct BackupStoreCopier: StoreCopier {
         var received: UInt64 = 0
         var options = BackupClient.Options(clusterName: clusterName, storeID: storeID)
         options.security = security
+        options.database = database
         // The member takes away little by little what is left of it.
         options.keepsUnfinished = true
         options.bringsChanges = member.protocolVersion >= LogContent.capturedChanges.protocolVersion

@@ -1,7 +1,7 @@
 internal import Coordination
 public import Database
 internal import FileSystem
-internal import GraphModel
+package import GraphModel
 internal import NIOCore
 public import RESTServer
 internal import Replication
@@ -32,14 +32,15 @@ extension DatabaseFactories {
             WatchedMember(
                 member: parts.member, coordinators: parts.coordinators, announcements: parts.announcements),
             isClustered: true)
-        assembly.control = parts.member
+        assembly.control = parts.group
+        assembly.cluster = (parts.group, onFailure)
         assembly.offerForBackups = { parts.backup.offer($0) }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
             try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
         }
         assembly.httpIsListening = { host, port throws(GraphError) in
             let announced = port == 0 ? "" : configuration.announced(HostPort(host: host, port: port)).description
-            try parts.member.start(
+            try parts.group.start(
                 httpAddress: configuration.value(Settings.webAdvertisedAddress) ?? announced,
                 backupAddress: parts.backup.address)
         }
@@ -51,7 +52,7 @@ extension DatabaseFactories {
             parts.announcements.tell(parts.member.status)
         }
         assembly.untilFailure = failure.wait
-        assembly.beforeListenerCloses = { await parts.member.handOver() }
+        assembly.beforeListenerCloses = { await parts.group.handOver() }
         assembly.afterClose = {
             await parts.close()
             await coordinator?.close()
@@ -63,9 +64,24 @@ extension DatabaseFactories {
 /// Operators ask the member itself, over HTTP.
 extension ClusterMember: ClusterControl {}
 
+/// A take-over is for all databases. The rest means the default one, and the others follow it where that applies.
+extension MemberGroup: ClusterControl {
+    package func switchMaster(to member: MemberID?) async throws(GraphError) -> MemberID {
+        try await home.switchMaster(to: member)
+    }
+    package func removeMember(_ member: MemberID) async throws(GraphError) { try await home.removeMember(member) }
+    package func pullUpdates(timeout: Milliseconds) async throws(GraphError) {
+        try await home.pullUpdates(timeout: timeout)
+    }
+    package func compareGraphs() async throws(GraphError) -> TransactionID { try await home.compareGraphs() }
+    package func untilCompared(limit: Milliseconds) async { await home.untilCompared(limit: limit) }
+    package func branchedStores() throws(GraphError) -> [BranchedStore] { try home.branchedStores() }
+}
+
 /// What a member consists of beside its coordinator.
 private struct ClusterParts: Sendable {
     let member: ClusterMember
+    let group: MemberGroup
     let tcp: TCPNetwork
     let loop: MemberLoop
     let backup: BackupAssembly
@@ -107,17 +123,23 @@ private struct ClusterParts: Sendable {
         let network = ProcessNetwork(tcp)
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
         if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
+        let fileSystem = try configuration.storeFileSystem()
+        let makeCopier: @Sendable (DatabaseID) -> any StoreCopier = { database in
+            BackupStoreCopier(
+                clusterName: clusterName, database: database, security: security?.client, fallback: fallback,
+                logger: logger)
+        }
         let member = try ClusterMember(
             memberConfiguration(configuration, address, coordinators, clusterName),
-            fileSystem: try configuration.storeFileSystem(), network: network, thread: loop,
-            copier: BackupStoreCopier(
-                clusterName: clusterName, security: security?.client, fallback: fallback, logger: logger),
+            fileSystem: fileSystem, network: network, thread: loop, copier: makeCopier(.default),
             note: { logger.note($0, $1) }, onFailure: onFailure)
+        let group = MemberGroup(home: member, fileSystem: fileSystem, network: network, makeCopier: makeCopier)
         let watch = CoordinatorWatch(
             etcd == nil ? .coordinators : .etcd, coordinators: etcd == nil ? coordinators : [], address: address,
             network: network, logger)
         let announcements = MemberAnnouncements(of: member.id, network)
         let receive: @Sendable ([UInt8]) -> Void = { frame in
+            if group.received(frame) { return }
             if announcements.received(frame, { member.status }) { return }
             if watch.received(frame) { return }
             member.receive(frame)
@@ -129,9 +151,9 @@ private struct ClusterParts: Sendable {
                 received: { frame, _ in receive(frame) },
                 linkDown: { peer in
                     watch.linkDown(peer)
-                    member.linkDown(peer)
+                    group.linkDown(peer)
                 },
-                connectionRefused: { member.connectionRefused($0) },
+                connectionRefused: { group.connectionRefused($0) },
                 refused: { logger.warning("\($0)") }))
         do {
             _ = try await tcp.listen(on: configuration.listened(for: hostPort))
@@ -145,7 +167,7 @@ private struct ClusterParts: Sendable {
                 )
             }
             return ClusterParts(
-                member: member, tcp: tcp, loop: loop, backup: backup, etcd: etcd, coordinators: watch,
+                member: member, group: group, tcp: tcp, loop: loop, backup: backup, etcd: etcd, coordinators: watch,
                 announcements: announcements,
                 tasks: [watch.start(), announcements.start { member.status }])
         } catch {

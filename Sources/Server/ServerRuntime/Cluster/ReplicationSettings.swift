@@ -16,6 +16,7 @@ extension ReplicationOptions {
         if !configuration.isSet(Settings.protocolVersion) {
             foundingVersion = UInt16(ReplicationMessage.protocolVersion)
         }
+        foundsWithDatabases = true
         mayFound = configuration.value(Settings.mayFound)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)

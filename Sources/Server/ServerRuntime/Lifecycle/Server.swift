@@ -22,8 +22,8 @@ public final class Server: Sendable {
         let assembly: DatabaseAssembly
         let security: ServerSecurity
         let database: Database
-        /// Has the other databases; nil in a cluster.
-        let keeper: DatabaseKeeper?
+        /// Has the other databases.
+        let keeper: (any DatabaseKeeping)?
         let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
@@ -99,7 +99,7 @@ public final class Server: Sendable {
         let database = makeDatabase(assembly, embedding, security, memory)
         database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in logger.warning("\($0)") }
         logSlowQueries(of: database, configuration)
-        let keeper: DatabaseKeeper?
+        let keeper: (any DatabaseKeeping)?
         do throws(GraphError) { keeper = try several.open(beside: database, assembly) } catch {
             await attempt("stopping", assembly.beforeListenerCloses)
             await database.close()
@@ -111,7 +111,7 @@ public final class Server: Sendable {
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
         let authenticator = security.makeAuthenticator(database)
         var options = httpOptions(assembly, security, authenticator, resources, requestLog)
-        options.lacksFirstUser = security.lacksFirstUser(database)
+        options.isStarting = security.isStarting(database)
         options.routes = embedding.routes
         let http = RESTService(
             database, options: options,
@@ -227,9 +227,9 @@ public final class Server: Sendable {
     )
         async throws(GraphError)
     {
-        let lacksFirstUser = security.lacksFirstUser(database)
+        let isStarting = security.isStarting(database)
         let check = try await AgentCheck.start(on: address) { [weak database, weak http] in
-            guard let database, let http, !lacksFirstUser() else { return "down\n" }
+            guard let database, let http, !isStarting() else { return "down\n" }
             return AgentReport.line(database.status, isDraining: http.isDraining)
         }
         parts.withLock { $0?.agentCheck = check }
@@ -249,6 +249,7 @@ public final class Server: Sendable {
     public func untilServing() async throws(GraphError) {
         guard let parts = parts.withLock({ $0 }) else { return }
         try await parts.assembly.untilServing()
+        await parts.database.context.databases.clusterKeeper?.untilStarted()
         if configuration.value(Settings.authEnabled) { try await makeFirstUser(parts) }
         let settings = AutoIndexSettings(configuration)
         if settings.isEmpty || parts.database.isReadOnly { return }

@@ -76,10 +76,14 @@ struct ServerSecurity: Sendable {
             })
     }
 
-    /// A test of whether nobody can log in yet, although clients have to. It does not wait.
-    func lacksFirstUser(_ database: Database) -> @Sendable () -> Bool {
-        guard configuration.value(Settings.authEnabled) else { return { false } }
-        return { [databases = database.context.databases] in (try? databases.accounts().isEmpty) ?? false }
+    /// A test of whether clients would fail although the default database serves: the others have not started, or nobody can
+    /// log in yet. It does not wait.
+    func isStarting(_ database: Database) -> @Sendable () -> Bool {
+        let asksForLogin = configuration.value(Settings.authEnabled)
+        return { [databases = database.context.databases] in
+            if databases.clusterKeeper?.isStarting == true { return true }
+            return asksForLogin && ((try? databases.accounts().isEmpty) ?? true)
+        }
     }
 
     func recordStart() {

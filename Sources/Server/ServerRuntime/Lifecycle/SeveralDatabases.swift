@@ -29,39 +29,38 @@ struct SeveralDatabases {
         )
     }
 
-    /// Opens the other databases. Returns nil in a cluster, which has only the default one.
-    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> DatabaseKeeper? {
-        var keeper: DatabaseKeeper?
+    /// Opens the other databases. Returns nil for a cluster that a program has put together by itself.
+    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> (any DatabaseKeeping)? {
+        let registry = database.context.databases
+        var keeper: (any DatabaseKeeping)?
         var policy = DatabasePolicy()
         policy.edition = configuration.value(Settings.edition)
         policy.countMaximum = configuration.value(Settings.databaseLimit)
         policy.keepTime = configuration.value(Settings.droppedKeepTime)
-        if assembly.isClustered {
-            try requireOneDatabase(database)
-            policy.refusal = "a cluster has one database; a server that stands alone can have several"
-        } else {
+        if let cluster = assembly.cluster {
+            policy.refusal = refusal(hasBegunWithCommands: false)
+            if refusal(hasBegunWithCommands: true) == nil { registry.allowCommandsInNewCluster() }
+            keeper = try ClusterKeeper(
+                beside: database, in: cluster.group, directories(beside: database, isReadOnly: false), hosting,
+                onFailure: cluster.onFailure)
+        } else if !assembly.isClustered {
             let store = try database.pipeline.readableStore()
             if isNew { try noteNewInstallation(store) }
-            policy.refusal = refusal(beside: store)
-            var options = Store.Options(configuration)
-            options.memory = database.context.memory
-            options.isReadOnly = store.options.isReadOnly
-            let directories = DatabaseDirectories(
-                beside: layout.location, fileSystem: try configuration.storeFileSystem(), options: options)
-            keeper = try DatabaseKeeper(beside: database, directories, hosting)
+            policy.refusal = refusal(hasBegunWithCommands: (try? disk.readAll(markerPath)) == Self.marker(of: store))
+            keeper = try DatabaseKeeper(
+                beside: database, directories(beside: database, isReadOnly: store.options.isReadOnly), hosting)
         }
-        database.context.databases.policy = policy
-        assembly.offerForBackups(Self.forBackups(database.context.databases))
+        registry.policy = policy
+        assembly.offerForBackups(Self.forBackups(registry))
         return keeper
     }
 
-    private func requireOneDatabase(_ database: Database) throws(GraphError) {
-        let role = (try? database.pipeline.readableStore()).map { Catalog(of: $0).role } ?? .standard
-        guard role != .standard || disk.exists(layout.path(of: .system)) else { return }
-        throw GraphError(
-            .configuration,
-            "\(layout.location) belongs to a server with several databases, and a cluster has one. For a cluster with this graph alone, start a copy of it once with \(Settings.mode.name)=SINGLE"
-        )
+    private func directories(beside database: Database, isReadOnly: Bool) throws(GraphError) -> DatabaseDirectories {
+        var options = Store.Options(configuration)
+        options.memory = database.context.memory
+        options.isReadOnly = isReadOnly
+        return DatabaseDirectories(
+            beside: layout.location, fileSystem: try configuration.storeFileSystem(), options: options)
     }
 
     // MARK: Who may create databases
@@ -77,7 +76,7 @@ struct SeveralDatabases {
         Array("Store \(store.storeID) allows CREATE DATABASE, unless \(Settings.databaseCommands.name)=false.\n".utf8)
     }
 
-    private func refusal(beside store: Store) -> String? {
+    private func refusal(hasBegunWithCommands: Bool) -> String? {
         let key = Settings.databaseCommands.name
         let isAllowed = configuration.value(Settings.databaseCommands)
         if isAllowed == false { return "\(key)=false keeps the databases of this server as they are" }
@@ -86,7 +85,7 @@ struct SeveralDatabases {
             return
                 "\(layout.location) is a mount point, and other databases would lie outside of its volume. Mount that one directory higher"
         }
-        if isAllowed == true || (try? disk.readAll(markerPath)) == Self.marker(of: store) { return nil }
+        if isAllowed == true || hasBegunWithCommands { return nil }
         return
             "this installation has begun with one database. Some applications keep their data there because of this refusal, and would miss it. If yours do not, set \(key)=true and restart"
     }
@@ -116,6 +115,7 @@ struct SeveralDatabases {
             }
             return named.filter { $0.state != .creating }.map { ServedDatabase($0.id, name: $0.name) }
         } store: { id throws(GraphError) in
+            if let store = try registry.clusterKeeper?.store(of: id) { return store }
             let entry = registry.catalog[id].flatMap { $0.holdsName ? $0 : nil }
             guard let name = id == .system ? DatabaseName.system : entry?.name,
                 case let database = try registry.resolve(name),

@@ -14,7 +14,7 @@ final class EtcdCoordinator: Sendable {
     /// Where the member sends its questions. No host and port, so that it cannot leave the process.
     static let address = "etcd"
     /// Questions that may wait for the event loop; beyond it they are dropped, and the member asks again.
-    static let waitingFrameCountMaximum = 64
+    static let waitingFrameCountMaximum = 4096
 
     private let loop: any EventLoop
     private let driver: NIOLoopBound<EtcdDriver>
@@ -128,7 +128,9 @@ private final class EtcdDriver {
 
     func receive(_ frame: [UInt8]) {
         // What cannot be read or is not for a coordinator is dropped.
-        guard case .registerRequest(let request, let client)? = try? ClusterFrame(decoding: frame) else { return }
+        guard let addressed = try? DatabaseFrame(decoding: frame),
+            case .registerRequest(let request, let client) = addressed.content
+        else { return }
         step(.asked(request, from: client))
     }
 
@@ -148,7 +150,7 @@ private final class EtcdDriver {
             switch action {
             case .send(let request, let lane): send(request, lane)
             case .cut(let lane): lanes.removeValue(forKey: lane)?.cut()
-            case .reply(let reply, _): deliver?(ClusterFrame.registerReply(reply).encode())
+            case .reply(let reply, _): deliver?(DatabaseFrame(reply).encode())
             case .note(let line): note(line)
             }
         }
