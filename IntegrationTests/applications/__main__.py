@@ -7,6 +7,7 @@
 | tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: IntegrationTests/applications/neo4j_tools |
 | llama-index | llama-index-graph-stores-neo4j: the same folder |
 | datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
+| datashare-projects | the same for a server that calls itself enterprise, where each project has a database |
 | neomodel, graphio, cartography, langchain-neo4j, neo4j-graphrag, graphiti-core, mcp-neo4j-memory | their own suites |
 | neontology, nodestream, retrieval (mem0, LightRAG), cognee | their interfaces, with fake models: IntegrationTests/applications/frameworks |
 
@@ -42,6 +43,7 @@ SUITES = {
     ),
     "llama-index": (OLD, [os.path.join("neo4j_tools", "test_llama_index.py")]),
     "datashare": (OLD, ["datashare"]),
+    "datashare-projects": (OLD, ["datashare_projects"]),
     "neomodel": (NEW, []),
     "neontology": ("mappers", ["frameworks/test_neontology.py"]),
     "nodestream": ("nodestream", ["frameworks/test_nodestream.py"]),
@@ -184,7 +186,9 @@ def test(suite, program, strangers, is_cluster):
         *tests,
     ]
     # The tools may reach one address only.
-    settings = {"ha.protocol_version": 5, "dbms.routing.default_router": "SERVER"} if is_cluster else {}
+    settings = {"dbms.routing.default_router": "SERVER"} if is_cluster else {}
+    if suite == "datashare-projects":
+        settings["martlet.edition"] = "enterprise"
     with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:
         environment["MARTLET_BOLT"] = (server.slave() if is_cluster else server).bolt_address
         outcome = subprocess.run(

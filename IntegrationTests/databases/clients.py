@@ -1,11 +1,13 @@
 """What the tests of this suite ask a server."""
 
+import contextlib
 import json
 import subprocess
+from pathlib import Path
 
 import neo4j
 import pytest
-from harness import PROGRAM
+from harness import PROGRAM, until
 
 COUNT = "MATCH (n) RETURN count(n)"
 NOT_FOUND = "Neo.ClientError.Database.DatabaseNotFound"
@@ -38,3 +40,43 @@ def query_api(connection, database, text):
 
 def martlet(*words):
     return subprocess.run([PROGRAM, *map(str, words)], capture_output=True, text=True, timeout=120)
+
+
+def masters(member):
+    """The ha.server_id of the master of each database that has one, as a member knows it."""
+    status, answer = member.connect().ask("/dbms/cluster/status")
+    listed = json.loads(answer) if status == 200 else []
+    return {
+        one["databaseName"]: int(one["databaseStatus"]["leader"]) for one in listed if "leader" in one["databaseStatus"]
+    }
+
+
+def voters(member):
+    """The size of each database's sync set."""
+    status, answer = member.connect().ask("/dbms/cluster/status")
+    listed = json.loads(answer) if status == 200 else []
+    return {one["databaseName"]: len(one["databaseStatus"]["votingMembers"]) for one in listed}
+
+
+def in_order(members, names):
+    """Waits until these databases have all members in their sync sets, and one master."""
+
+    def holds():
+        known = [[masters(member).get(name) for name in names] for member in members]
+        counts = [voters(member).get(name) for member in members for name in names]
+        return all(one == known[0] for one in known) and None not in known[0] and set(counts) == {len(members)}
+
+    until(f"{names} are in order", holds)
+
+
+def thread_count(member, name):
+    count = 0
+    for task in Path(f"/proc/{member.process.pid}/task").iterdir():
+        with contextlib.suppress(OSError):
+            count += (task / "comm").read_text().strip() == name
+    return count
+
+
+def at_rest(members):
+    """Waits until only the default database and system have their threads."""
+    until("all databases rest", lambda: all(thread_count(member, "martlet-member") == 2 for member in members))

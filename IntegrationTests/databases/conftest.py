@@ -1,4 +1,4 @@
-"""Several databases in one server. IntegrationTests/run databases runs these tests."""
+"""Several databases in one server, and in a cluster. IntegrationTests/run databases runs these tests."""
 
 import pytest
 from clients import driver_of

@@ -7,8 +7,8 @@ import signal
 import threading
 
 import neo4j
-from clients import COUNT, UNSUPPORTED, code_of, driver_of, martlet, run
-from harness import PROGRAM, Instance, Members, temporary, until
+from clients import COUNT, UNSUPPORTED, code_of, driver_of, run
+from harness import PROGRAM, Instance, temporary, until
 
 
 def test_an_existing_store_refuses_until_its_operator_allows_it(server, tmp_path):
@@ -37,17 +37,6 @@ def test_neo4js_keys_close_databases_to_writes():
         connection.rows("ALTER DATABASE both SET ACCESS READ WRITE")
         statuses = [connection.cypher(f"USE {name} CREATE ()")[0] for name in ("neo4j", "open", "both", "other")]
         assert statuses == [200, 200, 403, 403]
-
-
-def test_a_cluster_says_that_it_has_one_database(server, driver, tmp_path):
-    run(driver, "CREATE DATABASE shop")
-    server.end()
-    member = Members(PROGRAM, str(tmp_path))[0]
-    shutil.copytree(server.store, member.store)
-    refusal = martlet("server", "console", "--config", member.file)
-    assert refusal.returncode != 0 and "belongs to a server with several databases" in refusal.stderr
-    with temporary(Members) as members:
-        assert "a cluster has one database" in members[0].connect().cypher("CREATE DATABASE shop")[1]
 
 
 def test_no_write_is_lost_or_misplaced_between_kills(server):

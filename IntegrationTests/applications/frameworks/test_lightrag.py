@@ -40,10 +40,9 @@ async def use_two_storages():
     await asyncio.gather(*(storage.initialize() for storage in storages.values()))
     for name, storage in storages.items():
         await storage.upsert_node(name, {"entity_id": name, "entity_type": "Thing"})
-    servers, _, _ = await storages["birds"]._driver.execute_query("SHOW SERVERS")
     for name, storage in storages.items():
-        # A cluster refuses CREATE DATABASE, and LightRAG falls back to the default one.
-        assert await storage.get_all_labels() == ([name] if len(servers) == 1 else list(storages))
+        assert await storage.get_all_labels() == [name]
+        assert name == storage._DATABASE
         await storage.finalize()
 
 
