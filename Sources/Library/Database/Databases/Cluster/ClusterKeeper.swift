@@ -266,8 +266,9 @@ package final class ClusterKeeper: DatabaseKeeping {
         let hasUnopened = work.databases.openMissing(by: catalog, isFirst: isFirst)
         let hasUnstarted = work.databases.startSome()
         work.databases.offerOnline(by: catalog)
-        publish(isComplete: system.hasStarted && !hasUnopened && !hasUnstarted)
-        return hasUnopened || hasUnstarted
+        let hasLeftSome = hasUnopened || hasUnstarted
+        publish(isComplete: system.hasStarted && !hasLeftSome && !work.databases.isFetchingStores)
+        return hasLeftSome
     }
 
     private func publish(isComplete: Bool) {

@@ -135,6 +135,9 @@ final class HostedDatabases {
         return hasLeftSome
     }
 
+    /// Whether a store is being copied, or a copy is about to begin.
+    var isFetchingStores: Bool { hosted.values.contains(where: isFetchingStore) }
+
     private func isFetchingStore(_ open: Hosted) -> Bool {
         let (hasStore, isCopying) = open.member.snapshot.withLock { ($0.hasStore, $0.isCopying) }
         guard !hasStore, open.member.openStore.withLock({ $0 == nil }) else { return false }
