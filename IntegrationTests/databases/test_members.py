@@ -105,7 +105,7 @@ def test_a_database_that_fails_at_one_member_stops_no_other():
         members[0].end()
         state = members[0].store + ".databases/2.member"
         with open(state, "r+b") as file:
-            file.write(b"XXXX")
+            file.write(b"torn")
         members[0].start().ready()
         in_order(members, NAMES[1:])
         connection = members[0].connect()

@@ -127,6 +127,7 @@ extension RaftCore {
     /// for the next entry, because it is compared with the result of the first.
     mutating func beginWrites(_ now: Instant, _ actions: inout [Action]) {
         guard commitIndex == hard.entry.index, case .leader(var leader) = role else { return }
+        invariant(leader.writers.isEmpty, "a committed entry has writers that were not answered")
         var next = hard.entry
         var changed: Set<DatabaseID> = []
         let hasOtherDatabases = leader.waitingWrites.contains { $0.request.database != .default }
@@ -147,6 +148,9 @@ extension RaftCore {
             }
         }
         role = .leader(leader)
+        invariant(
+            Set(leader.writers.map(\.request.database)).count == leader.writers.count,
+            "an entry has two changes of one register")
         if !leader.writers.isEmpty { replicate(next, now, &actions) }
     }
 

@@ -31,6 +31,9 @@ struct RegisterTable: Sendable, Equatable {
         retired.removeAll { $0 == before || $0 == after }
         retired.append((before?.lowerBound ?? id)...(after?.upperBound ?? id))
         retired.sort { $0.lowerBound < $1.lowerBound }
+        invariant(
+            zip(retired, retired.dropFirst()).allSatisfy { $0.upperBound + 1 < $1.lowerBound },
+            "the ranges of retired databases touch or overlap")
     }
 
     // MARK: Bytes

@@ -62,6 +62,7 @@ extension MemberCore {
         let unaware = partners.filter { health.vitals[$0]?.revision != register.revision }
         for partner in unaware { actions.append(.send(.register(register), to: partner)) }
         guard unaware.isEmpty else { return nil }
+        invariant(master.commitPoint == log.last.transactionID, "a master rests with entries that are not committed")
         rest = .resting
         let position = RestPosition(log.last)
         for partner in partners { actions.append(.send(.rest(position), to: partner)) }

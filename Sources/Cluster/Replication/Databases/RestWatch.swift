@@ -45,7 +45,11 @@ package struct RestWatch: Sendable {
 
     package func position(of database: DatabaseID) -> RestPosition? { sleepers[database]?.position }
 
-    mutating func add(_ sleeper: Sleeper, as database: DatabaseID) { sleepers[database] = sleeper }
+    mutating func add(_ sleeper: Sleeper, as database: DatabaseID) {
+        invariant(sleepers[database] == nil, "database \(database.rawValue) comes to rest twice without waking")
+        invariant(sleeper.isMaster || sleeper.partners.count == 1, "a slave rests with other partners than its master")
+        sleepers[database] = sleeper
+    }
 
     mutating func wake(_ database: DatabaseID, now: Instant) -> Sleeper? {
         lastConfirmations[database] = confirmation(of: database, now: now)

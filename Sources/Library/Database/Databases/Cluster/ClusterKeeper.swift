@@ -32,8 +32,9 @@ package final class ClusterKeeper: DatabaseKeeping {
         var warning: String?
     }
 
-    // Safety: used by `init`, then by the keeper's thread, and by `close` once that has ended.
     private final class Work: @unchecked Sendable {
+        // Safety: used by `init`, then only by the thread `martlet-catalog`, and by `close` once it has joined that.
+
         let databases: HostedDatabases
         var droppedFiles: DroppedFiles
         var system: (member: ClusterMember, hasStarted: Bool)?
