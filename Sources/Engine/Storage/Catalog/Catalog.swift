@@ -48,6 +48,8 @@ package struct Catalog: Sendable, Equatable {
     package var entries: [DatabaseEntry] { byID.values.sorted { $0.id < $1.id } }
     /// Those that clients can name, without the default database and `system`.
     package var namedCount: Int { idsByName.count }
+    /// Whether any database is held by some members only.
+    package var hasAllocations: Bool { byID.values.contains { $0.allocation != nil } }
 
     package subscript(id: DatabaseID) -> DatabaseEntry? { byID[id] }
     /// - Parameter name: in lower case.
@@ -56,7 +58,7 @@ package struct Catalog: Sendable, Equatable {
     // MARK: Applying commands
 
     /// Throws `.invalidRequest`, and changes nothing, when the entry does not fit.
-    mutating func set(_ entry: DatabaseEntry) throws(GraphError) {
+    package mutating func set(_ entry: DatabaseEntry) throws(GraphError) {
         guard entry.id != .system, entry.id.rawValue < .max else {
             throw GraphError(.invalidRequest, "no database can have the id \(entry.id.rawValue)")
         }

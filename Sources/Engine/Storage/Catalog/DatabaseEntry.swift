@@ -27,6 +27,8 @@ package struct DatabaseEntry: Sendable, Equatable {
     package var seed: String = ""
     /// The mode that its store begins with; nil leaves it as it is.
     package var captureMode: CaptureMode?
+    /// nil where every member holds it.
+    package var allocation: Allocation?
 
     package init(_ id: DatabaseID, name: String, _ state: State) {
         self.id = id
@@ -40,7 +42,7 @@ package struct DatabaseEntry: Sendable, Equatable {
 
 // The encoding is in `docs/internals/formats/manifest.md`.
 extension DatabaseEntry {
-    static let byteCountMinimum: Int = 51
+    static let byteCountMinimum: Int = 52
 
     func encode(into writer: inout ByteWriter) {
         writer.write(id.rawValue)
@@ -51,6 +53,8 @@ extension DatabaseEntry {
         writer.write(string: seed)
         writer.write(captureMode != nil)
         if let captureMode { writer.write(captureMode.rawValue) }
+        writer.write(allocation != nil)
+        allocation?.encode(into: &writer)
     }
 
     init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -68,5 +72,6 @@ extension DatabaseEntry {
         keptUntil = try reader.read()
         seed = try reader.readString()
         captureMode = try reader.readBool() ? try CaptureMode(&reader) : nil
+        allocation = try reader.readBool() ? try Allocation(&reader) : nil
     }
 }
