@@ -93,4 +93,8 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case leavesWinnerUntold
     /// A member whose mastership has found no quorum takes part in the next election.
     case winsAgainWithoutQuorum
+    /// The master of a database that only some members hold commits, however long it has not heard of the catalog.
+    case commitsWithoutCatalog
+    /// A member gives up its copy of a database while it is in the sync set.
+    case leavesSyncSet
 }

@@ -30,6 +30,12 @@ extension MemberCore {
             return GraphError(
                 .noQuorum, "no member in a second zone answers (ha.commit_zones=2): nothing was applied, try again")
         }
+        if isMaster, lacksCatalog(now) {
+            return GraphError(
+                .noQuorum,
+                "the master is out of touch with the database system, and its own may have been dropped: nothing was applied, try again"
+            )
+        }
         return refusalOfCommits(now: now)
     }
 

@@ -42,7 +42,7 @@ extension MemberCore {
     /// A member that was started as slave-only is elected only when nobody else has all that is committed. It lets another one
     /// rule once that has caught up.
     mutating func resignAsSlaveOnly(_ now: Instant, _ actions: inout [Action]) {
-        guard options.member.isSlaveOnly, case .master(let master) = role, master.handover == nil,
+        guard standsAsSlaveOnly, case .master(let master) = role, master.handover == nil,
             canHandOver(master, to: nil, now)
         else { return }
         handOver(to: nil, now, &actions)

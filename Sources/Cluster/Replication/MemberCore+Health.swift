@@ -25,6 +25,7 @@ extension MemberCore {
 
     private func obstacle(of master: MasterReplication, _ now: Instant) -> WriteObstacle? {
         let isNew = now < master.startedAt + options.leaseTime
+        if lacksCatalog(now) { return .noQuorum }
         if claimWhileWaking(now: now) != nil { return modes.isReadOnly ? .readOnly : nil }
         if !mayOrder(master, now) { return isNew ? .masterChanges : .noQuorum }
         if master.lacksZones(now: now, leaseTime: options.leaseTime) { return isNew ? .masterChanges : .noSecondZone }

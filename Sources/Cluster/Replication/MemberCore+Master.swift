@@ -48,6 +48,7 @@ extension MemberCore {
         if isDue, !hasProposal, !isHandingOver { announce(log, now, &actions) }
         if isDue {
             followRemovals(&actions)
+            removeSilentSurplus(now, &actions)
             resignAsSlaveOnly(now, &actions)
             watchProgress(log, now)
             leaveIfSlow(now, &actions)

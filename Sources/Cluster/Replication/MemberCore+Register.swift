@@ -23,7 +23,7 @@ extension MemberCore {
                 ))
             return
         }
-        if register.removed.contains(id), self.register?.member(id) != nil {
+        if register.removed.contains(id), self.register?.member(id) != nil, assignment == nil {
             actions.append(
                 .refuse(
                     "member \(id.rawValue) was taken out of the cluster by an operator; start it again to join anew"))
@@ -202,8 +202,9 @@ extension MemberCore {
 
     /// Puts this member into the register's table, and founds the cluster when nobody has.
     mutating func announce(_ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]) {
-        guard let register else { return }
+        guard let register, !leave(&actions) else { return }
         var own = options.member
+        own.isSlaveOnly = standsAsSlaveOnly
         own.protocolVersion = agreedVersion(in: register)
         if register.storeID == .none {
             if store != .open { own.storeID = .none }

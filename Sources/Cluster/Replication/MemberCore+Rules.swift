@@ -176,6 +176,14 @@ extension MemberCore {
     /// A master that has lost touch with the catalog does not go on without its slaves: they may have dropped its database.
     var mayNarrowSyncSet: Bool { server.knowsCatalog || options.database == .system }
 
+    /// Nor does it commit to a database that only some members hold.
+    var needsCatalogLease: Bool { !breaks(.commitsWithoutCatalog) }
+
+    /// A member gives up its copy only once no commit rests on it.
+    func mayLeave(_ register: ClusterRegister, as entry: ClusterRegister.Member) -> Bool {
+        entry.isSlaveOnly && !register.syncSet.contains(id) && register.master != id || breaks(.leavesSyncSet)
+    }
+
     /// A master that an operator has chosen does not fail back.
     var keepsOperatorsChoice: Bool { modes.chosenMaster == id && !breaks(.undoesSwitchover) }
 

@@ -103,6 +103,13 @@ public struct MemberCore: ~Copyable, Sendable {
     /// For a database beside the default one.
     var server: ServerConditions = ServerConditions()
     var rest: Rest = .awake
+    /// nil where every member holds the database.
+    var assignment: Assignment?
+    /// Whether this member's copy is needed no more, and will never be again.
+    package internal(set) var hasLeft: Bool = false
+    var dispensableSince: [MemberID: Instant] = [:]
+    /// nil is no limit.
+    var catalogLeaseEnd: Instant?
     let hasBegunEmpty: Bool
 
     /// What the engine does on other threads.

@@ -10,6 +10,8 @@ package struct Placement: Sendable, Equatable {
     var heldDrains: Set<MemberID> = []
     /// The order among members of the same priority, the best first. Empty for the default database, where they are equal.
     var favourites: [MemberID] = []
+    /// Whether all others are about to give up the database, or their vote in it.
+    var prefersOnlyFavourites: Bool = false
 
     package init() {}
 
@@ -22,7 +24,7 @@ package struct Placement: Sendable, Equatable {
     /// The member with the highest one should be master. It is -1 for a drained one.
     func preference(of member: MemberID) -> Int {
         let profile = self[member]
-        if profile.isDrained { return -1 }
+        if profile.isDrained || prefersOnlyFavourites && !favourites.contains(member) { return -1 }
         let rank = favourites.firstIndex(of: member).map { favourites.count - $0 } ?? 0
         return Int(profile.priority) * (favourites.count + 1) + rank
     }

@@ -15,12 +15,16 @@ import Testing
         presence.catalogTransaction = TransactionID(12)
         presence.isReadOnly = true
         presence.failed = [DatabaseID(40)]
-        for number: UInt64 in 0..<16 {
+        presence.relayTicket = "12-34"
+        for number: UInt64 in 0..<64 {
             var report = Presence.Report()
             report.restingAt = number & 1 == 0 ? nil : position
             report.isServing = number & 2 != 0
             report.hasOrders = number & 4 != 0
             report.isFarBehind = number & 8 != 0
+            report.isMaster = number & 16 != 0
+            report.isCopying = number & 32 != 0
+            report.storeID = StoreID(number)
             presence.reports[DatabaseID(number + 1)] = report
         }
         return presence

@@ -9,7 +9,8 @@ extension MemberCore {
 
     mutating func adopt(_ conditions: ServerConditions) {
         server = conditions
-        placement.favourites = conditions.favourites(for: options.database)
+        placement.favourites = assignment?.allocation.primaries ?? conditions.favourites(for: options.database)
+        placement.prefersOnlyFavourites = assignment != nil
         placement.profiles.merge(conditions.membership.profiles) { heard, _ in heard }
         if let own = conditions.membership.profiles[id] { placement.profiles[id] = own }
         withMaster { core, master in master.placement = core.placement }
@@ -27,7 +28,6 @@ extension MemberCore {
     func foundsDatabase(_ register: ClusterRegister, after waited: Milliseconds) -> Bool {
         let withData = register.members.filter { !$0.isSlaveOnly && $0.storeID != .none }
         if let best = withData.max(by: { ($0.position, $0.id) < ($1.position, $1.id) }) {
-            let electable = server.membership.electable
             let areAllThere = !electable.isEmpty && electable.allSatisfy { register.member($0) != nil }
             return best.id == id && (areAllThere || waited >= Self.foundingPatience)
         }
@@ -41,7 +41,7 @@ extension MemberCore {
     /// joining waits for a tick, and a client waits for all of them.
     func isForming(_ now: Instant) -> Bool {
         guard options.database != .default, hasBegunEmpty, now < startedAt + options.leaseTime else { return false }
-        return register?.syncSet != server.membership.electable
+        return register?.syncSet != electable
     }
 
     /// The time until the next heartbeat, or the next tick of a slave. A member may have hundreds of created databases

@@ -85,7 +85,7 @@ extension MemberCore {
         let hasPlans =
             master.handover != nil || master.proposal != nil || master.failbackAt.map { now >= $0 } == true
             || !master.removals.isEmpty
-            || !master.modeChanges.isEmpty
+            || !master.modeChanges.isEmpty || !dispensableMembers.isEmpty
         guard !hasPlans, refusalOfOrders(now: now) == nil, log.applied.transactionID == last,
             master.acknowledgedToClients == last
         else { return nil }

@@ -14,6 +14,10 @@ package struct Presence: Sendable, Equatable {
         package var isFarBehind: Bool = false
         /// Whether it is a master under which a client's transaction may commit now.
         package var hasOrders: Bool = false
+        package var isMaster: Bool = false
+        /// Whether it has no store yet, or is replacing that.
+        package var isCopying: Bool = false
+        package var storeID: StoreID = .none
 
         package init() {}
     }
@@ -25,6 +29,8 @@ package struct Presence: Sendable, Equatable {
         static let serving: Flags = Flags(rawValue: 2)
         static let ordering: Flags = Flags(rawValue: 4)
         static let farBehind: Flags = Flags(rawValue: 8)
+        static let master: Flags = Flags(rawValue: 16)
+        static let copying: Flags = Flags(rawValue: 32)
     }
 
     private static let mark: UInt8 = 7
@@ -37,6 +43,8 @@ package struct Presence: Sendable, Equatable {
     package var reports: [DatabaseID: Report] = [:]
     /// The databases that it cannot open.
     package var failed: [DatabaseID] = []
+    /// What a member shows when it passes a request on to the sender. Only members get to know it.
+    package var relayTicket: String = ""
 
     package init(of sender: MemberID) { self.sender = sender }
 
@@ -45,7 +53,7 @@ package struct Presence: Sendable, Equatable {
     package static func isMarked(_ bytes: [UInt8]) -> Bool { bytes.first == mark }
 
     package func encode() -> [UInt8] {
-        var writer = ByteWriter(reservingByteCount: 32 + 25 * reports.count)
+        var writer = ByteWriter(reservingByteCount: 96 + 33 * reports.count)
         writer.write(Self.mark)
         writer.write(sender.rawValue)
         writer.write(catalogTransaction.rawValue)
@@ -56,12 +64,16 @@ package struct Presence: Sendable, Equatable {
             if report.isServing { flags.insert(.serving) }
             if report.hasOrders { flags.insert(.ordering) }
             if report.isFarBehind { flags.insert(.farBehind) }
+            if report.isMaster { flags.insert(.master) }
+            if report.isCopying { flags.insert(.copying) }
             writer.write(database.rawValue)
             writer.write(flags.rawValue)
+            writer.write(report.storeID.rawValue)
             report.restingAt?.encode(into: &writer)
         }
         writer.write(UInt32(failed.count))
         for database in failed { writer.write(database.rawValue) }
+        writer.write(string: relayTicket)
         return writer.bytes
     }
 
@@ -74,7 +86,7 @@ package struct Presence: Sendable, Equatable {
         sender = MemberID(try reader.read())
         catalogTransaction = TransactionID(try reader.readCounter())
         isReadOnly = try reader.readBool()
-        let reportCount = try reader.readCount(minimumByteCountOfElement: 9)
+        let reportCount = try reader.readCount(minimumByteCountOfElement: 17)
         reports.reserveCapacity(reportCount)
         for _ in 0..<reportCount {
             let database = DatabaseID(try reader.readCounter())
@@ -83,12 +95,16 @@ package struct Presence: Sendable, Equatable {
             report.isServing = flags.contains(.serving)
             report.hasOrders = flags.contains(.ordering)
             report.isFarBehind = flags.contains(.farBehind)
+            report.isMaster = flags.contains(.master)
+            report.isCopying = flags.contains(.copying)
+            report.storeID = StoreID(try reader.read())
             if flags.contains(.resting) { report.restingAt = try RestPosition(&reader) }
             reports[database] = report
         }
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) {
             failed.append(DatabaseID(try reader.readCounter()))
         }
+        relayTicket = try reader.readString()
     }
 }
 

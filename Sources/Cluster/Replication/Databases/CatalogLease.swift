@@ -1,0 +1,39 @@
+internal import Coordination
+package import GraphModel
+
+/// How long a member may go by its catalog when it commits to a database that only some members hold.
+///
+/// All holders of such a database may be cut off from the members that drop it. They would still have their quorum, and
+/// acknowledge writes to a database that is gone. So they stop when the lease ends, and a command waits for that long
+/// for a member that is not heard.
+///
+/// This is a value without a clock, I/O or threads.
+package struct CatalogLease: Sendable {
+    private let leaseTime: Milliseconds
+    package private(set) var end: Instant = Instant(nanoseconds: 0)
+    /// The times of the first and the last of the latest looks, if they all found the member in touch.
+    private var touch: (since: Instant, until: Instant)?
+
+    /// - Parameter leaseTime: that of a master.
+    package init(leaseTime: Milliseconds) { self.leaseTime = leaseTime }
+
+    /// It outlasts several elections in `system`.
+    private var duration: Milliseconds { leaseTime * 10 }
+
+    /// After so much silence a member commits nothing by its old catalog.
+    package var silenceMinimum: Milliseconds { duration + leaseTime * 2 }
+
+    /// Call it once in a heartbeat interval.
+    ///
+    /// - Parameters:
+    ///   - isInTouch: whether the member hears the master of `system`, or is that.
+    ///   - isCurrent: whether it has acted on all that it knows to be committed there.
+    package mutating func note(isInTouch: Bool, isCurrent: Bool, now: Instant) {
+        guard isInTouch else { return touch = nil }
+        let unbroken = touch.flatMap { now < $0.until + leaseTime * 2 ? $0.since : nil }
+        let since = unbroken ?? now
+        touch = (since, now)
+        // A process that has stood still first reads old heartbeats, and only then the news.
+        if isCurrent, now < end || now >= since + leaseTime / 2 { end = now + duration }
+    }
+}
