@@ -11,7 +11,7 @@ import Testing
         .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
         .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
         .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
-        .leavesWinnerUntold, .winsAgainWithoutQuorum,
+        .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

@@ -100,7 +100,7 @@ struct Invariants {
                     applied[transaction] = position.checksum
                     if position.epoch > highestCommittedEpoch {
                         highestCommittedEpoch = position.epoch
-                        if let problem = checkLeases(cluster) { return problem }
+                        if let problem = checkLeases(of: node.database, cluster) { return problem }
                     }
                 }
             }
@@ -121,8 +121,8 @@ struct Invariants {
     }
 
     /// Once an epoch has committed nobody may still believe to rule an older one: a linearizable read there would miss it.
-    private func checkLeases(_ cluster: SimulatedCluster) -> String? {
-        for node in cluster.nodes {
+    private func checkLeases(of database: DatabaseID, _ cluster: SimulatedCluster) -> String? {
+        for node in cluster.nodes where node.database == database {
             guard let engine = node.engine, let epoch = engine.core.masterEpoch, epoch < highestCommittedEpoch,
                 epoch != node.epochOfOldLease, engine.core.leaseEnd(now: node.now) != nil
             else { continue }

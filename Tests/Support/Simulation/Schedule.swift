@@ -1,6 +1,7 @@
 package import Coordination
 package import GraphModel
 package import Replication
+package import Storage
 package import TestSupport
 
 /// What one simulated run looks like. Everything follows from the seed.
@@ -82,6 +83,10 @@ package struct Schedule: Sendable {
     package var database = DatabaseID.default
     /// Whether members never wake a database by themselves, which tests must notice.
     package var breaksRestWatch = false
+    /// With it, only some members hold the database at first, and there is a catalog: `SimulatedCluster+Catalog.swift`.
+    package var topology: Allocation.Topology?
+    /// Mean time between two commands on the catalog; 0 is none.
+    package var commandIntervalMilliseconds: UInt64 = 0
 
     package init(seed: UInt64) { self.seed = seed }
 
@@ -225,7 +230,7 @@ extension Schedule {
         // These do harm only while a fault lasts, or in a script.
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
             .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
-            .leavesWinnerUntold, .winsAgainWithoutQuorum:
+            .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .overtakesLockHolders:

@@ -107,7 +107,8 @@ extension SimulatedCluster {
     /// Begins the client's next operation at a member, if that can serve it now.
     func ask(_ node: SimulatedNode, for client: SimulatedClient) {
         let index = client.index
-        guard !node.isPaused, !node.isBlocked, let engine = node.awakeEngine, let store = engine.store else { return }
+        guard !node.isPaused, !node.isBlocked, isOffered(at: node) else { return }
+        guard let engine = node.awakeEngine, let store = engine.store else { return }
         defer { if schedule.database != .default { settle(node) } }
         client.begin(
             isIncrement: random.below(3) == 0,
@@ -144,6 +145,7 @@ extension SimulatedCluster {
             return
         }
         guard let writeSet = try? transaction.finish() else { return }
+        if schedule.topology != nil { catalog.writes[client.mark] = (node.database, now) }
         client.pendingNode = node.index
         client.pendingIncarnation = node.incarnation
         client.lock = session.map { CounterLock(number: 0, session: $0) }
@@ -225,6 +227,7 @@ extension SimulatedCluster {
         let mark = client.mark
         switch outcome {
         case .committed:
+            violation = violation ?? checkCatalog(acknowledged: mark)
             if client.isIncrement { client.committedIncrements += 1 } else { client.committedMarks.append(mark) }
         case .notApplied, .locked, .overtaken:
             trace("client \(client.index) is told that \(client.operation) was not applied: \(outcome)")

@@ -85,7 +85,7 @@ extension SimulatedCluster {
     }
 
     /// Every mark in a graph; a mark that is there twice goes into `doubled`.
-    private func marks(in transaction: Transaction, doubled: inout UInt64?) -> Set<UInt64> {
+    func marks(in transaction: Transaction, doubled: inout UInt64?) -> Set<UInt64> {
         var marks: Set<UInt64> = []
         if let key = transaction.token(.propertyKey, Self.markKey) {
             var cursor: UInt64 = 0

@@ -55,10 +55,10 @@ extension SimulatedCluster {
         schedule(.beat(node: node.index, incarnation: node.incarnation), in: Self.beatNanoseconds)
         if node.isPaused { return }
         var report = Presence.Report()
-        report.restingAt = watch.withLock { $0.position(of: schedule.database) }
+        report.restingAt = watch.withLock { $0.position(of: node.database) }
         if report.restingAt != nil { restingBeatCount += 1 }
         var presence = Presence(of: id)
-        presence.reports[schedule.database] = report
+        presence.reports[node.database] = report
         for address in members.filter({ $0 !== node }).compactMap(\.memberAddress) {
             send(presence.encode(), from: node.index, to: address)
         }

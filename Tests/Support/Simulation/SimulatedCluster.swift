@@ -16,7 +16,8 @@ package final class SimulatedCluster {
     var nodes: [SimulatedNode] = []
     var addresses: [String: Int] = [:]
     private(set) var coordinatorAddresses: [String] = []
-    var invariants = Invariants()
+    var invariants = DatabaseInvariants()
+    var catalog = SimulatedCatalog()
     var clients: [SimulatedClient] = []
     let answers = Answers()
     var tellers: [Int: Teller] = [:]
@@ -95,6 +96,7 @@ package final class SimulatedCluster {
     }
 
     func scheduleBeginning() {
+        beginCatalog()
         for node in nodes {
             let isLate = node.memberID != nil && node.index >= schedule.memberCount - schedule.lateCount
             events.schedule(
@@ -174,6 +176,8 @@ package final class SimulatedCluster {
             crash(nodes[index])
             schedule(.start(node: index), in: (20 + random.below(isCalm ? 100 : schedule.downMilliseconds)) * 1_000_000)
         case .client(let index): runClient(index)
+        case .catalogStep: takeCatalogStep()
+        case .command: runCommand()
         case .fault: injectFault()
         case .heal(let kind, let index): heal(kind, index)
         }
@@ -204,14 +208,15 @@ package final class SimulatedCluster {
             node.coordinator?.receive(decoded, now: node.now)
         } else {
             if network.isLostInReset(source, index, now: now) || postpones(event, forMemberOf: node) { return }
-            if decoded.database == schedule.database { node.engine?.receive(decoded.content, now: node.now) }
+            if decoded.database == node.database { node.engine?.receive(decoded.content, now: node.now) }
         }
         settle(node)
     }
 
     private func copyStore(of source: SimulatedNode, to node: SimulatedNode, setAside: Bool) {
         let reachable =
-            source.isUp && !source.isPaused && !network.isBlocked(source.index, node.index)
+            source.isUp && !source.isPaused && source.database == node.database
+            && !network.isBlocked(source.index, node.index)
             && !network.isBlocked(node.index, source.index)
         if reachable && schedule.commitMode == .optimistic { keepMarks(of: node, setAside: setAside) }
         let copy =

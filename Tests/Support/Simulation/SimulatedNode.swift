@@ -16,13 +16,18 @@ final class SimulatedNode: MemberHost {
     let original: Int?
     /// The operator has taken it away again.
     var isRetired = false
-    private unowned let cluster: SimulatedCluster
+    unowned let cluster: SimulatedCluster
     var disk = CrashableFileSystem()
     var engine: MemberEngine?
     var coordinator: CoordinatorEngine?
     var incarnation = 0
     /// Whether it is in touch with the master of `system`, which is not simulated.
     var knowsCatalog = true
+    /// The one that it has open, or would.
+    var database: DatabaseID
+    var keeper = SimulatedKeeper()
+    /// What its engine has been told.
+    var assignment: Assignment?
     var isPaused = false
     /// An old program does not come back once the operator has replaced it.
     var isUpgraded = false
@@ -63,11 +68,12 @@ final class SimulatedNode: MemberHost {
         coordinatorAddress = hostsCoordinator ? "node\(index):5001" : nil
         self.isSlaveOnly = isSlaveOnly
         self.cluster = cluster
+        database = cluster.schedule.database
         // Clocks start anywhere.
         clockBase = (0, 1_000_000_000 + cluster.random.below(1 << 40))
     }
 
-    var isUp: Bool { engine != nil || coordinator != nil }
+    var isUp: Bool { engine != nil || coordinator != nil || keeper.isRunning }
 
     var isBlocked: Bool { cluster.now < blockedUntil }
 
@@ -113,9 +119,14 @@ final class SimulatedNode: MemberHost {
         return options
     }
 
+    /// What the names of its present database's files begin with.
+    var prefix: String {
+        cluster.schedule.topology == nil ? "" : "\(database.rawValue).\(keeper.removalCounts[database] ?? 0)."
+    }
+
     /// Name of the directory that holds the store; copies go to a new one.
     var storeDirectory: String? {
-        guard let bytes = try? disk.readAll("current") else { return nil }
+        guard let bytes = try? disk.readAll(prefix + "current") else { return nil }
         return String(decoding: bytes, as: UTF8.self)
     }
 
@@ -132,7 +143,7 @@ final class SimulatedNode: MemberHost {
 
     /// What this member must not forget, as far as its disk says.
     var stateOnDisk: MemberHardState? {
-        guard let bytes = try? disk.readAll("member") else { return nil }
+        guard let bytes = try? disk.readAll(prefix + "member") else { return nil }
         return try? MemberHardState(decoding: bytes)
     }
 
@@ -154,6 +165,33 @@ final class SimulatedNode: MemberHost {
                 note: { [unowned self] in cluster.trace("c\(index) \($1)") },
                 send: { [unowned self] in cluster.send($0, from: index, to: $1) })
         }
+        guard cluster.schedule.topology != nil, memberID != nil else { return try openDatabase() }
+        keeper.isRunning = true
+        keeper.lease = CatalogLease(leaseTime: 1000)
+    }
+
+    /// Opens its database if the catalog allocates that to it, or it has files of it.
+    func openDatabaseIfConcerned() throws(GraphError) {
+        let allocation = cluster.catalog.history[keeper.version].allocation
+        guard engine == nil, let memberID, allocation.contains(memberID) || keeper.withFiles.contains(database) else {
+            return
+        }
+        keeper.withFiles.insert(database)
+        assignment = nil
+        try openDatabase()
+    }
+
+    /// The process goes on without it.
+    func closeDatabase() {
+        endProcess()
+        keeper.isRunning = true
+        isSyncScheduled = false
+        scheduledTickAt = nil
+        offloaded = []
+        _ = mailbox.take()
+    }
+
+    private func openDatabase() throws(GraphError) {
         guard let memberID, let memberAddress else { return }
         let store = try storeDirectory.map { directory throws(GraphError) in
             try Store.open(directory, fileSystem: disk, options: storeOptions)
@@ -168,7 +206,8 @@ final class SimulatedNode: MemberHost {
         (options.needsTwoZones, options.failbackDelay) = (!cluster.schedule.zones.isEmpty, 2000)
         configure(&options)
         engine = try MemberEngine(
-            options: options, coordinators: cluster.coordinatorAddresses, store: store, hardStatePath: "member",
+            options: options, coordinators: cluster.coordinatorAddresses, store: store,
+            hardStatePath: prefix + "member",
             fileSystem: disk, seed: cluster.random.next(), now: now, host: self)
         if let store { watch(store) }
         if options.database != .default { cluster.beginBeats(at: self) }
@@ -182,8 +221,8 @@ final class SimulatedNode: MemberHost {
 
     private func configure(_ options: inout ReplicationOptions) {
         let schedule = cluster.schedule
-        options.database = schedule.database
-        options.mayBeginEmpty = true
+        options.database = database
+        options.mayBeginEmpty = schedule.topology == nil || cluster.catalog.history[keeper.version].isCreating
         options.restDelay = schedule.database == .default ? nil : options.usualRestDelay
         options.commitMode = schedule.commitMode
         options.announcesCapabilities = schedule.bulkByteCount != nil
@@ -222,6 +261,7 @@ final class SimulatedNode: MemberHost {
     func crash() {
         engine = nil
         coordinator = nil
+        keeper.isRunning = false
         incarnation += 1
         disk = disk.crashClone(using: &cluster.random)
     }
@@ -230,6 +270,7 @@ final class SimulatedNode: MemberHost {
     func endProcess() {
         engine = nil
         coordinator = nil
+        keeper.isRunning = false
         incarnation += 1
         disk.restartProcess()
     }
@@ -237,6 +278,7 @@ final class SimulatedNode: MemberHost {
     func wipe() {
         engine = nil
         coordinator = nil
+        keeper.isRunning = false
         incarnation += 1
         disk = CrashableFileSystem()
     }
@@ -299,12 +341,12 @@ final class SimulatedNode: MemberHost {
     func createStore(_ id: StoreID) throws(GraphError) -> Store {
         var options = storeOptions
         options.storeID = id
-        return try adopt(directory: "store.\(incarnation)", options)
+        return try adopt(directory: "\(prefix)store.\(incarnation)", options)
     }
 
-    private func adopt(directory: String, _ options: Store.Options) throws(GraphError) -> Store {
+    func adopt(directory: String, _ options: Store.Options) throws(GraphError) -> Store {
         let store = try Store.open(directory, fileSystem: disk, options: options)
-        try translatingErrors(of: disk.replace("current", with: Array(directory.utf8)))
+        try translatingErrors(of: disk.replace(prefix + "current", with: Array(directory.utf8)))
         watch(store)
         return store
     }
@@ -337,33 +379,5 @@ final class SimulatedNode: MemberHost {
         acknowledgedSyncedAt = now
         // A disk that has failed has stopped the engine already.
         try? engine?.syncAcknowledged()
-    }
-
-    /// Takes a copy of another node's store.
-    func copyStore(of source: SimulatedNode) -> Result<Store, GraphError> {
-        guard let sourceStore = source.engine?.store else {
-            return .failure(GraphError(.network, "the source has no store"))
-        }
-        return Result { () throws(GraphError) -> Store in
-            let copy = sourceStore.beginCopy()
-            let directory = "store.\(incarnation).\(cluster.now)"
-            let target = try StoreCopyTarget(
-                directory: directory, fileSystem: disk, manifest: copy.manifest,
-                logPreallocationByteCount: storeOptions.logPreallocationByteCount)
-            for (index, file) in copy.files.enumerated() {
-                try target.write(file.name, try copy.read(index, from: 0, maximumByteCount: Int(file.byteCount)))
-            }
-            var position = copy.basePosition.transactionID
-            while true {
-                let records = try copy.records(after: position, maximumByteCount: 4096)
-                guard let last = records.last else { break }
-                try target.append(records)
-                position = last.position.transactionID
-            }
-            _ = try target.finish()
-            var options = storeOptions
-            options.appliesWholeLog = true
-            return try adopt(directory: directory, options)
-        }
     }
 }

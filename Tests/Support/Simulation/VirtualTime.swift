@@ -64,6 +64,9 @@ enum SimulationEvent {
     case resume(node: Int)
     case copyStore(node: Int, incarnation: Int, from: Int, setAside: Bool)
     case client(Int)
+    /// The members look at the catalog.
+    case catalogStep
+    case command
     case fault
     case heal(FaultKind, Int)
 }
