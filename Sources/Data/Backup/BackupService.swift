@@ -53,12 +53,16 @@ public final class BackupService: Sendable {
     package struct Databases: Sendable {
         let list: @Sendable () -> [ServedDatabase]
         let store: @Sendable (DatabaseID) throws(GraphError) -> Store
+        /// The member to pass a copy on to; nil for a database that is here.
+        let holder: @Sendable (DatabaseID) -> MemberID?
 
-        /// Both are called on a thread of the service.
+        /// All are called on a thread of the service.
         package init(
+            holder: @escaping @Sendable (DatabaseID) -> MemberID? = { _ in nil },
             list: @escaping @Sendable () -> [ServedDatabase],
             store: @escaping @Sendable (DatabaseID) throws(GraphError) -> Store
         ) {
+            self.holder = holder
             self.list = list
             self.store = store
         }
@@ -68,6 +72,7 @@ public final class BackupService: Sendable {
     enum Reply: Sendable {
         case last(BackupAnswer)
         case copy(CopyStream)
+        case elsewhere(MemberID)
     }
 
     let options: Options
@@ -79,8 +84,9 @@ public final class BackupService: Sendable {
     private let store: @Sendable () throws(GraphError) -> Store
     private let member: @Sendable () -> Member
     private let databases: Mutex<Databases?> = Mutex(nil)
+    private let currentRelays: Mutex<Relays?> = Mutex(nil)
     private let slots: CopySlots
-    private let channels = OpenChannels()
+    let channels = OpenChannels()
     private let isStarted = Mutex(false)
     /// Copies that were taken whole a moment ago; nil while the service is closed.
     private let kept = Mutex<[ObjectIdentifier: StoreCopySource]?>(nil)
@@ -106,6 +112,12 @@ public final class BackupService: Sendable {
 
     /// Serves these beside the default database, from now on.
     package func offer(_ databases: Databases) { self.databases.withLock { $0 = databases } }
+
+    /// With them its port takes the requests that other members pass on, and it passes on copies itself.
+    package var relays: Relays? {
+        get { currentRelays.withLock { $0 } }
+        set { currentRelays.withLock { $0 = newValue } }
+    }
 
     /// Copies under way.
     public var copyCount: Int { slots.takenCount }
@@ -183,14 +195,17 @@ public final class BackupService: Sendable {
     // MARK: Answering, on a thread of the service
 
     /// Throws when the frame deserves no answer.
-    func reply(to frame: [UInt8]) throws(GraphError) -> Reply {
+    func reply(to frame: [UInt8], mayPassOn: Bool) throws(GraphError) -> Reply {
         do throws(GraphError) {
             let request = try BackupRequest(decoding: frame)
             try checkCluster(request)
             switch request.kind {
             case .status: return .last(.status(status))
             case .databases: return .last(.databases(try offered.list()))
-            case .full, .incremental, .resumed: return .copy(try beginCopy(request))
+            case .full, .incremental, .resumed:
+                let holder = mayPassOn && request.database != .default ? try offered.holder(request.database) : nil
+                if let holder { return .elsewhere(holder) }
+                return .copy(try beginCopy(request))
             }
         } catch {
             if error.code == .network { throw error }

@@ -5,7 +5,7 @@ internal import NIOPosix
 internal import Transport
 
 /// One client of the backup service: takes its request, then writes frames as fast as the client takes them.
-final class BackupSession: ChannelInboundHandler {
+final class BackupSession: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = [UInt8]
     typealias OutboundOut = ByteBuffer
 
@@ -15,6 +15,8 @@ final class BackupSession: ChannelInboundHandler {
     private let service: BackupService
     private var timer: Scheduled<Void>?
     private var hasRequest = false
+    /// How many members have passed the request on.
+    private var hopCount: Int = 0
     private var stream: CopyStream?
     private var isProducing = false
     private var isPausing = false
@@ -38,11 +40,13 @@ final class BackupSession: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         // A client has one thing to say, but for what it has already of a copy.
         guard !hasRequest else { return select(unwrapInboundIn(data), context) }
+        let frame = unwrapInboundIn(data)
+        if RelayGreeting.isMarked(frame) { return acceptRelay(frame, context) }
         hasRequest = true
         timer?.cancel()
-        let frame = unwrapInboundIn(data)
         let service = service
-        service.threads.runIfActive(eventLoop: context.eventLoop) { try service.reply(to: frame) }
+        let mayPassOn = hopCount < RelayGreeting.hopCountMaximum
+        service.threads.runIfActive(eventLoop: context.eventLoop) { try service.reply(to: frame, mayPassOn: mayPassOn) }
             .assumeIsolated()
             .whenComplete { result in
                 guard context.channel.isActive else { return self.release(try? result.get()) }
@@ -53,9 +57,47 @@ final class BackupSession: ChannelInboundHandler {
                     self.lastProgress = .now()
                     self.watch(context)
                     self.produce(context)
+                case .success(.elsewhere(let holder)): self.passOn(frame, to: holder, context)
                 case .failure: context.close(promise: nil)
                 }
             }
+    }
+
+    /// Another member passes a client on. Unless that one wants a copy, the connection is another server's from now on.
+    private func acceptRelay(_ frame: [UInt8], _ context: ChannelHandlerContext) {
+        guard let relays = service.relays, let greeting = relays.greeting(in: frame) else {
+            return context.close(promise: nil)
+        }
+        let channel = context.channel
+        guard greeting.kind != .backup else {
+            hopCount = greeting.hopCount
+            return Relays.accept(channel)
+        }
+        timer?.cancel()
+        service.channels.remove(channel)
+        let pipeline = context.pipeline.syncOperations
+        guard let decoder = try? pipeline.handler(type: ByteToMessageHandler<FrameDecoder>.self) else {
+            return context.close(promise: nil)
+        }
+        pipeline.removeHandler(self).and(pipeline.removeHandler(decoder)).whenComplete { _ in
+            relays.serve(channel, greeting)
+        }
+    }
+
+    private func passOn(_ request: [UInt8], to holder: MemberID, _ context: ChannelHandlerContext) {
+        guard let relays = service.relays else { return context.close(promise: nil) }
+        let greeting = RelayGreeting(
+            .backup, hopCount: hopCount + 1, clientAddress: context.remoteAddress?.ipAddress ?? "")
+        relays.connect(to: holder, greeting, on: context.eventLoop).assumeIsolated().whenComplete { result in
+            switch result {
+            case .success(let upstream):
+                CopyRelay.join(context.channel, to: upstream, request: request)
+                context.pipeline.syncOperations.removeHandler(self, promise: nil)
+            case .failure(let error):
+                let refusal = error as? GraphError ?? .relayEnded(to: holder, mayHaveCommitted: false)
+                self.writeLast(CopyStream.frame(.refusal(refusal)), context)
+            }
+        }
     }
 
     private func select(_ frame: [UInt8], _ context: ChannelHandlerContext) {

@@ -14,7 +14,8 @@ package final class ClientConnection: Sendable {
         case whole(limit: Int)
     }
 
-    private let origin: WebAddress
+    /// nil where requests are sent with the fields that they have.
+    private let origin: WebAddress?
     /// The proxy that reads the requests. With HTTPS a proxy only relays bytes.
     private let forwardingProxy: Proxy?
     private let connected: EventLoopFuture<(channel: any Channel, exchange: NIOLoopBound<ExchangeHandler>)>
@@ -48,6 +49,18 @@ package final class ClientConnection: Sendable {
             }
     }
 
+    /// For a proxy, on a channel that is open. Call it on the channel's event loop.
+    package init(over channel: any Channel) {
+        origin = nil
+        forwardingProxy = nil
+        connected = channel.eventLoop.makeCompletedFuture {
+            let exchange = ExchangeHandler(channel)
+            try channel.pipeline.syncOperations.addHTTPClientHandlers()
+            try channel.pipeline.syncOperations.addHandler(exchange)
+            return (channel, NIOLoopBound(exchange, eventLoop: channel.eventLoop))
+        }
+    }
+
     deinit { close() }
 
     package func close() { connected.whenSuccess { $0.channel.close(promise: nil) } }
@@ -59,10 +72,13 @@ package final class ClientConnection: Sendable {
 
     /// The previous response must be complete.
     package func send(_ request: ClientRequest) {
-        let target = forwardingProxy == nil ? request.target : "http://\(origin.authority)\(request.target)"
-        var head = HTTPRequestHead(version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: target)
-        head.headers = HTTPHeaders(request.headers + [("User-Agent", "Martlet/\(martletVersion)")])
-        head.headers.replaceOrAdd(name: "Host", value: origin.authority)
+        var head = HTTPRequestHead(version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: request.target)
+        head.headers = HTTPHeaders(request.headers)
+        if let origin {
+            if forwardingProxy != nil { head.uri = "http://\(origin.authority)\(request.target)" }
+            head.headers.add(name: "User-Agent", value: "Martlet/\(martletVersion)")
+            head.headers.replaceOrAdd(name: "Host", value: origin.authority)
+        }
         if let body = request.body { head.headers.add(name: "Content-Length", value: "\(body.count)") }
         if let value = forwardingProxy?.authorization { head.headers.add(name: "Proxy-Authorization", value: value) }
         connected.whenSuccess { [head] in

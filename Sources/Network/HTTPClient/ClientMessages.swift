@@ -29,8 +29,9 @@ package struct ClientRequest: Sendable {
 
 package struct ClientResponse: Sendable {
     package let status: Int
-    let fields: [(name: String, value: String)]
-    let keepsAlive: Bool
+    /// With names in lower case.
+    package let fields: [(name: String, value: String)]
+    package let keepsAlive: Bool
     /// When the response is streamed, the bytes since the previous part.
     package internal(set) var body: [UInt8] = []
     package internal(set) var isComplete = false

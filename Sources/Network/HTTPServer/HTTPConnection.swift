@@ -18,6 +18,10 @@ package final class HTTPConnection: @unchecked Sendable {
     package var memory: AnyObject?
     /// Gets each request without a body first, while no other request is being answered.
     package var shortcut: (any HTTPShortcut)?
+    /// nil unless another server passes the requests on.
+    package internal(set) var relayed: RelayedClient?
+    /// The connection on which this server passes them on. It is released when the client has left.
+    package var upstream: AnyObject?
     /// The client's address without a port, or that of the proxy before it; empty when it is not known.
     package private(set) var clientAddress = ""
     /// This side of the connection, as `host:port`.
@@ -63,7 +67,7 @@ package final class HTTPConnection: @unchecked Sendable {
 
     func open(_ context: ChannelHandlerContext) {
         self.context = context
-        clientAddress = context.remoteAddress?.ipAddress ?? ""
+        clientAddress = relayed?.address ?? context.remoteAddress?.ipAddress ?? ""
         serverAddress = context.localAddress?.hostAndPort ?? ""
         watchIdleness()
     }
@@ -102,6 +106,7 @@ package final class HTTPConnection: @unchecked Sendable {
     func abandon() {
         context = nil
         shortcut = nil
+        upstream = nil
         hasInputEnded = true
         idleTimer?.cancel()
         incoming.removeAll()

@@ -16,6 +16,12 @@ final class HTTPConnectionHandler: ChannelDuplexHandler {
         self.begin = begin
     }
 
+    func handlerAdded(context: ChannelHandlerContext) {
+        guard connection.relayed != nil else { return }
+        connection.open(context)
+        begin(connection)
+    }
+
     func channelActive(context: ChannelHandlerContext) {
         connection.open(context)
         begin(connection)

@@ -66,6 +66,9 @@ package struct HTTPFields: Sendable {
         return result
     }
 
+    /// In the order in which they came.
+    package var all: [(name: String, value: String)] { Array(headers) }
+
     /// Whether both have the same fields in the same order.
     ///
     /// - Parameter isEqual: compares two values, which may be secrets.

@@ -8,6 +8,7 @@ package final class HTTPListener: Sendable {
     package let port: Int
     private let channel: any Channel
     private let connections: OpenConnections
+    private let addHandlers: @Sendable (any Channel, RelayedClient?) throws -> Void
 
     /// Begins to listen. Throws `.network` when that is not possible on this address.
     ///
@@ -19,18 +20,27 @@ package final class HTTPListener: Sendable {
         isDraining: @escaping @Sendable () -> Bool, responder: @escaping HTTPConnection.Responder
     ) async throws(GraphError) {
         let connections = OpenConnections(countMaximum: limits.connectionCountMaximum)
-        // A client may close its side of the connection and wait for the answer.
-        channel = try await listen(host: host, port: port, [.allowsHalfClosure]) { channel in
+        let addHandlers: @Sendable (any Channel, RelayedClient?) throws -> Void = { channel, relayed in
             let connection = HTTPConnection(channel.eventLoop, limits) { isDraining() || connections.isStopping }
+            connection.relayed = relayed
             let pipeline = channel.pipeline.syncOperations
             try pipeline.addHandler(RepeatedHeaders(connection))
             try pipeline.addHandler(ByteToMessageHandler(RequestDecoder(connection)))
             try pipeline.addHandler(HTTPConnectionHandler(connection) { connections.serve($0, responder) })
+        }
+        // A client may close its side of the connection and wait for the answer.
+        channel = try await listen(host: host, port: port, [.allowsHalfClosure]) { channel in
+            try addHandlers(channel, nil)
             try prepare?(channel)
         }
+        self.addHandlers = addHandlers
         self.port = channel.localAddress?.port ?? 0
         self.connections = connections
     }
+
+    /// Serves a channel that is active already, on which another server passes on a client's requests. Call it on the
+    /// channel's event loop.
+    package func adopt(_ channel: any Channel, for client: RelayedClient) throws { try addHandlers(channel, client) }
 
     /// Stops listening, and gives running requests at most `limit` to finish. Closes all connections, and returns when
     /// the last request has ended.

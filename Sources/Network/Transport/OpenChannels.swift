@@ -23,6 +23,11 @@ public final class OpenChannels: Sendable {
         }
     }
 
+    /// Leaves a connection to somebody else.
+    package func remove(_ channel: any Channel) {
+        _ = state.withLock { $0.channels.removeValue(forKey: ObjectIdentifier(channel)) }
+    }
+
     public var count: Int { state.withLock { $0.channels.count } }
 
     /// Closes all connections and refuses new ones. Returns when all of them are closed.
