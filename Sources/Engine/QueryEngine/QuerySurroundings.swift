@@ -64,6 +64,10 @@ public struct ServerDescription: Sendable, Equatable {
     package var version: String?
     package var isDrained = false
     package var isSlaveOnly = false
+    /// Whether its copy of the database is still being made.
+    package var isCopying: Bool = false
+    /// Whether it is to give up its copy.
+    package var isLeaving: Bool = false
     /// Whether it is the server that answers.
     package var isLocal = true
 

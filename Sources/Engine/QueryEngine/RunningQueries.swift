@@ -132,6 +132,8 @@ public final class RunningQueries: Sendable {
 
     func remove(transaction number: UInt64) { state.withLock { $0.transactions[number] = nil } }
 
+    package var isEmpty: Bool { state.withLock { $0.queries.isEmpty && $0.transactions.isEmpty } }
+
     /// The oldest first. A query of an open transaction is listed under the name of that.
     public func list() -> [Entry] {
         let now = monotonicNanoseconds()

@@ -16,6 +16,11 @@ package struct DatabasePolicy: Sendable {
     package var countMaximum: Int = 1000
     /// How long the files of a dropped database stay.
     package var keepTime: Milliseconds = 0
+    /// What CREATE DATABASE goes by in a cluster where it says no number. With neither, every member holds the database.
+    package var primaryCount: Int?
+    package var secondaryCount: Int?
+    /// With fewer, commits would be less safe than other settings promise.
+    package var primaryCountMinimum: Int = 1
 
     package init() {}
 
@@ -55,6 +60,10 @@ package protocol ServerAdministration: AnyObject, Sendable {
     func accounts() throws(GraphError) -> Accounts
     /// The default database, the others by name, `system`, and then those that are dropped.
     var listed: [ListedDatabase] { get }
+    /// Empty for a server that stands alone.
+    var clusterMembers: [Allocator.Member] { get }
+    /// The members that have a copy of a database, or are to have one; nil where every member holds it.
+    func holders(of entry: DatabaseEntry) -> [ServerDescription]?
     /// What runs in each open database.
     var runningQueries: [RunningQueries] { get }
     /// Whether the server has done what an entry of the catalog asks for.

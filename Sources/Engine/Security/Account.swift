@@ -104,6 +104,13 @@ package struct Login: Sendable, Equatable {
     /// The token that the client has shown, if it gave no password. The login ends with it.
     package let token: AccessToken?
 
+    /// One that another member has checked.
+    package init(name: String, passwordID: UInt64, token: AccessToken?) {
+        self.name = name
+        self.passwordID = passwordID
+        self.token = token
+    }
+
     package init(_ account: Account, token: AccessToken? = nil) {
         self.token = token
         name = account.name

@@ -45,6 +45,8 @@ public final class ClusterMember: CommitPipeline {
     private let hasReadOnlyMode: Atomic<Bool> = Atomic(false)
     /// nil for the default database.
     let shared: SharedConditions?
+    /// The engine looks at it before each round.
+    let assignment: BriefMutex<Assignment?> = BriefMutex(nil)
     let roles = RoleFeed(.pending)
     /// The store that reads use; nil while there is none or it is being replaced.
     let openStore: BriefMutex<Store?>
@@ -169,7 +171,12 @@ public final class ClusterMember: CommitPipeline {
     private func startRounds(_ engine: MemberEngine, _ host: ClusterMemberHost) {
         var published: (gist: MemberSnapshot.Gist, at: Instant)?
         var adopted = SharedConditions.Numbers()
-        let adopt = shared.map { shared in { (engine: MemberEngine) in shared.pass(to: engine, since: &adopted) } }
+        let adopt = shared.map { [self] shared in
+            { (engine: MemberEngine) in
+                shared.pass(to: engine, since: &adopted)
+                engine.assign(self.assignment.withLock { $0 })
+            }
+        }
         rounds.start(engine, beforeRound: adopt) { [self] engine, now, isLast in
             defer { if isLast { end(engine, host) } }
             let gist = MemberSnapshot.Gist(engine, now: now)

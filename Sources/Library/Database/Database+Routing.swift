@@ -1,4 +1,4 @@
-internal import GraphModel
+package import GraphModel
 package import QueryEngine
 
 extension RoutingTable {
@@ -29,8 +29,11 @@ extension RoutingTable {
 }
 
 extension Database {
-    package func routingTable(reachedAt address: String?, zone: String?) -> RoutingTable {
-        options.operations.routingTable?(self, address, zone) ?? RoutingTable(of: status, zone: zone)
-            ?? RoutingTable(alone: boltAddress)
+    package func routingTable(of name: String, reachedAt address: String?, zone: String?) throws(GraphError)
+        -> RoutingTable
+    {
+        if let table = try options.operations.routingTable?(name, address, zone) { return table }
+        let status = try context.databases.routingStatus(of: name).status
+        return RoutingTable(of: status, zone: zone) ?? RoutingTable(alone: boltAddress)
     }
 }

@@ -67,6 +67,8 @@ struct MemberSnapshot: Sendable {
     var isWaking: Bool = false
     /// Whether a client's transaction may still commit under this member's mastership.
     var mayCommit: Bool = false
+    /// Whether its copy of the database is needed no more.
+    var hasLeft: Bool = false
     var removed: [MemberID] = []
     var coordinators: [String] = []
     /// The ``SharedConditions/membershipNumber`` that it has acted on.
@@ -117,6 +119,7 @@ struct MemberSnapshot: Sendable {
         isResting = core.isResting
         isWaking = core.isWaking(now: now)
         mayCommit = core.isMaster && (!engine.refusesWrites || engine.hasOrders)
+        hasLeft = core.hasLeft
         removed = core.register?.removed ?? []
         coordinators = engine.coordinators
         lockSite = engine.lockSite(now: now)
@@ -179,7 +182,7 @@ struct MemberSnapshot: Sendable {
             && startedAt == previous.startedAt && membershipNumber == previous.membershipNumber
         let isSameHealth =
             isFarBehind == previous.isFarBehind && mayCommit == previous.mayCommit && obstacle == previous.obstacle
-            && syncSet == previous.syncSet
+            && syncSet == previous.syncSet && role == previous.role && isCopying == previous.isCopying
         return !isSameState || !isSameHealth
     }
 

@@ -12,6 +12,10 @@ package enum DatabaseCommand: String, Sendable, CaseIterable {
     case stop = "STOP DATABASE"
     /// Name, IF EXISTS, READ ONLY, primaries, secondaries.
     case alter = "ALTER DATABASE"
+    /// DRYRUN.
+    case reallocate = "REALLOCATE DATABASES"
+    /// DRYRUN, the list of servers.
+    case deallocate = "DEALLOCATE DATABASES"
     /// Name, mode, IF EXISTS. It changes the store of that database, not the catalog.
     case setOption = "martlet.setCaptureMode"
 

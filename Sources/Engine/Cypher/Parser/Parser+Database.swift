@@ -12,6 +12,9 @@ extension Parser {
     mutating func databaseCommand() throws(GraphError) -> (command: DatabaseCommand, body: QueryBody)? {
         guard dialect == .cypher9, current.kind == .word else { return nil }
         let offset = current.start
+        if let (command, arguments) = try allocationCommand() {
+            return (command, call(of: command.rawValue, arguments, from: offset))
+        }
         let replaces = isNext(.create) && isNext(.or, 1) && isWord("REPLACE", 2)
         let verbLength = replaces ? 3 : 1
         guard let verb = DatabaseCommand(rawValue: text(current).uppercased() + " DATABASE") else { return nil }
@@ -21,13 +24,30 @@ extension Parser {
         position += verbLength + 1
         let name = isDatabaseName(0) ? try databaseName() : try expression()
         let (command, others) = try clauses(of: verb, replaces: replaces)
-        let call = ProcedureCall(
-            name: command.procedureName(waits: try waitClause()), arguments: [name] + others, yields: nil,
-            offset: offset)
-        let body = QueryBody(
+        return (command, call(of: command.procedureName(waits: try waitClause()), [name] + others, from: offset))
+    }
+
+    private func call(of procedure: String, _ arguments: [Expression], from offset: Int) -> QueryBody {
+        let call = ProcedureCall(name: procedure, arguments: arguments, yields: nil, offset: offset)
+        return QueryBody(
             branches: [[Clause(kind: .call(call), offset: offset)]], unionIsDistinct: true, offset: offset,
             text: text(from: offset))
-        return (command, body)
+    }
+
+    /// `[DRYRUN] REALLOCATE DATABASES` or `[DRYRUN] DEALLOCATE DATABASES FROM SERVER name, …`
+    private mutating func allocationCommand() throws(GraphError) -> Call? {
+        let verbPlace = isWord("DRYRUN") ? 1 : 0
+        let reallocates = isWord("REALLOCATE", verbPlace)
+        guard reallocates || isWord("DEALLOCATE", verbPlace) else { return nil }
+        position += verbPlace + 1
+        guard acceptWord("DATABASES") || accept(.database) else { throw expected("DATABASES") }
+        let isDryRun = literal(.boolean(verbPlace > 0))
+        if reallocates { return (.reallocate, [isDryRun]) }
+        guard acceptWord("FROM"), acceptWord("SERVER") || acceptWord("SERVERS") else { throw expected("FROM SERVER") }
+        let start = current.start
+        var servers: [Expression] = []
+        repeat { servers.append(try primary()) } while accept(.comma)
+        return (.deallocate, [isDryRun, Expression(.list(servers), at: start)])
     }
 
     private func refuseAliasOrComposite(at count: Int) throws(GraphError) {
@@ -47,7 +67,7 @@ extension Parser {
         case .create: return (verb, try creation(replaces: replaces))
         case .drop: return (verb, [literal(.boolean(try acceptIfExists())), literal(.boolean(try destroysData()))])
         case .undrop: return (verb, [accept(.as) ? try databaseName() : literal(.null)])
-        case .start, .stop: return (verb, [])
+        case .start, .stop, .reallocate, .deallocate: return (verb, [])
         case .alter, .setOption: return try alteration()
         }
     }

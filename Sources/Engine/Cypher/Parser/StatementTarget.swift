@@ -87,7 +87,7 @@ private struct Words {
 
     /// nil unless a command on users or databases comes next.
     mutating func targetOfCommand() -> StatementTarget? {
-        if accept("GRANT", "REVOKE", "RENAME") { return .administration }
+        if accept("GRANT", "REVOKE", "RENAME", "DRYRUN", "REALLOCATE", "DEALLOCATE") { return .administration }
         if accept("ALTER") { return accept("DATABASE") ? targetOfAlteration() : .administration }
         guard accept("CREATE", "DROP", "UNDROP", "START", "STOP") else { return nil }
         if accept("OR") { _ = accept("REPLACE") }

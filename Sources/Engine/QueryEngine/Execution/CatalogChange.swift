@@ -36,7 +36,6 @@ struct CatalogChange {
 
     private let writer: CatalogWriter
     private let server: any ServerAdministration
-    private let members: [ServerDescription]
     /// In milliseconds since 1970.
     private let now: Int64
 
@@ -45,14 +44,17 @@ struct CatalogChange {
         try control.requireAdministration()
         guard let server = control.administration else { throw .outsideSystem }
         self.server = server
-        members = control.surroundings?.servers ?? [ServerDescription()]
         self.now = now
         writer = CatalogWriter(transaction)
     }
 
+    var allocations: AllocationChange { AllocationChange(writer, server) }
+
     // MARK: Commands
 
-    func create(_ text: String, _ options: Options, ifNotExists: Bool, replaces: Bool) throws(GraphError) {
+    func create(
+        _ text: String, _ topology: AllocationChange.Request, _ options: Options, ifNotExists: Bool, replaces: Bool
+    ) throws(GraphError) {
         if text.lowercased() == server.defaultNames.standard, !replaces {
             if ifNotExists { return }
             throw Self.exists(text)
@@ -70,6 +72,7 @@ struct CatalogChange {
         entry.startedAt = now
         entry.seed = options.seed
         entry.captureMode = options.captureMode
+        entry.allocation = try allocations.allocation(ofNew: entry, topology)
         try writer.set(entry)
     }
 
@@ -129,7 +132,9 @@ struct CatalogChange {
     }
 
     /// - Parameter isReadOnly: nil leaves the access as it is.
-    func alter(_ name: String, ifExists: Bool, isReadOnly: Bool?) throws(GraphError) {
+    func alter(
+        _ name: String, ifExists: Bool, isReadOnly: Bool?, _ topology: AllocationChange.Request
+    ) throws(GraphError) {
         var entry: DatabaseEntry
         if name.lowercased() == DatabaseName.system {
             throw GraphError(.argumentError, "the database system cannot be altered: name another one")
@@ -139,27 +144,14 @@ struct CatalogChange {
             if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
             entry = try self.entry(named: name)
         }
-        guard let isReadOnly, isReadOnly != entry.isReadOnly else { return try confirm(entry) }
-        entry.isReadOnly = isReadOnly
-        try writer.set(entry)
+        let former = entry
+        entry.isReadOnly = isReadOnly ?? entry.isReadOnly
+        entry.allocation = try allocations.allocation(of: entry, topology)
+        if entry == former { try confirm(entry) } else { try writer.set(entry) }
     }
 
     private func confirm(_ entry: DatabaseEntry) throws(GraphError) {
         if !server.isInForce(entry) { try writer.set(entry) }
-    }
-
-    /// Every member holds every database, so TOPOLOGY can only say that. A number that is left out is null.
-    func requireTopology(primaries: Value, secondaries: Value) throws(GraphError) {
-        let secondaryCount = members.count(where: \.isSlaveOnly)
-        let primaryCount = members.count - secondaryCount
-        let fitsPrimaries = primaries.isNull || primaries == .integer(Int64(primaryCount))
-        let fitsSecondaries = secondaries.isNull || secondaries == .integer(Int64(secondaryCount))
-        if fitsPrimaries, fitsSecondaries { return }
-        let problem =
-            members.count == 1
-            ? "a server that stands alone has one copy of a database: say TOPOLOGY 1 PRIMARY"
-            : "every member holds every database: say TOPOLOGY \(primaryCount) PRIMARIES \(secondaryCount) SECONDARIES"
-        throw GraphError(.argumentError, "\(problem), or nothing")
     }
 
     // MARK: Names

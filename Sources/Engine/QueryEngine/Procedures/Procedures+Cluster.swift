@@ -17,7 +17,8 @@ extension Procedure {
         ) { frame, _ in
             var roles: [String: [String: Value]] = [:]
             for listed in frame.control.administration?.listed ?? [] where listed.entry.id != .system {
-                for server in listed.database?.servers ?? [] {
+                let holders = frame.control.administration?.holders(of: listed.entry)
+                for server in holders ?? listed.database?.servers ?? [] {
                     roles[server.id, default: [:]][listed.entry.name] = .string(server.role)
                 }
             }
@@ -40,13 +41,15 @@ extension Procedure {
             gives: ["ttl": .integer, "servers": .maps], mode: .dbms, "The members that write, read and route."
         ) { frame, arguments throws(GraphError) in
             let name = arguments[1].isNull ? frame.control.access.home ?? DatabaseName.usual : try arguments.string(1)
-            guard let surroundings = try frame.control.surroundings(ofDatabase: name) as? any OperatedSurroundings
-            else { return [] }
+            guard let surroundings = frame.control.surroundings as? any OperatedSurroundings else {
+                _ = try frame.control.surroundings(ofDatabase: name)
+                return []
+            }
             let table = try arguments.options(0, frame) { options throws(GraphError) in
                 let address = try options.string("address")
                 let zone = try options.string("zone")
                 let policy = try options.string("policy")
-                return surroundings.routingTable(reachedAt: address, zone: zone ?? policy)
+                return try surroundings.routingTable(of: name, reachedAt: address, zone: zone ?? policy)
             }
             let servers = table.roles.map {
                 Value.map(["role": .string($0.name), "addresses": .strings($0.addresses)])
@@ -68,15 +71,15 @@ extension TableCommand {
             "deniedDatabases*": .strings, "modeConstraint*": .string, "version*": .string,
         ], needs: .anyUser,
         rows: { frame, _ in
-            let open = frame.control.administration?.listed.filter { $0.database != nil } ?? []
-            let hosted = Value.strings(open.map(\.entry.name))
+            let hosting = Hosting(frame.control.administration)
             return (frame.control.surroundings?.servers ?? []).map { server in
                 [
                     "serverId": .string(server.id), "name": .string(server.id), "address": .string(server.address),
                     "httpAddress": .string(server.httpAddress),
                     "state": .string(server.isDrained ? "Cordoned" : "Enabled"),
                     "health": .string(server.isOnline ? "Available" : "Unavailable"),
-                    "hosting": hosted, "requestedHosting": hosted, "tags": server.tags,
+                    "hosting": hosting.names(at: server) { $0.isOnline || $0.isLeaving },
+                    "requestedHosting": hosting.names(at: server) { !$0.isLeaving }, "tags": server.tags,
                     "allowedDatabases": .strings([]), "deniedDatabases": .strings([]),
                     "httpsAddress": server.httpsAddress.map { .string($0) } ?? .null,
                     "version": server.version.map { .string($0) } ?? .null,
@@ -84,6 +87,24 @@ extension TableCommand {
                 ]
             }
         })
+}
+
+/// Which databases the servers hold.
+private struct Hosting {
+    /// Without holders for one that is on every server.
+    private let databases: [(name: String, holders: [ServerDescription]?)]
+
+    init(_ administration: (any ServerAdministration)?) {
+        databases = (administration?.listed ?? []).compactMap { listed in
+            let holders = administration?.holders(of: listed.entry)
+            return holders == nil && listed.database == nil ? nil : (listed.entry.name, holders)
+        }
+    }
+
+    func names(at server: ServerDescription, where counts: (_ holder: ServerDescription) -> Bool) -> Value {
+        let held = databases.filter { $0.holders?.contains { $0.id == server.id && counts($0) } ?? true }
+        return .strings(held.map(\.name))
+    }
 }
 
 extension ServerDescription {

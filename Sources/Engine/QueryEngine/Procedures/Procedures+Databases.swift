@@ -14,9 +14,10 @@ extension Procedure {
                 .any("SECONDARIES"),
             ]
         ) { change, name, arguments throws(GraphError) in
-            try change.requireTopology(primaries: arguments[4], secondaries: arguments[5])
+            let topology = try AllocationChange.Request(primaries: arguments[4], secondaries: arguments[5])
             let options = try CatalogChange.Options(arguments.map(3))
-            try change.create(name, options, ifNotExists: arguments.boolean(1), replaces: arguments.boolean(2))
+            try change.create(
+                name, topology, options, ifNotExists: arguments.boolean(1), replaces: arguments.boolean(2))
         },
         command(.drop, [.boolean("IF EXISTS"), .boolean("DESTROY DATA")]) {
             change, name, arguments throws(GraphError) in
@@ -29,9 +30,13 @@ extension Procedure {
         command(.stop, []) { change, name, _ throws(GraphError) in try change.stop(name) },
         command(.alter, [.boolean("IF EXISTS"), .any("READ ONLY"), .any("PRIMARIES"), .any("SECONDARIES")]) {
             change, name, arguments throws(GraphError) in
-            try change.requireTopology(primaries: arguments[3], secondaries: arguments[4])
+            let topology = try AllocationChange.Request(primaries: arguments[3], secondaries: arguments[4])
             let isReadOnly = arguments[2].isNull ? nil : try arguments.boolean(2)
-            try change.alter(name, ifExists: arguments.boolean(1), isReadOnly: isReadOnly)
+            try change.alter(name, ifExists: arguments.boolean(1), isReadOnly: isReadOnly, topology)
+        },
+        moving(.reallocate, []) { change, isDryRun, _ throws(GraphError) in try change.reallocate(isDryRun: isDryRun) },
+        moving(.deallocate, [.any("SERVERS")]) { change, isDryRun, arguments throws(GraphError) in
+            try change.deallocate(from: try serverNames(arguments[1]), isDryRun: isDryRun)
         },
     ].flatMap(\.self)
 
@@ -47,6 +52,40 @@ extension Procedure {
                 listed.directory.map { .string($0) } ?? .null,
                 entry.state == .dropped ? .instantText(milliseconds: entry.keptUntil) : .null,
             ]
+        }
+    }
+
+    private typealias Moving =
+        @Sendable (AllocationChange, _ isDryRun: Bool, Arguments) throws(GraphError) -> [AllocationChange.Move]
+
+    /// A command that returns Neo4j's row for each copy that moves.
+    private static func moving(_ command: DatabaseCommand, _ others: [Parameter], _ work: @escaping Moving)
+        -> [Procedure]
+    {
+        let fields = Field.list([
+            "database": .string, "fromServerName": .string, "fromServerId": .string, "toServerName": .string,
+            "toServerId": .string, "mode": .string,
+        ])
+        let body = Body.rows { frame, arguments throws(GraphError) in
+            let change = try CatalogChange(in: frame.transaction, frame.control, now: wallClockMilliseconds())
+            return try work(change.allocations, try arguments.boolean(0), arguments).map { move -> [Value] in
+                let source: Value = move.source.map { .string(String($0.rawValue)) } ?? .null
+                let target: Value = move.target.map { .string(String($0.rawValue)) } ?? .null
+                let mode: Value = .string(move.isPrimary ? "primary" : "secondary")
+                return [.string(move.database), source, source, target, target, mode]
+            }
+        }
+        return [Procedure(command.rawValue, [.boolean("DRYRUN")] + others, fields, .schema, needs: .operate, "", body)]
+    }
+
+    private static func serverNames(_ list: Value) throws(GraphError) -> [String] {
+        guard case .list(let servers) = list else { return [] }
+        return try servers.elements.map { server throws(GraphError) -> String in
+            switch server {
+            case .string(let name): return name.text
+            case .integer(let id): return String(id)
+            default: throw GraphError(.argumentError, "the name of a server is a string, not \(server.kindName)")
+            }
         }
     }
 

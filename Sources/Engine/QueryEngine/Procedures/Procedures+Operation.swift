@@ -12,7 +12,7 @@ package struct ServerOperations: Sendable {
     package var changeSetting: (@Sendable (_ key: String, _ text: String, QueryOrigin?) throws(GraphError) -> Void)?
     /// The table of a database that Bolt gives to a client in a zone that has used an address.
     package var routingTable:
-        (@Sendable (any OperatedSurroundings, _ address: String?, _ zone: String?) -> RoutingTable?)?
+        (@Sendable (_ database: String, _ address: String?, _ zone: String?) throws(GraphError) -> RoutingTable?)?
     /// The open connections of Bolt, in any order.
     package var connections: (@Sendable () -> [ListedConnection])?
     /// `host:port` of this server's HTTPS.
@@ -40,8 +40,8 @@ package protocol OperatedSurroundings: QuerySurroundings {
     /// Blocks until this member has merged its recent changes into its files.
     func checkpoint() throws(GraphError)
     var engine: QueryEngine { get }
-    /// The table for a client in a zone that has used an address.
-    func routingTable(reachedAt address: String?, zone: String?) -> RoutingTable
+    /// The table of a database of the same server, for a client in a zone that has used an address.
+    func routingTable(of name: String, reachedAt address: String?, zone: String?) throws(GraphError) -> RoutingTable
     /// From 0 to 1.
     func populatedShare(of index: SchemaRuleID) -> Double
     /// Sleeps, and lets others use the processor.

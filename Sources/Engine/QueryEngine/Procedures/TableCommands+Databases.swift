@@ -46,14 +46,15 @@ private struct ShownDatabase {
         entry = listed.entry
         lastCommitted = transaction?.snapshotTransactionID
         capture = entry.id == .system ? .off : transaction?.captureMode ?? .off
-        servers = listed.database?.servers ?? own?.servers ?? [ServerDescription()]
+        let holders = frame.control.administration?.holders(of: entry)
+        servers = holders ?? listed.database?.servers ?? own?.servers ?? [ServerDescription()]
 
         let home = frame.control.access.home ?? DatabaseName.usual
         let names = frame.control.administration?.defaultNames ?? DefaultDatabaseNames()
         let isAtDefault = home != DatabaseName.system && names.contains(home)
         isHome = isAtDefault ? entry.id == .default : entry.name == home
 
-        guard listed.database == nil, !isOwn else { return }
+        guard listed.database == nil, holders == nil, !isOwn else { return }
         for index in servers.indices {
             servers[index].databaseID = ""
             servers[index].isOnline = false
@@ -76,25 +77,37 @@ private struct ShownDatabase {
     ].map { ListedDatabase($0, nil, problem: nil, directory: nil) }
 
     func row(on server: ServerDescription) -> TableCommand.Row {
-        let serverCount: Value = .integer(Int64(servers.count))
+        let serving = entry.allocation == nil ? servers : servers.filter(\.isOnline)
+        let secondaryCount = serving.count(where: \.isSlaveOnly)
+        let primaryCount = serving.count - secondaryCount
+        let requested = entry.allocation?.topology
         let lastCommitted: Value = lastCommitted.map { .integer(Int64(clamping: $0.rawValue)) } ?? .null
         let options: Value = capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)])
-        let current = server.isOnline ? "online" : entry.state == .creating ? "starting" : "offline"
         return [
             "name": .string(entry.name), "type": .string(entry.id == .system ? "system" : "standard"),
             "aliases": .strings([]), "access": .string(server.isReadOnly ? "read-only" : "read-write"),
-            "address": .string(server.address), "role": .string("primary"), "writer": .boolean(server.isWriter),
+            "address": .string(server.address), "role": .string(server.isSlaveOnly ? "secondary" : "primary"),
+            "writer": .boolean(server.isWriter),
             "requestedStatus": .string(entry.state == .stopped ? "offline" : "online"),
-            "currentStatus": .string(current), "statusMessage": .string(server.problem),
+            "currentStatus": .string(currentStatus(on: server)), "statusMessage": .string(server.problem),
             "default": .boolean(entry.id == .default), "home": .boolean(isHome),
             "constituents": .strings([]), "databaseID": .string(server.databaseID), "serverID": .string(server.id),
-            "currentPrimariesCount": serverCount, "currentSecondariesCount": .integer(0),
-            "requestedPrimariesCount": serverCount, "requestedSecondariesCount": .integer(0),
+            "currentPrimariesCount": .integer(Int64(primaryCount)),
+            "currentSecondariesCount": .integer(Int64(secondaryCount)),
+            "requestedPrimariesCount": .integer(Int64(requested?.primaryCount ?? primaryCount)),
+            "requestedSecondariesCount": .integer(Int64(requested?.secondaryCount ?? secondaryCount)),
             "creationTime": Self.instant(entry.createdAt), "lastStartTime": Self.instant(entry.startedAt),
             "lastStopTime": Self.instant(entry.stoppedAt),
             "store": .string("martlet"), "lastCommittedTxn": lastCommitted, "replicationLag": .integer(server.lag),
             "options": options,
         ]
+    }
+
+    private func currentStatus(on server: ServerDescription) -> String {
+        if server.isLeaving { return "deallocating" }
+        if server.isOnline { return "online" }
+        if entry.state == .creating { return "starting" }
+        return server.isCopying ? "store copying" : "offline"
     }
 
     private static func instant(_ milliseconds: Int64) -> Value {

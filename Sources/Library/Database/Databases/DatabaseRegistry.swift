@@ -17,6 +17,8 @@ package final class DatabaseRegistry: Sendable {
         var system: Database?
         /// By their names, which are in lower case.
         var others: [String: Database] = [:]
+        /// Those of them that take no new requests while another member can.
+        var passedOn: Set<DatabaseID> = []
     }
 
     private let state: BriefMutex<State> = BriefMutex(State())
@@ -26,6 +28,7 @@ package final class DatabaseRegistry: Sendable {
     private let refusesOnlyOldCluster: Atomic<Bool> = Atomic(false)
     /// Spares a server with one database all work for several.
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)
+    private let isInCluster: Atomic<Bool> = Atomic(false)
 
     init() {}
 
@@ -49,7 +52,10 @@ package final class DatabaseRegistry: Sendable {
     /// nil where nothing follows the catalog.
     var keeper: (any DatabaseKeeping)? {
         get { currentKeeper.withLock { $0 } }
-        set { currentKeeper.withLock { $0 = newValue } }
+        set {
+            currentKeeper.withLock { $0 = newValue }
+            isInCluster.store(newValue is ClusterKeeper, ordering: .relaxed)
+        }
     }
 
     package var clusterKeeper: ClusterKeeper? { keeper as? ClusterKeeper }
@@ -102,10 +108,28 @@ package final class DatabaseRegistry: Sendable {
                 "it is stopped. START DATABASE starts it"
             } else if let problem = keeper?.failure(of: entry.id) {
                 "\(problem.message). START DATABASE tries again"
+            } else if entry.state == .online, let holders = clusterKeeper?.otherHolders(of: entry) {
+                "members \(holders.map(\.rawValue)) hold it, and this one does not. Only the first statement of a transaction is passed on to them, while they are heard"
             } else {
                 "it is starting, try again"
             }
         return GraphError(.unavailable, "the database \"\(entry.name)\" is unavailable: \(reason)")
+    }
+
+    /// Whether this is a member of a cluster that has several databases.
+    var mayPassOnRequests: Bool { hasHadSeveral.load(ordering: .acquiring) && isInCluster.load(ordering: .relaxed) }
+
+    /// The entry of a database that some members hold, unless this one takes new requests for it.
+    func entryUnlessServed(_ name: String) -> DatabaseEntry? {
+        guard mayPassOnRequests else { return nil }
+        let isServed = state.withLock { state in state.others[name].map { !state.passedOn.contains($0.id) } ?? false }
+        guard !isServed, let entry = catalog[named: name.lowercased()], entry.isAllocatedAndOnline else { return nil }
+        let isPassedOn = state.withLock { $0.others[entry.name]?.id != entry.id || $0.passedOn.contains(entry.id) }
+        return isPassedOn ? entry : nil
+    }
+
+    func openDatabase(of entry: DatabaseEntry) -> Database? {
+        state.withLock { $0.others[entry.name] }.flatMap { $0.id == entry.id ? $0 : nil }
     }
 
     /// The database that has the users and the catalog. Throws `.unavailable` once it is closed.
@@ -166,6 +190,9 @@ package final class DatabaseRegistry: Sendable {
             state.defaultNames = DefaultDatabaseNames(standard: name)
         }
     }
+
+    /// Has new requests for these open databases go to other members.
+    func passOn(_ databases: Set<DatabaseID>) { state.withLock { $0.passedOn = databases } }
 
     /// Whoever opens a database has made sure that its name is free.
     func add(_ database: Database) {
@@ -232,11 +259,18 @@ extension DatabaseRegistry: ServerAdministration {
         return listed.sorted { $0.entry.placeInList < $1.entry.placeInList }
     }
 
+    package var clusterMembers: [Allocator.Member] { clusterKeeper?.group.allocationTargets ?? [] }
+
+    package func holders(of entry: DatabaseEntry) -> [ServerDescription]? { clusterKeeper?.holders(of: entry) }
+
     package var runningQueries: [RunningQueries] { all.map(\.engine.running) }
 
     package func isInForce(_ entry: DatabaseEntry) -> Bool {
         if entry.id == .default { return (try? resolve(nil))?.isAccessReadOnly == entry.isReadOnly }
-        guard let database = state.withLock({ $0.others[entry.name] }), database.id == entry.id else {
+        guard let database = openDatabase(of: entry) else {
+            if let holders = holders(of: entry), entry.state == .online {
+                return holders.allSatisfy(\.isOnline)
+            }
             return entry.state == .stopped && keeper?.isOpen(entry.id) != true
         }
         return entry.state == .online && database.isAccessReadOnly == keeper?.hosting.isReadOnly(entry)

@@ -12,6 +12,7 @@ internal import Storage
 /// | `system` | its first transaction | it is replicated |
 /// | the default database | that it has handed over | the members that are heard offer `system` |
 /// | a new database | `online` | it is replicated |
+/// | `system` | other holders | one has left the cluster, or a member has come that an allocation lacks |
 /// | `system` | `destroyed` | the time of a dropped database is over |
 /// | `system` | that the catalog forgets one | the coordinators have retired its register |
 struct CatalogSteward {
@@ -45,6 +46,7 @@ struct CatalogSteward {
         guard system.current.obstacle == nil, !group.shared.isReadOnly else { return }
         let isSystemMaster = Self.commitsNow(system)
         let now = hosting.clock()
+        if isSystemMaster, catalog.hasAllocations { try repairAllocations(catalog) }
         for entry in catalog.entries {
             switch entry.state {
             case .creating:
@@ -57,6 +59,35 @@ struct CatalogSteward {
                 if group.retire(entry.id) { try system.forget(entry.id) }
             case .online, .stopped, .dropped, .destroyed: break
             }
+        }
+    }
+
+    private func repairAllocations(_ catalog: Catalog) throws(GraphError) {
+        let members = group.allocationTargets
+        // Soon after a start the others are not known to be there.
+        guard hasWaited(group.home), !Self.repairs(of: catalog, among: members).isEmpty else { return }
+        try system.commitOwnChange { transaction throws(GraphError) in
+            let writer = CatalogWriter(transaction)
+            for entry in Self.repairs(of: writer.catalog, among: members) { try writer.set(entry) }
+        }
+    }
+
+    /// The entries whose allocations can come closer to their topologies.
+    private static func repairs(of catalog: Catalog, among members: [Allocator.Member]) -> [DatabaseEntry] {
+        let all = Set(members.map(\.id))
+        let electable = Set(members.filter { !$0.isSlaveOnly }.map(\.id))
+        let faulty = catalog.entries.filter { entry in
+            guard entry.state == .online, let allocation = entry.allocation else { return false }
+            return !allocation.isComplete || !electable.isSuperset(of: allocation.primaries)
+                || !all.isSuperset(of: allocation.secondaries)
+        }
+        if faulty.isEmpty { return [] }
+        var allocator = Allocator(members, catalog)
+        return faulty.compactMap { entry in
+            guard let former = entry.allocation else { return nil }
+            var repaired = entry
+            repaired.allocation = allocator.allocate(entry.id, former.topology, from: former)
+            return repaired == entry || repaired.allocation?.primaries == [] ? nil : repaired
         }
     }
 
@@ -74,10 +105,11 @@ struct CatalogSteward {
         guard Self.commitsNow(member) else { return false }
         let syncSet = member.current.syncSet
         let conditions = group.shared.conditions
-        let hasAll = conditions.membership.electable.allSatisfy {
+        let primaries = member.assignment.withLock { $0?.allocation.primaries }
+        let hasAll = (primaries ?? conditions.membership.electable).allSatisfy {
             syncSet.contains($0) || conditions.absent.contains($0)
         }
-        let hasMajority = syncSet.count >= Quorum.write(group.home.current.syncSet.count)
+        let hasMajority = syncSet.count >= Quorum.write((primaries ?? group.home.current.syncSet).count)
         return hasMajority && (hasAll || hasWaited(member))
     }
 

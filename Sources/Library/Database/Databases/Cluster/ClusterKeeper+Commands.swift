@@ -66,13 +66,26 @@ extension ClusterKeeper {
             guard let presence = presences[member], presence.catalogTransaction >= transaction else {
                 return "member \(member.rawValue) has not read the catalog"
             }
-            for entry in online where !presence.failed.contains(entry.id) {
+            for entry in online where !presence.failed.contains(entry.id) && Self.awaits(member, for: entry) {
                 if presence.reports[entry.id]?.isServing == true { continue }
                 return "member \(member.rawValue) does not serve \"\(entry.name)\""
             }
         }
-        let leaderless = online.first { entry in group.member(of: entry.id).map { $0.current.master == nil } ?? false }
-        return leaderless.map { "\"\($0.name)\" has no master" }
+        let endsWrites = wanted.contains { $0.allocation != nil && (!$0.isRunning || $0.isReadOnly) }
+        if endsWrites, let member = group.memberWithOldCatalog {
+            return "member \(member.rawValue) is not heard, and may still go by its old catalog"
+        }
+        return online.first { !hasMaster($0) }.map { "\"\($0.name)\" has no master" }
+    }
+
+    /// The copies that a move makes may take hours. Meanwhile their members pass requests on.
+    private static func awaits(_ member: MemberID, for entry: DatabaseEntry) -> Bool {
+        entry.allocation.map { entry.state == .creating && $0.contains(member) } ?? true
+    }
+
+    private func hasMaster(_ entry: DatabaseEntry) -> Bool {
+        if entry.allocation != nil { return hearsMaster(of: entry.id) }
+        return group.member(of: entry.id).map { $0.current.master != nil } ?? true
     }
 
     private func servesDefaultDatabase(_ member: MemberID) -> Bool {

@@ -38,17 +38,25 @@ extension ClusterKeeper {
     /// Names the databases that do not work here, or do not count on this member. It is not safe to stop another one then.
     func problem(with catalog: Catalog) -> String? {
         let troubles = catalog.entries.filter { $0.isRunning && $0.state == .online }.compactMap { entry -> String? in
+            if isElsewhere(entry) { return nil }
             guard let member = group.member(of: entry.id) else { return "\(entry.name) is not open here" }
+            if otherHolders(of: entry) != nil { return "\(entry.name) is still moving to other members" }
             return member.trouble.map { "\(entry.name) \($0)" }
         }
         let ofSystem = group.member(of: .system)?.trouble.map { ["\(DatabaseName.system) \($0)"] } ?? []
         return Self.list(ofSystem + troubles).map { "the database " + $0 }
     }
 
-    /// Names the databases that this member cannot copy, because they are stopped.
+    /// Names the databases that this member cannot copy, because they are stopped, and those that lack members.
     func warning(about catalog: Catalog) -> String? {
-        let missing = catalog.entries.filter { $0.state == .stopped && !directories.holdsStore($0.id) }
-        return Self.list(missing.map(\.name)).map { "this member has no copy of these stopped databases: " + $0 }
+        let entries = catalog.entries
+        let missing = entries.filter { $0.state == .stopped && !isElsewhere($0) && !directories.holdsStore($0.id) }
+        let short = entries.filter { $0.holdsName && $0.allocation?.isComplete == false }
+        let warnings = [
+            Self.list(missing.map(\.name)).map { "this member has no copy of these stopped databases: " + $0 },
+            Self.list(short.map(\.name)).map { "there are too few members for the topology of: " + $0 },
+        ].compactMap(\.self)
+        return warnings.isEmpty ? nil : warnings.joined(separator: "; ")
     }
 
     private static func list(_ items: [String]) -> String? {
@@ -67,7 +75,9 @@ extension ClusterMember {
         let snapshot = current
         if !snapshot.hasStore { return "has no store here yet" }
         if snapshot.obstacle != nil { return "takes no writes here" }
-        return isInSyncSet || configuration.replication.member.isSlaveOnly ? nil : "has not caught up here"
+        let isSecondary = assignment.withLock { $0?.allocation.secondaries.contains(id) ?? false }
+        return isInSyncSet || isSecondary || configuration.replication.member.isSlaveOnly
+            ? nil : "has not caught up here"
     }
 }
 

@@ -12,7 +12,7 @@ internal import Synchronization
 /// 1. opens `system` once the default store has handed over, or is about to, and offers it once it has the catalog;
 /// 2. closes, opens and offers the created databases (``HostedDatabases``), and tells the other members;
 /// 3. makes the commits that fall to this member (``CatalogSteward``);
-/// 4. removes a part of what is destroyed (``DroppedFiles``).
+/// 4. removes a part of what is destroyed, or has moved to other members (``DroppedFiles``).
 ///
 /// A pass depends on nothing but the catalog and the files, so a crash needs no other recovery.
 package final class ClusterKeeper: DatabaseKeeping {
@@ -93,7 +93,7 @@ package final class ClusterKeeper: DatabaseKeeping {
         self.onFailure = onFailure
         let requests = Monitor(Requests())
         self.requests = requests
-        let databases = HostedDatabases(in: group, directories, hosting, beside: defaultDatabase) { id, error in
+        let databases = try HostedDatabases(in: group, directories, hosting, beside: defaultDatabase) { id, error in
             requests.change { $0.failed.append((id, error)) }
         }
         work = Work(databases, try DroppedFiles(in: directories, note: hosting.note))
@@ -128,6 +128,8 @@ package final class ClusterKeeper: DatabaseKeeping {
 
     /// Also of a database that clients cannot name yet, because other members copy it.
     package func store(of id: DatabaseID) throws(GraphError) -> Store? { try group.member(of: id)?.readableStore() }
+
+    package func hasStore(of id: DatabaseID) -> Bool { (try? store(of: id)) != nil }
 
     /// Whether this member has further databases, and has not yet taken part in all that it can open.
     package var isStarting: Bool {
@@ -184,6 +186,7 @@ package final class ClusterKeeper: DatabaseKeeping {
 
     private var isNothingUnderWay: Bool {
         registry.system != nil && defaultRole == .handedOver && work.databases.failures.isEmpty
+            && !work.databases.hasMovingCopies
             && !work.catalog.entries.contains { $0.state == .creating || $0.state == .destroyed }
     }
 
@@ -264,8 +267,11 @@ package final class ClusterKeeper: DatabaseKeeping {
         defaultDatabase.isAccessReadOnly = catalog[.default]?.isReadOnly ?? false
         // Closing comes first, because a name may pass to another database.
         work.databases.closeSurplus(by: catalog)
-        let hasUnopened = work.databases.openMissing(by: catalog, isFirst: isFirst)
+        group.noteClosed(through: transaction)
+        for id in work.databases.closeMoved() { work.droppedFiles.discard(id) }
+        let hasUnopened = work.databases.openMissing(by: catalog, isFirst: isFirst, except: work.droppedFiles.discarded)
         let hasUnstarted = work.databases.startSome()
+        work.databases.followAllocations(by: catalog)
         work.databases.offerOnline(by: catalog)
         let hasLeftSome = hasUnopened || hasUnstarted
         publish(isComplete: system.hasStarted && !hasLeftSome && !work.databases.isFetchingStores)
@@ -282,7 +288,8 @@ package final class ClusterKeeper: DatabaseKeeping {
             outcome = next
         }
         var progress = MemberGroup.Progress(catalogTransaction: work.catalogTransaction, failed: failures.keys.sorted())
-        progress.offered = Set(hosted.lazy.filter { $0.value.offered != nil }.map(\.key))
+        progress.offered = Set(hosted.lazy.filter { $0.value.offered != nil && !$0.value.copy.passesOn }.map(\.key))
+        progress.hasAllocations = work.catalog.hasAllocations
         if registry.system != nil { progress.offered.insert(.system) }
         if work.system?.hasStarted == true { group.announce(progress) }
     }

@@ -12,6 +12,9 @@ extension ClusterMember {
         shared?.restWatch.withLock {
             current.advance(by: $0, of: options.database, leaseTime: options.leaseTime, now: .now)
         }
+        if current.isMaster, let shared, .now >= shared.catalogLeaseEnd, assignment.withLock({ $0 != nil }) {
+            current.obstacle = .noQuorum
+        }
         return current
     }
 

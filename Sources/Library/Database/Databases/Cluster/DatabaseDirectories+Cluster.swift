@@ -5,6 +5,9 @@ internal import Storage
 // The files of a created database at a member of a cluster: its store, and beside that all names that begin with its id and a dot.
 extension DatabaseDirectories {
     private static let stateSuffix: String = ".member"
+    private static let discardedSuffix: String = ".moved"
+    /// Of the stores that a member has set aside for its operator.
+    private static let keptSuffixes: [String] = [".branched-", ".damaged-"]
 
     /// Where a seed is copied to, while the database is open without a store.
     func seedPath(of id: DatabaseID) -> String { path(of: id) + ".seed" }
@@ -40,12 +43,22 @@ extension DatabaseDirectories {
         try translatingErrors(of: fileSystem.syncDirectory(layout.directory))
     }
 
+    /// Whether a removal of the store has begun, after the database had moved.
+    func holdsDiscardedStore(of id: DatabaseID) -> Bool { fileSystem.exists(path(of: id) + Self.discardedSuffix) }
+
+    /// Removes a part of the files of a database that has moved. Returns whether there may be more. The store is renamed first,
+    /// so that a crash leaves no part of it that could be opened.
+    func discardSome(of id: DatabaseID) throws(GraphError) -> Bool {
+        if fileSystem.exists(path(of: id)) { try move(path(of: id), to: path(of: id) + Self.discardedSuffix) }
+        return try removeSomeInCluster(of: id, keeping: Self.keptSuffixes)
+    }
+
     /// Removes a part of all its files. Returns whether there may be more. The member's state goes last, so that
     /// ``hasMemberState(_:)`` holds after a crash.
-    func removeSomeInCluster(of id: DatabaseID) throws(GraphError) -> Bool {
+    func removeSomeInCluster(of id: DatabaseID, keeping kept: [String] = []) throws(GraphError) -> Bool {
         let name = InstallationLayout.name(of: id)
-        let own = try translatingErrors(of: fileSystem.list(layout.directory)).filter {
-            $0 == name || $0.hasPrefix(name + ".")
+        let own = try translatingErrors(of: fileSystem.list(layout.directory)).filter { file in
+            (file == name || file.hasPrefix(name + ".")) && !kept.contains { file.hasPrefix(name + $0) }
         }
         if let store = own.first(where: { !$0.hasPrefix(name + Self.stateSuffix) }) {
             let directory = layout.directory + "/" + store

@@ -1,6 +1,7 @@
 internal import Coordination
 internal import FileSystem
 internal import GraphModel
+internal import QueryEngine
 internal import Replication
 internal import Storage
 
@@ -12,6 +13,8 @@ internal import Storage
 /// | online | takes part, and is offered to clients. Without a store it copies its master's |
 /// | any other | is closed |
 ///
+/// A database that is allocated to other members is opened only if it has files here, and closed once its engine has left.
+///
 /// A database that fails is closed and tried again later, as a supervisor would do with a process.
 final class HostedDatabases {
     struct Hosted {
@@ -21,6 +24,7 @@ final class HostedDatabases {
         var startedAt: Instant?
         /// nil until clients can name it.
         var offered: OfferedDatabase?
+        var copy: HeldCopy = HeldCopy()
     }
 
     struct Failure: Sendable {
@@ -48,12 +52,17 @@ final class HostedDatabases {
     private(set) var failures: [DatabaseID: Failure] = [:]
     /// Closed ones whose copy of a store has not ended yet.
     private var lingering: [DatabaseID: ClusterMember] = [:]
+    /// Those that may have a store here, or a place in their registers.
+    private var withFiles: Set<DatabaseID>
 
     /// - Parameter reportFailure: is called on any thread. Pass it on to ``fail(_:_:)``.
     init(
         in group: MemberGroup, _ directories: DatabaseDirectories, _ hosting: DatabaseHosting,
         beside defaultDatabase: Database, reportFailure: @escaping @Sendable (DatabaseID, GraphError) -> Void
-    ) {
+    ) throws(GraphError) {
+        withFiles = try directories.idsWithFiles().filter {
+            directories.holdsStore($0) || directories.hasMemberState($0)
+        }
         self.group = group
         self.directories = directories
         self.hosting = hosting
@@ -77,6 +86,18 @@ final class HostedDatabases {
                 close(id, because: GraphError(.unavailable, "the database \"\(open.name)\" was stopped or dropped"))
             }
         }
+    }
+
+    /// Closes the databases that have moved to other members, and returns them.
+    func closeMoved() -> [DatabaseID] {
+        let moved = hosted.filter { _, open in
+            open.copy.assignment != nil && open.member.snapshot.withLock { $0.hasLeft }
+        }
+        for (id, open) in moved {
+            close(id, because: GraphError(.unavailable, "the database \"\(open.name)\" has moved: try again"))
+            withFiles.remove(id)
+        }
+        return Array(moved.keys)
     }
 
     func closeAll(because reason: GraphError) { for id in hosted.keys { close(id, because: reason) } }
@@ -109,10 +130,12 @@ final class HostedDatabases {
 
     /// Opens what the catalog has running. Returns whether it has left some for the next call.
     ///
-    /// - Parameter isFirst: the member has not joined its cluster yet. Then it opens all stores that it has, and no other database.
-    func openMissing(by catalog: Catalog, isFirst: Bool) -> Bool {
+    /// - Parameters:
+    ///   - isFirst: the member has not joined its cluster yet. Then it opens all stores that it has, and no other database.
+    ///   - discarded: those whose former files are still being removed.
+    func openMissing(by catalog: Catalog, isFirst: Bool, except discarded: Set<DatabaseID>) -> Bool {
         let deadline = Instant.now + Self.openingTime
-        let running = catalog.entries.filter(\.isRunning)
+        let running = catalog.entries.filter { $0.isRunning && concernsThisMember($0) && !discarded.contains($0.id) }
         var copyCount = hosted.values.count(where: isFetchingStore)
         var hasLeftSome = false
         // Clients wait for the new ones.
@@ -133,6 +156,11 @@ final class HostedDatabases {
             if !isFirst { start(entry.id) }
         }
         return hasLeftSome
+    }
+
+    private func concernsThisMember(_ entry: DatabaseEntry) -> Bool {
+        if entry.allocation?.contains(group.home.id) ?? true || withFiles.contains(entry.id) { return true }
+        return entry.state == .creating && !entry.seed.isEmpty && directories.holdsSeed(of: entry.id)
     }
 
     /// Whether a store is being copied, or a copy is about to begin.
@@ -164,9 +192,44 @@ final class HostedDatabases {
                 id, in: directories, mayBeginEmpty: entry.state == .creating && entry.seed.isEmpty, note: note
             ) { [reportFailure] in reportFailure(id, $0) }
             hosted[id] = Hosted(member: member, name: name)
+            withFiles.insert(id)
+            follow(entry, group.presences)
         } catch {
             noteFailure(of: id, named: name, error)
         }
+    }
+
+    // MARK: Allocations
+
+    /// Tells the engines where their databases should be, and the registry which ones take no requests here.
+    func followAllocations(by catalog: Catalog) {
+        let presences = group.presences
+        for id in hosted.keys { if let entry = catalog[id] { follow(entry, presences) } }
+        defaultDatabase.context.databases.passOn(Set(hosted.lazy.filter(\.value.copy.passesOn).map(\.key)))
+    }
+
+    /// Whether a copy here is being made, or is to be given up.
+    var hasMovingCopies: Bool {
+        hosted.values.contains { $0.copy.passesOn || $0.copy.assignment?.allocation.contains(group.home.id) == false }
+    }
+
+    private func follow(_ entry: DatabaseEntry, _ presences: [MemberID: Presence]) {
+        guard let open = hosted[entry.id] else { return }
+        var copy = open.copy
+        copy.follow(entry.allocation, now: .now) {
+            let (hasWholeStore, syncSet) = open.member.snapshot.withLock {
+                ($0.hasStore && !$0.isCopying && $0.hasJoined, $0.syncSet)
+            }
+            return HeldCopy.Situation(
+                ownID: group.home.id, hasWholeStore: hasWholeStore, syncSet: syncSet,
+                unready: Set(presences.filter { $0.value.reports[entry.id]?.isServing != true }.keys),
+                hasClients: open.offered?.database.engine.running.isEmpty == false, noticeTime: group.options.leaseTime)
+        }
+        hosted[entry.id]?.copy = copy
+        guard copy.assignment != open.copy.assignment else { return }
+        open.member.assignment.withLock { $0 = copy.assignment }
+        // It may rest.
+        if open.startedAt != nil { open.member.enqueue { _, _ in } }
     }
 
     // MARK: Starting and offering

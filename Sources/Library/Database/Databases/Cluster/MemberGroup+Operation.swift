@@ -5,13 +5,17 @@ internal import Replication
 
 // What operators ask of a whole member, and so of each of its databases.
 extension MemberGroup {
-    /// Lets other members take over all masterships while this one still serves.
+    /// Lets other members take over all masterships while this one still serves. They also get the time to learn that they
+    /// must pass requests on to others: one that met the end of its connection would have an unknown outcome.
     package func handOver() async {
+        let noticeEnd = hasAllocations ? Instant.now + options.leaseTime / 2 : nil
+        if noticeEnd != nil { announceStop() }
         await withTaskGroup(of: Void.self) { tasks in
             for member in [home] + all.values where member.snapshot.withLock({ $0.isMaster }) {
                 tasks.addTask { await member.handOver() }
             }
         }
+        if let noticeEnd { await home.wait(deadline: noticeEnd) { $0.hasFailed } }
     }
 
     /// See ``ClusterMember/takeOver()``. If the default database has a master, it is for the databases that wait for votes.
@@ -57,7 +61,8 @@ extension MemberGroup {
         guard isReadOnly else { return true }
         let hasOrders = presences.values.contains { $0.reports.values.contains(where: \.hasOrders) }
         let hasUnheardMaster = all.values.contains { $0.current.master.map { presences[$0] == nil } ?? false }
-        return !hasOrders && !hasUnheardMaster
+        let mayHaveUnheardMaster = hasAllocations && memberWithOldCatalog != nil
+        return !hasOrders && !hasUnheardMaster && !mayHaveUnheardMaster
     }
 }
 

@@ -16,12 +16,16 @@ package final class MemberGroup: Sendable {
         /// Those that clients can name here.
         var offered: Set<DatabaseID> = []
         var failed: [DatabaseID] = []
+        var hasAllocations: Bool = false
     }
 
     /// This member's last presence.
     private struct Told {
         var presence: Presence
         var progress: Progress = Progress()
+        /// The databases that the catalog had stopped or dropped at this transaction are closed. Opening may take longer.
+        var closedThrough: TransactionID = .zero
+        var isStopping: Bool = false
         var frame: [UInt8] = []
         var disturbed: [DatabaseID] = []
         var changeCount: UInt64?
@@ -30,6 +34,8 @@ package final class MemberGroup: Sendable {
 
     private struct News {
         var presences: [MemberID: (presence: Presence, frame: [UInt8], at: Instant)] = [:]
+        /// The members whose connections have broken since their last presence.
+        var brokenLinks: Set<MemberID> = []
         /// The databases that the coordinators are asked to retire, and whether they have.
         var retirements: [DatabaseID: Bool] = [:]
         var count: UInt64 = 0
@@ -48,6 +54,9 @@ package final class MemberGroup: Sendable {
 
     /// The member of the default database.
     package let home: ClusterMember
+    /// See ``Presence/relayTicket``. The system's generator is made for secrets.
+    package let relayTicket: String = (0..<2).map { _ in String(UInt64.random(in: .min ... .max)) }.joined(
+        separator: "-")
     let shared: SharedConditions
     private let told: Mutex<Told>
     private let network: any FrameNetwork
@@ -153,6 +162,7 @@ package final class MemberGroup: Sendable {
         shared.restWatch.withLock { $0.received(presence, now: now) }
         news.change { news in
             news.presences[presence.sender] = (presence, frame, now)
+            news.brokenLinks.remove(presence.sender)
             news.count += 1
         }
     }
@@ -161,6 +171,7 @@ package final class MemberGroup: Sendable {
         home.linkDown(address)
         if let peer = home.snapshot.withLock({ $0.members.first { $0.address == address } }) {
             shared.restWatch.withLock { $0.linkBroke(to: peer.id, now: .now) }
+            news.withLock { _ = $0.brokenLinks.insert(peer.id) }
         }
         for member in awake { member.linkDown(address) }
     }
@@ -197,6 +208,17 @@ package final class MemberGroup: Sendable {
         return news.withLock { $0.presences }.compactMapValues { now < $0.at + options.leaseTime ? $0.presence : nil }
     }
 
+    var presencesOfReachableOthers: [MemberID: Presence] {
+        let broken = news.withLock { $0.brokenLinks }
+        return presences.filter { $0.key != home.id && !broken.contains($0.key) }
+    }
+
+    func lastPresence(of member: MemberID) -> (presence: Presence, at: Instant)? {
+        news.withLock { $0.presences[member] }.map { ($0.presence, $0.at) }
+    }
+
+    var hasAllocations: Bool { told.withLock { $0.progress.hasAllocations } }
+
     /// Blocks until `outcome` has a value, or the deadline. It is asked after each presence, also this member's own.
     func wait<Outcome>(until deadline: Instant, for outcome: () throws(GraphError) -> Outcome?) throws(GraphError)
         -> Outcome?
@@ -232,12 +254,23 @@ package final class MemberGroup: Sendable {
         conditions.coordinators = cluster.coordinators
         let system = member(of: .system)?.status
         conditions.knowsCatalog = system.map { $0.servingRole != .pending && !$0.isCutOff } ?? false
-        shared.update(to: conditions)
+        let followed = told.withLock { $0.closedThrough }
+        let followsCatalog = system.map { $0.lagTransactions == 0 && followed >= $0.applied.transactionID } ?? false
+        shared.update(to: conditions, followsCatalog: followsCatalog)
     }
 
     /// Takes what the keeper has to say, and tells the others at once if that is news.
     func announce(_ progress: Progress) {
         guard told.withLock({ exchange(&$0.progress, with: progress) != progress }) else { return }
+        shared.noteChange()
+        tell()
+    }
+
+    func noteClosed(through transaction: TransactionID) { told.withLock { $0.closedThrough = transaction } }
+
+    /// Tells the others that this member serves no database any more.
+    func announceStop() {
+        told.withLock { $0.isStopping = true }
         shared.noteChange()
         tell()
     }
@@ -250,7 +283,9 @@ package final class MemberGroup: Sendable {
         let (presence, disturbed) = told.withLock { told in
             let changeCount = shared.changeCount
             if changeCount != told.changeCount || .now >= told.reportedAt + Self.reportLifetime {
-                (told.presence, told.disturbed) = report(told.progress)
+                var progress = told.progress
+                if told.isStopping { progress.offered = [] }
+                (told.presence, told.disturbed) = report(progress)
                 told.frame = told.presence.encode()
                 told.changeCount = changeCount
                 told.reportedAt = .now
@@ -269,6 +304,7 @@ package final class MemberGroup: Sendable {
         var presence = Presence(of: home.id)
         presence.catalogTransaction = progress.catalogTransaction
         presence.failed = progress.failed
+        presence.relayTicket = relayTicket
         presence.isReadOnly = shared.isReadOnly
         let (all, membershipNumber) = (all, shared.membershipNumber)
         let watch = shared.restWatch.withLock { $0 }
@@ -281,6 +317,9 @@ package final class MemberGroup: Sendable {
             let adoptedNumber: UInt64? = member.snapshot.withLock { snapshot in
                 report.isServing = snapshot.hasJoined && isSound && progress.offered.contains(database)
                 report.isFarBehind = snapshot.isFarBehind
+                report.isMaster = snapshot.role == .master
+                report.isCopying = snapshot.isCopying || !snapshot.hasStore
+                report.storeID = snapshot.storeID ?? .none
                 report.hasOrders = snapshot.mayCommit && report.restingAt == nil
                 return snapshot.startedAt == nil ? nil : snapshot.membershipNumber
             }

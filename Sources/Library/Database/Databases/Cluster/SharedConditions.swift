@@ -16,16 +16,20 @@ package final class SharedConditions: Sendable {
     private let state: BriefMutex<(conditions: ServerConditions, numbers: Numbers)>
     private let hasReadOnlyMode: Atomic<Bool> = Atomic(false)
 
+    private let catalogLease: BriefMutex<CatalogLease>
     private let changes: Atomic<UInt64> = Atomic(0)
 
     init(leaseTime: Milliseconds) {
         restWatch = SharedRestWatch(RestWatch(leaseTime: leaseTime))
         state = BriefMutex((ServerConditions(), Numbers()))
+        catalogLease = BriefMutex(CatalogLease(leaseTime: leaseTime))
     }
 
     var conditions: ServerConditions { state.withLock { $0.conditions } }
     var membershipNumber: UInt64 { state.withLock { $0.numbers.membership } }
     var isReadOnly: Bool { hasReadOnlyMode.load(ordering: .relaxed) }
+
+    var catalogLeaseEnd: Instant { catalogLease.withLock { $0.end } }
 
     /// Grows whenever anything changes that a presence or the member's status tells. While it stays, nobody has to look at
     /// each database.
@@ -33,7 +37,9 @@ package final class SharedConditions: Sendable {
 
     func noteChange() { changes.add(1, ordering: .releasing) }
 
-    func update(to next: ServerConditions) {
+    /// - Parameter followsCatalog: whether the databases here are as the latest catalog says.
+    func update(to next: ServerConditions, followsCatalog: Bool) {
+        catalogLease.withLock { $0.note(isInTouch: next.knowsCatalog, isCurrent: followsCatalog, now: .now) }
         state.withLock { state in
             guard next != state.conditions else { return }
             state.numbers.all += 1
@@ -46,6 +52,7 @@ package final class SharedConditions: Sendable {
 
     /// - Parameter adopted: what the engine has been told so far.
     func pass(to engine: MemberEngine, since adopted: inout Numbers) {
+        engine.noteCatalogLease(until: catalogLeaseEnd)
         let known = adopted
         guard let news = state.withLock({ $0.numbers == known ? nil : $0 }) else { return }
         adopted = news.numbers
