@@ -185,7 +185,7 @@ var targets: [Target] = [
         [
             "GraphModel", "FileSystem", "JSON", "Gzip", "MartletText", "MartletTime", "Security", "LuceneQuery",
             "Storage", "Cypher", "Traversal", "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer",
-            "Transfer", "Authentication", "CWebAdmin", "NIOCore", "NIOPosix",
+            "HTTPClient", "Transfer", "Authentication", "CWebAdmin", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/BoltServer",
@@ -270,7 +270,8 @@ targets += [
         "Cluster/ReplicationTests",
         ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
     tests(
-        "Cluster/SimulationTests", ["GraphModel", "FileSystem", "Replication", "Simulation", "TestSupport"],
+        "Cluster/SimulationTests",
+        ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],
         exclude: ["Transcripts"]),
     tests(
         "Library/DatabaseTests",

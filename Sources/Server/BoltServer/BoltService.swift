@@ -43,6 +43,8 @@ public final class BoltService: Sendable {
         package var connectionCountMaximum = 0
         /// Whether members, too, name only the address that the client has used.
         package var routesAtServer = false
+        /// nil for a server that stands alone.
+        package var relays: Relays?
         public init() {}
     }
 
@@ -76,14 +78,23 @@ public final class BoltService: Sendable {
     /// Listens, and returns the port. Throws `.network` when the address cannot be listened on.
     @discardableResult
     public func start() async throws(GraphError) -> Int {
+        let backend = makeBackend()
         // The transactions of a machine that is gone would hold their locks for ever.
-        let channel = try await listen(host: options.host, port: options.port, [.noticesAbsence], makePreparation())
+        let channel = try await listen(host: options.host, port: options.port, [.noticesAbsence], preparation(backend))
         let port = channel.localAddress?.port ?? 0
         state.withLock { $0 = State(listener: channel, port: port) }
+        options.relays?.offer(.bolt) { [options, connections] channel, greeting in
+            let connection = BoltConnection(channel, backend, name: connections.nextName())
+            connection.takeOver(try RelayedSession(decoding: greeting.details), from: greeting.clientAddress)
+            connection.relay.hopCount = greeting.hopCount
+            try channel.pipeline.syncOperations.addHandler(BoltConnectionHandler(connection))
+            guard Self.register(connection, in: connections, options) else { throw ChannelError.inputClosed }
+        }
         database.change { options in
-            options.operations.routingTable = { [weak self] database, address, zone in
-                guard let self, let database = database as? Database else { return nil }
-                return routingTable(of: database, reachedAt: address, zone: zone)
+            options.operations.routingTable = { [weak self] name, address, zone throws(GraphError) in
+                guard let self else { return nil }
+                let status = try database.context.databases.routingStatus(of: name).status
+                return routingTable(of: status, reachedAt: address, zone: zone)
             }
             options.operations.connections = { [connections] in connections.listed }
         }
@@ -96,7 +107,7 @@ public final class BoltService: Sendable {
         guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &ends) == 0 else {
             throw GraphError(.network, "cannot make a pair of sockets: \(String(cString: strerror(errno)))")
         }
-        let prepare = makePreparation()
+        let prepare = preparation(makeBackend())
         // After a failure the client finds its end closed.
         _ = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try prepare(channel) } }
@@ -104,41 +115,52 @@ public final class BoltService: Sendable {
         return ends[1]
     }
 
-    /// What sets up the channel of each new client.
-    private func makePreparation() -> @Sendable (any Channel) throws -> Void {
-        let backend = BoltBackend(
+    private func makeBackend() -> BoltBackend {
+        BoltBackend(
             defaultDatabase: database,
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit, isBehindProxy: options.routesAtServer,
-            routes: { [weak self] database, request in
-                self?.routingTable(of: database, reachedAt: request.address, zone: request.zone)
+            relays: options.relays,
+            routes: { [weak self] status, request in
+                self?.routingTable(of: status, reachedAt: request.address, zone: request.zone)
                     ?? RoutingTable(alone: "")
             })
-        return { [options, connections] channel in
+    }
+
+    /// What sets up the channel of each new client.
+    private func preparation(_ backend: BoltBackend) -> @Sendable (any Channel) throws -> Void {
+        { [options, connections] channel in
             let connection = BoltConnection(channel, backend, name: connections.nextName())
             let detector = ProtocolDetector(
                 connection, options.tlsLevel, options.security, discover: options.discover)
             try channel.pipeline.syncOperations.addHandler(detector)
-            let metrics = backend.context.bolt
-            metrics.connectionOpened()
-            channel.closeFuture.whenComplete { _ in metrics.connectionClosed() }
-            if !connections.add(connection, until: channel.closeFuture, limit: options.connectionCountMaximum) {
+            if !Self.register(connection, in: connections, options) {
                 channel.eventLoop.execute { channel.close(promise: nil) }
             }
         }
     }
 
+    /// Counts a new connection. Returns false when there are too many.
+    private static func register(_ connection: BoltConnection, in connections: OpenConnections, _ options: Options)
+        -> Bool
+    {
+        let (metrics, closed) = (connection.backend.context.bolt, connection.channel.closeFuture)
+        metrics.connectionOpened()
+        closed.whenComplete { _ in metrics.connectionClosed() }
+        return connections.add(connection, until: closed, limit: options.connectionCountMaximum)
+    }
+
     /// - Parameter used: the address that the client says it has used.
-    private func routingTable(of database: Database, reachedAt used: String?, zone: String?) -> RoutingTable {
+    private func routingTable(of status: DatabaseStatus, reachedAt used: String?, zone: String?) -> RoutingTable {
         // Behind a proxy, or in a container, only the client of a single server knows how it has come here.
         if options.routesAtServer, let used { return RoutingTable(alone: used) }
-        if let table = RoutingTable(of: database.status, zone: zone) { return table }
+        if let table = RoutingTable(of: status, zone: zone) { return table }
         return RoutingTable(alone: isAdvertised ? address : used ?? address)
     }
 
     /// Ends connections as soon as their clients have nothing open here. What has begun goes on.
-    public func drain() { connections.drain() }
+    public func drain() { connections.drain(isLast: false) }
 
     /// Stops listening, lets transactions end for at most `limit`, then closes all connections.
     public func stop(limit: Milliseconds = 30_000) async {
@@ -147,8 +169,9 @@ public final class BoltService: Sendable {
             return state.listener
         }
         guard let listener else { return }
+        options.relays?.offer(.bolt, nil)
         try? await listener.close().get()
-        connections.drain()
+        connections.drain(isLast: true)
         let watchdog = listener.eventLoop.scheduleTask(in: .milliseconds(Int64(clamping: limit.rawValue))) {
             [connections] in connections.close()
         }
@@ -169,7 +192,8 @@ struct BoltBackend: Sendable {
     let audit: AuditLog?
     /// Whether routing tables name only the address that the client has used.
     let isBehindProxy: Bool
-    let routes: @Sendable (Database, RouteRequest) -> RoutingTable
+    let relays: Relays?
+    let routes: @Sendable (DatabaseStatus, RouteRequest) -> RoutingTable
 
     var context: ServerContext { defaultDatabase.context }
 }

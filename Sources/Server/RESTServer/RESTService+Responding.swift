@@ -5,6 +5,7 @@ internal import HTTPServer
 internal import NIOCore
 internal import QueryEngine
 internal import Security
+internal import Transport
 
 extension RESTService {
     /// Reads one request, answers it, and counts it. Throws to end the connection.
@@ -77,7 +78,9 @@ extension RESTService {
             let route = table.resources[resource].route(head.method)
             let database = Result { () throws(GraphError) -> Database in
                 guard table.resources[resource].namesDatabase else { return self.database }
-                return try self.database.context.databases.resolve(parameters[0])
+                let databases = self.database.context.databases
+                guard table.resources[resource].runsStatements else { return try databases.resolve(parameters[0]) }
+                return try databases.session(named: parameters[0])
             }
             return Found(
                 resource: resource, target: target, parameters: parameters, route: route,
@@ -163,7 +166,12 @@ extension RESTService {
             let call = Call(
                 head: head, target: found.target, parameters: found.parameters, body: body, memory: unpacked.memory,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
-                connection: origin.connection, database: found.database)
+                connection: origin.connection, database: found.database, relay: relay(for: origin))
+            if resource.namesDatabase, !resource.isStatus, !resource.runsStatements,
+                let answer = try await call.relayed(toDatabase: found.parameters[0])
+            {
+                return .success(answer)
+            }
             if database.reservesReferenceNode, found.target.expectsReferenceNode(head.method) {
                 await database.createReferenceNode()
             }
@@ -173,6 +181,12 @@ extension RESTService {
             if let first = error.committedTransaction { return .success(.repetition(of: first, error.message)) }
             return .failure(error)
         }
+    }
+
+    private func relay(for origin: Origin) -> RequestRelay? {
+        guard let relays = options.relays, origin.connection.relayed?.hopCount ?? 0 < RelayGreeting.hopCountMaximum
+        else { return nil }
+        return RequestRelay(relays: relays, databases: database.context.databases, isSecure: origin.isSecure)
     }
 
     private func base(_ head: HTTPRequest, _ origin: Origin) throws(GraphError) -> BaseURI {
@@ -266,7 +280,7 @@ extension RESTService {
             response.add(.highAvailabilityTransaction, String(transactionID.rawValue))
         }
         if answer.isRepetition { response.add(.requestReplayed, "true") }
-        if options.isClustered {
+        if options.isClustered, !answer.isRelayed {
             let status = database.status
             let role = status.isWritableMaster || status.role == .master ? "master" : "slave"
             response.add(.highAvailabilityRole, role)

@@ -48,6 +48,8 @@ public final class RESTService: Sendable {
         /// Knows the users; nil while authentication is off.
         package var authenticator: Authenticator?
         package var changeCoordinator: CoordinatorChange?
+        /// nil for a server that stands alone.
+        package var relays: Relays?
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
@@ -215,10 +217,19 @@ public final class RESTService: Sendable {
 
     // MARK: Life
 
+    private static let relayKinds: [RelayGreeting.Kind] = [.http, .https]
+
     /// Listens, and returns the port. Throws `.network` when the address cannot be listened on.
     public func start() async throws(GraphError) -> Int {
         let listener = try await listen(on: options.port, nil)
         state.withLock { $0.plain = listener }
+        for kind in Self.relayKinds {
+            options.relays?.offer(kind) { channel, greeting in
+                let client = RelayedClient(
+                    address: greeting.clientAddress, isSecure: kind == .https, hopCount: greeting.hopCount)
+                try listener.adopt(channel, for: client)
+            }
+        }
         openTransactions.expireRegularly(on: MultiThreadedEventLoopGroup.singleton.next())
         activity.begin()
         return listener.port
@@ -243,7 +254,7 @@ public final class RESTService: Sendable {
             isDraining: { draining.value.load(ordering: .relaxed) }
         ) { [weak self] request, connection in
             guard let self else { throw ConnectionEnds() }
-            try await self.respond(to: request, connection, isSecure: isSecure)
+            try await self.respond(to: request, connection, isSecure: connection.relayed?.isSecure ?? isSecure)
         }
     }
 
@@ -267,6 +278,7 @@ public final class RESTService: Sendable {
         let spent = (monotonicNanoseconds() - start) / 1_000_000
         // Connections that nobody uses need a moment to close, whatever the limit.
         let rest = Milliseconds(max(limit.rawValue > spent ? limit.rawValue - spent : 0, 100))
+        for kind in Self.relayKinds { options.relays?.offer(kind, nil) }
         let listeners = state.withLock { state in
             defer { state = State() }
             return [state.plain, state.secure].compactMap(\.self)

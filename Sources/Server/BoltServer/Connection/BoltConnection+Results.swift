@@ -36,7 +36,11 @@ extension BoltConnection {
     }
 
     private func runAlone(_ query: Query) throws(GraphError) -> BoltSession.Ending? {
-        settings = try TransactionSettings(query.transaction, home: identity.access.home, backend.context.databases)
+        switch try route(of: query, query.transaction) {
+        case .elsewhere(let holder): return passOn(query, begun: nil, to: holder)
+        case .here(let session):
+            settings = try TransactionSettings(query.transaction, home: identity.access.home, in: session)
+        }
         settings.follow(query.text, query.parameters)
         var statement = Statement(query.text, parameters: query.parameters)
         statement.memory = query.memory
@@ -157,6 +161,7 @@ extension BoltConnection {
 
     /// There is news of what is awaited.
     func proceed() {
+        relay.active?.resume()
         if let ending = proceedWithAwaited() { ended(ending) } else { flush() }
     }
 

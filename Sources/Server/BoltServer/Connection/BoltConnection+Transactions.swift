@@ -52,7 +52,13 @@ extension BoltConnection {
 
     func begin(_ request: TransactionRequest) -> BoltSession.Ending? {
         do throws(GraphError) {
-            settings = try TransactionSettings(request, home: identity.access.home, backend.context.databases)
+            let (databases, home) = (backend.context.databases, identity.access.home)
+            let session = try databases.session(named: request.database ?? home)
+            settings = try TransactionSettings(request, home: home, in: session)
+            if databases.isPassedOn(request.database ?? home, resolvedAs: session) {
+                relay.deferredBegin = request
+                return answerBegin()
+            }
             if mayBegin(request) { return try beginAtOnce(request) }
         } catch {
             return .failed(error)
@@ -93,8 +99,12 @@ extension BoltConnection {
     }
 
     private func beginAtOnce(_ request: TransactionRequest) throws(GraphError) -> BoltSession.Ending {
-        try open(request, until: request.timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 })
+        try open(request, until: request.deadline)
         transaction?.request = request
+        return answerBegin()
+    }
+
+    private func answerBegin() -> BoltSession.Ending {
         succeed { writer in
             if version.tellsDatabase {
                 writer.key("db")
@@ -128,23 +138,38 @@ extension BoltConnection {
         }
     }
 
-    /// The first statement may take the transaction to another database, where it begins anew.
+    /// The first statement may take the transaction to another database or member, where it begins anew.
     func runInTransaction(_ query: Query, queryID: Int?) throws(GraphError) -> BoltSession.Ending? {
-        guard let request = transaction?.request.take() else {
+        guard let request = relay.deferredBegin.take() ?? transaction?.request.take() else {
             try settings.requireSameDatabase(query.text, query.parameters)
             return try run(query, queryID: queryID, isFirst: false)
         }
-        guard settings.follow(query.text, query.parameters), let begun = transaction else {
+        if transaction == nil || backend.context.databases.mayPassOn(query.text) {
+            switch try route(of: query, request) {
+            case .elsewhere(let holder):
+                try abandonBegun()
+                return passOn(query, begun: request, to: holder)
+            case .here(let session) where transaction == nil:
+                settings = try TransactionSettings(request, home: identity.access.home, in: session)
+            case .here: break
+            }
+        }
+        guard settings.follow(query.text, query.parameters) || transaction == nil else {
             return try run(query, queryID: queryID, isFirst: true)
         }
-        try begun.requireTime()
-        if case .writes(let detached) = begun.work { try detached.rollBack() }
-        let proceed: @Sendable () throws(GraphError) -> BoltSession.Ending? = {
-            [self, deadline = begun.deadline] () throws(GraphError) in
+        let deadline = transaction?.deadline ?? request.deadline
+        try abandonBegun()
+        let proceed: @Sendable () throws(GraphError) -> BoltSession.Ending? = { [self] () throws(GraphError) in
             try open(request, until: deadline)
             return try run(query, queryID: queryID, isFirst: true)
         }
         return mayBegin(request) ? try proceed() : whenReady(for: request, proceed)
+    }
+
+    /// Ends a transaction in which nothing has run.
+    private func abandonBegun() throws(GraphError) {
+        try transaction?.requireTime()
+        if case .writes(let detached)? = transaction.take()?.work { try detached.rollBack() }
     }
 
     private func run(_ query: Query, queryID: Int?, isFirst: Bool) throws(GraphError) -> BoltSession.Ending? {
@@ -204,7 +229,7 @@ extension BoltConnection {
     // MARK: Ends
 
     func commit() -> BoltSession.Ending? {
-        guard let transaction else { return .done }
+        guard let transaction else { return reset() }
         do throws(GraphError) { try transaction.requireTime() } catch {
             endEverything()
             return .failed(error)
@@ -273,6 +298,7 @@ extension BoltConnection {
         interrupt()
         results = []
         awaited = nil
+        relay.deferredBegin = nil
         guard let transaction else { return lastStep.take() }
         self.transaction = nil
         guard case .writes(let detached) = transaction.work else { return lastStep.take() }
@@ -285,4 +311,9 @@ extension BoltConnection {
             try? detached.rollBack()
         }
     }
+}
+
+extension TransactionRequest {
+    /// When its time is over if it begins now, on the monotonic clock.
+    fileprivate var deadline: UInt64? { timeout.map { monotonicNanoseconds() + $0.rawValue * 1_000_000 } }
 }

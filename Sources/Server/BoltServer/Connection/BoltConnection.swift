@@ -51,7 +51,7 @@ final class BoltConnection: @unchecked Sendable {
     var form = ValueForm()
     var isLoggedOn = false
     /// Which notifications the client wants, as it said in its greeting.
-    private(set) var notifications = NotificationFilter()
+    var notifications = NotificationFilter()
     /// Those of the latest transaction.
     var settings: TransactionSettings
     /// Results that have rows left, by the number of their query; nil outside of a transaction.
@@ -70,6 +70,9 @@ final class BoltConnection: @unchecked Sendable {
     private var ownOrigin: QueryOrigin?
     /// When the latest statement came, on the monotonic clock.
     var runStart: UInt64 = 0
+    var relay: RelayState = RelayState()
+    /// nil unless another member passes the client on.
+    private var relayedAddress: String?
 
     init(_ channel: any Channel, _ backend: BoltBackend, name: String) {
         self.channel = channel
@@ -85,6 +88,8 @@ final class BoltConnection: @unchecked Sendable {
 
     /// The one of the latest transaction. Work that may outlive the transaction must capture it.
     var database: Database { settings.database }
+
+    var clientAddress: String { relayedAddress ?? channel.remoteAddress?.hostAndPort ?? "" }
 
     /// Whether the client has nothing open here and waits for nothing.
     var isIdle: Bool { !isDecoding && session?.isIdle ?? true }
@@ -135,6 +140,7 @@ final class BoltConnection: @unchecked Sendable {
         isClosing = true
         keepAliveTimer?.cancel()
         keepAliveTimer = nil
+        closeLinks()
         endEverything()
     }
 
@@ -149,14 +155,30 @@ final class BoltConnection: @unchecked Sendable {
             if greeting.readableBytes > 0 { shakeHands() }
         case .agreed(let bytes, let version):
             if !bytes.isEmpty { write(ByteBuffer(bytes: bytes)) }
-            self.version = version
-            form = ValueForm(hasElementIDs: version.major >= 5, usesUTC: version.major >= 5)
-            form.hasVectors = version.major >= 6
+            speak(version)
             session = BoltSession(version)
         case .refused(let bytes):
             if !bytes.isEmpty { write(ByteBuffer(bytes: bytes)) }
             closeWhenSent(lingers: true)
         }
+    }
+
+    private func speak(_ version: BoltVersion) {
+        self.version = version
+        form = ValueForm(hasElementIDs: version.major >= 5, usesUTC: version.major >= 5)
+        form.hasVectors = version.major >= 6
+    }
+
+    /// Goes on with a client that another member passes on, in place of the handshake and the login.
+    func takeOver(_ relayed: RelayedSession, from clientAddress: String) {
+        speak(relayed.version)
+        form.usesUTC = relayed.usesUTC
+        notifications = relayed.notifications
+        session = BoltSession(loggedOnWith: relayed.version)
+        relayedAddress = clientAddress
+        listing.withLock { $0.userAgent = relayed.userAgent }
+        let access: Access = backend.authenticator == nil ? .unrestricted : .nobody
+        admit(Identity(login: relayed.login, user: relayed.user, access: access))
     }
 
     private func readRequests() {
@@ -220,6 +242,8 @@ final class BoltConnection: @unchecked Sendable {
     /// How the action ended; nil for one that is told of later, or needs no end.
     private func perform(_ action: BoltSession.Action) -> BoltSession.Ending? {
         do throws(GraphError) { try requireAccess(for: action) } catch { return .failed(error) }
+        var ending: BoltSession.Ending?
+        if let link = relay.active, passOn(action, over: link, &ending) { return ending }
         switch action {
         case .succeed: output.succeed()
         case .ignore: output.ignore()
@@ -242,50 +266,11 @@ final class BoltConnection: @unchecked Sendable {
 
     // MARK: Who is there
 
-    private func greet(_ greeting: Greeting) -> BoltSession.Ending? {
-        if isPatched(greeting) { form.usesUTC = true }
-        notifications = greeting.notifications
-        listing.withLock { $0.userAgent = ListedConnection.shortened(greeting.userAgent) }
-        if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
-        output.succeed { describe(greeting, &$0) }
-        return .done
-    }
-
-    /// Before version 5 a client that can take instants says so, and is told.
-    private func isPatched(_ greeting: Greeting) -> Bool { version.major < 5 && greeting.wantsUTC }
-
-    /// Writes what a client is told of this server.
-    private func describe(_ greeting: Greeting, _ writer: inout PackStreamWriter) {
-        writer.key("server")
-        writer.string("Neo4j/\(neo4jVersion)")
-        writer.key("connection_id")
-        writer.string(name)
-        writer.key("hints")
-        writer.map(count: 1)
-        writer.string("connection.recv_timeout_seconds" as StaticString)
-        writer.value(backend.receiveTimeoutSeconds)
-        if isPatched(greeting) {
-            writer.key("patch_bolt")
-            writer.list(count: 1)
-            writer.string("utc" as StaticString)
-        }
-    }
-
-    /// Goes on with a client that has logged on.
-    ///
-    /// - Parameter greeting: the message that it has logged on with, if that was its first.
-    func welcome(_ identity: Identity, with greeting: Greeting?) {
+    func admit(_ identity: Identity) {
         self.identity = identity
         isLoggedOn = true
         listing.withLock { $0.user = ListedConnection.shortened(identity.user) }
         chunks.byteCountMaximum = backend.messageByteCountMaximum
-        output.succeed { writer in
-            if let greeting { describe(greeting, &writer) }
-            if !identity.access.allows(.anyUser) {
-                writer.key("credentials_expired")
-                writer.value(true)
-            }
-        }
     }
 
     /// Who asks, for whoever looks at what runs.
@@ -297,7 +282,7 @@ final class BoltConnection: @unchecked Sendable {
         }
         let origin = QueryOrigin(
             connection: name,
-            clientAddress: channel.remoteAddress?.hostAndPort ?? "", user: identity.user,
+            clientAddress: clientAddress, user: identity.user,
             database: database, metadata: request.metadata, access: identity.access,
             serverAddress: channel.localAddress?.hostAndPort ?? "")
         if request.metadata == nil { ownOrigin = origin }
@@ -309,6 +294,7 @@ final class BoltConnection: @unchecked Sendable {
     func succeed(_ entries: (inout PackStreamWriter) -> Void = { _ in }) { output.succeed(entries) }
 
     private func fail(_ error: GraphError) {
+        if let relayed = relay.failure.take() { return send(relayed) }
         let failure = BoltFailure(settings.attributingTimeout(error))
         output.fail(failure, version)
         backend.context.bolt.failed(with: failure.code)
@@ -364,6 +350,7 @@ final class BoltConnection: @unchecked Sendable {
         if isClosing { return }
         isClosing = true
         flush()
+        closeLinks()
         endEverything()
         guard let context else { return close() }
         // No bytes, but a place in the queue.
@@ -380,7 +367,10 @@ final class BoltConnection: @unchecked Sendable {
     func close() { channel.close(promise: nil) }
 
     /// The server stops: closes as soon as the client has nothing open here.
-    func drain() {
+    ///
+    /// - Parameter isLast: until then other members go on passing clients on. They find the next master by themselves.
+    func drain(isLast: Bool) {
+        guard isLast || relayedAddress == nil else { return }
         isDraining = true
         closeIfDrained()
     }

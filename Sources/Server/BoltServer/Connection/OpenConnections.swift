@@ -40,7 +40,7 @@ final class OpenConnections: Sendable {
         }
         guard let isDraining else { return false }
         closed.whenComplete { [self] _ in remove(connection) }
-        if isDraining { connection.drain() }
+        if isDraining { connection.drain(isLast: false) }
         return true
     }
 
@@ -52,12 +52,12 @@ final class OpenConnections: Sendable {
         for continuation in waiting { continuation.resume() }
     }
 
-    func drain() {
+    func drain(isLast: Bool) {
         let all = state.withLock { state in
             state.isDraining = true
             return Array(state.connections.values)
         }
-        for connection in all { connection.eventLoop.execute { connection.drain() } }
+        for connection in all { connection.eventLoop.execute { connection.drain(isLast: isLast) } }
     }
 
     func close() {

@@ -20,13 +20,17 @@ struct TransactionSettings {
         sessionName = database.name
     }
 
-    /// Resolves the database. Throws `.databaseNotFound`, and `.invalidRequest` for an unknown isolation level.
+    /// Throws `.invalidRequest` for an unknown isolation level.
     ///
-    /// - Parameter home: the user's home database.
-    init(_ request: TransactionRequest, home: String?, _ databases: DatabaseRegistry) throws(GraphError) {
-        let name = request.database ?? home
-        self.init(try databases.resolve(name))
-        if let name, name != sessionName, name.lowercased() == DatabaseName.system { sessionName = DatabaseName.system }
+    /// - Parameters:
+    ///   - home: the user's home database.
+    ///   - session: what the registry gives for the request's database.
+    init(_ request: TransactionRequest, home: String?, in session: Database) throws(GraphError) {
+        self.init(session)
+        if let name = request.database ?? home, name != sessionName {
+            // It stands in for a database that is elsewhere, or is called so while there is none of this name.
+            if session.id == .system || name.lowercased() == DatabaseName.system { sessionName = name.lowercased() }
+        }
         bookmark = request.bookmark
         if let level = request.metadata?["martlet.isolation"] {
             let text = if case .string(let name) = level { name.text } else { level.kindName }

@@ -19,26 +19,30 @@ extension BoltRequest {
         fields.values.reserveCapacity(fieldCount)
         for _ in 0..<fieldCount { fields.values.append(try reader.value()) }
         guard reader.isAtEnd else { throw PackStreamReader.error("bytes follow its last field") }
-        self = try Self.request(fields, version, memory)
+        self = try Self.request(fields, in: message, version, memory)
     }
 
     /// An empty list has one byte in a message, and so many in memory.
     private static var growthFactorMaximum: Int { ValueFootprint.container + ValueFootprint.element }
 
-    private static func request(_ fields: MessageFields, _ version: BoltVersion, _ memory: MemoryReservation?)
-        throws(GraphError) -> BoltRequest
-    {
+    private static func request(
+        _ fields: MessageFields, in message: ByteBuffer, _ version: BoltVersion, _ memory: MemoryReservation?
+    ) throws(GraphError) -> BoltRequest {
         switch fields.tag {
         case 0x01: return .hello(try Greeting(try fields.map(0), hasCredentials: !version.hasLogon))
         case 0x02: return .goodbye
         case 0x0F: return .reset
         case 0x10:
             let parameters = try fields.map(1)
-            return .run(
-                Query(
-                    text: try fields.checkedString(0), parameters: try parameters.queryParameters(),
-                    transaction: try TransactionRequest(try fields.map(2)), memory: memory))
-        case 0x11: return .begin(try TransactionRequest(try fields.map(0)))
+            var query = Query(
+                text: try fields.checkedString(0), parameters: try parameters.queryParameters(),
+                transaction: try TransactionRequest(try fields.map(2)), memory: memory)
+            query.message = message
+            return .run(query)
+        case 0x11:
+            var request = try TransactionRequest(try fields.map(0))
+            request.message = message
+            return .begin(request)
         case 0x12: return .commit
         case 0x13: return .rollBack
         case 0x2F: return .discard(try Demand(try fields.map(0)))

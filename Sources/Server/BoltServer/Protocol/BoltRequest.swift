@@ -78,6 +78,8 @@ package struct TransactionRequest: Sendable {
     /// What the client notes about it, for whoever looks at what runs.
     package var metadata: MapValue?
     var notifications = NotificationFilter()
+    /// The BEGIN that it came in, to be passed on.
+    var message: ByteBuffer?
 
     package init() {}
 }
@@ -89,6 +91,8 @@ package struct Query: Sendable {
     package var transaction: TransactionRequest
     /// What the parameters have of the budget.
     let memory: MemoryReservation?
+    /// The RUN that it came in, to be passed on.
+    var message: ByteBuffer?
 
     package init(
         text: String, parameters: [String: Value], transaction: TransactionRequest, memory: MemoryReservation? = nil

@@ -87,6 +87,12 @@ package struct BoltSession: Sendable {
 
     package init(_ version: BoltVersion) { self.version = version }
 
+    /// For a client that has logged on at another member.
+    init(loggedOnWith version: BoltVersion) {
+        self.version = version
+        state = .ready
+    }
+
     /// Whether nothing more should be read for now.
     package var isFull: Bool {
         waiting.count >= Self.waitingCountMaximum || waitingByteCount >= Self.waitingByteCountMaximum

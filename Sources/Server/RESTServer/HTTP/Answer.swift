@@ -22,6 +22,8 @@ struct Answer: Sendable {
     var transactionID: TransactionID?
     /// Whether that was made by an earlier try of the request.
     var isRepetition = false
+    /// Whether another member has made it. Then ``headers`` has that one's role and epoch.
+    var isRelayed: Bool = false
     /// A node that a job of a batch deleted. It must have no relationships left when the batch ends; until then the
     /// order is free.
     var deletedNode: NodeID?

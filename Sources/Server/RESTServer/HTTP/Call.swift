@@ -26,6 +26,8 @@ struct Call: Sendable {
     let connection: HTTPConnection
     /// The database that the path names, or else the default one. A route reports a failure in its own form.
     let database: Result<Database, GraphError>
+    /// nil where the request cannot be passed on.
+    var relay: RequestRelay?
 
     /// Whether it is a job of a batch: others may still come in the same transaction.
     var isJob: Bool { control != nil }

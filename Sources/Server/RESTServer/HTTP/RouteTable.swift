@@ -27,6 +27,11 @@ struct Resource: Sendable {
     /// Whether its first parameter is the name of a database. All other resources belong to the default one.
     var namesDatabase: Bool { pattern.utf8.starts(with: "/db/{name}/".utf8) }
 
+    /// Whether its requests have statements, the first of which may name another database than the path.
+    var runsStatements: Bool {
+        pattern.utf8.starts(with: "/db/{name}/tx".utf8) || pattern.utf8.starts(with: "/db/{name}/query/".utf8)
+    }
+
     /// As in ``pattern``, with the slash at the end where there is one.
     var address: String { isDirectory ? pattern + "/" : pattern }
 

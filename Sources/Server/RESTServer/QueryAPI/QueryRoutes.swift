@@ -45,8 +45,11 @@ struct QueryRoutes: Sendable {
             }
         }
         do throws(GraphError) {
+            let id = call.parameters.count > 1 ? UInt64(call.parameters[1]) ?? 0 : nil
+            // An implicit transaction commits with any request.
+            if let answer = try await call.relayed(toTransaction: id, mayCommit: action != .rollBack) { return answer }
             let database = try call.database.get()
-            if call.parameters.count > 1, case let id = UInt64(call.parameters[1]) ?? 0 {
+            if let id {
                 held = (id, try open.use(id, in: database, by: call.options.access))
             }
             return action == .rollBack ? Answer(.ok) : try await run(action, call, in: database, &held)
@@ -63,6 +66,12 @@ struct QueryRoutes: Sendable {
         )
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
+        }
+        let first = request.statements.first.map { ($0.text, $0.parameters) }
+        let mayCommit = (action == .autoCommit || request.isImplicit) && !request.isReadOnly
+        if held == nil, let answer = try await call.relayed(first, inSession: call.parameters[0], mayCommit: mayCommit)
+        {
+            return answer
         }
         if action == .begin {
             held = try await open.begin(

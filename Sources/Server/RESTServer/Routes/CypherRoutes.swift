@@ -23,6 +23,8 @@ struct CypherRoutes: Sendable {
 
     private func run(_ call: Call) async throws(GraphError) -> Answer {
         var (statement, control) = try statement(try await call.parsedFields(), call)
+        let first = (statement.text, statement.parameters)
+        if let answer = try await call.relayed(first, inSession: nil, mayCommit: true) { return answer }
         let database = database.context.databases.destination(of: statement.text, statement.parameters, in: database)
         let hasMoved = database !== self.database
         if hasMoved {

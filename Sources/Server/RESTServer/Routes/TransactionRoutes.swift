@@ -36,6 +36,8 @@ struct TransactionRoutes: Sendable {
         let directed: DirectedRequest
         /// `/db/data/transaction`
         let path: String
+        /// What the path calls the database; nil where that is the default one.
+        let name: String?
         let id: UInt64?
         /// Whether rows say which entities they are of: later versions do.
         let showsMetadata: Bool
@@ -63,8 +65,12 @@ struct TransactionRoutes: Sendable {
         _ style: Style, _ body: @escaping @Sendable (Request) async throws(GraphError) -> Answer
     ) -> Handler {
         .own { call throws(GraphError) in
-            let database = try call.database.get()
             var parameters = call.parameters[...]
+            let name = style == .named ? parameters.removeFirst() : nil
+            let id = parameters.first.flatMap { UInt64($0) }
+            let commits = call.target.segments.last == "commit"
+            if let answer = try await call.relayed(toTransaction: id, mayCommit: commits) { return answer }
+            let database = try call.database.get()
             let path: String
             var later: LaterHeaders?
             var options = call.options
@@ -73,17 +79,15 @@ struct TransactionRoutes: Sendable {
             case .transaction: path = "/db/data/transaction"
             case .tx: path = "/db/data/tx"
             case .named:
-                let name = parameters.removeFirst()
-                path = "/db/\(name)/tx"
+                path = "/db/\(call.parameters[0])/tx"
                 let headers = try LaterHeaders(call.head)
                 options.bookmark = [options.bookmark, headers.bookmark[database.id]].compactMap { $0 }.max()
                 later = headers
             }
-            let directed = DirectedRequest(
-                to: database, named: style == .named ? call.parameters[0] : nil, options, later?.bookmark ?? Bookmark())
+            let directed = DirectedRequest(to: database, named: name, options, later?.bookmark ?? Bookmark())
             return try await body(
                 Request(
-                    call: call, directed: directed, path: path, id: parameters.first.flatMap { UInt64($0) },
+                    call: call, directed: directed, path: path, name: name, id: id,
                     showsMetadata: style != .transaction, later: later))
         }
     }
@@ -155,6 +159,13 @@ struct TransactionRoutes: Sendable {
         var work: StatementBatch?
         do throws(GraphError) {
             let statements = try StatementInput.all(try await request.call.parsedMap())
+            let first = statements.first.map { ($0.text, $0.parameters) }
+            let commits = if case .autoCommit = action { request.later?.isReadOnly != true } else { false }
+            if held == nil,
+                let answer = try await request.call.relayed(first, inSession: request.name, mayCommit: commits)
+            {
+                return answer
+            }
             var directed = request.directed
             if case .begin = action {
                 held = try await open.begin(

@@ -3,6 +3,7 @@ internal import FileSystem
 package import GraphModel
 internal import NIOCore
 package import Security
+internal import Storage
 internal import Synchronization
 
 /// The transactions that clients hold open between requests, by id. Bounded; who does not come back in time is rolled
@@ -58,6 +59,22 @@ package final class OpenTransactions: Sendable {
     /// Greatest id: JSON readers hold it exactly. Ids are drawn at random, since another member of a cluster must not take
     /// a request for one of its own transactions.
     private static let idMaximum: UInt64 = 1 << 53
+    /// In a cluster, the remainder of an id by this number is that of its member's.
+    private static let memberModulus: UInt64 = 1 << 12
+
+    private static func drawID(at member: MemberID?) -> UInt64 {
+        guard let member else { return .random(in: 1...idMaximum) }
+        return .random(in: 1..<idMaximum / memberModulus) * memberModulus + UInt64(member.rawValue) % memberModulus
+    }
+
+    /// The other member at which a transaction was begun. nil unless the cluster has databases for which it passes requests on.
+    static func otherOwner(of id: UInt64, _ databases: DatabaseRegistry) -> MemberID? {
+        func owns(_ member: MemberID) -> Bool { UInt64(member.rawValue) % memberModulus == id % memberModulus }
+        guard let keeper = databases.clusterKeeper, !owns(keeper.memberID), databases.catalog.hasAllocations else {
+            return nil
+        }
+        return keeper.memberIDs.first(where: owns)
+    }
 
     /// - Parameter now: nanoseconds on a clock that never goes back.
     package init(
@@ -97,10 +114,11 @@ package final class OpenTransactions: Sendable {
         do throws(GraphError) {
             try await database.waitUntilReady(for: request)
             let transaction = try database.beginInteractive(request)
+            let member = database.context.databases.clusterKeeper?.memberID
             let id = state.withLock { state in
                 state.reservedCount -= 1
                 var id: UInt64
-                repeat { id = .random(in: 1...Self.idMaximum) } while state.entries[id] != nil
+                repeat { id = Self.drawID(at: member) } while state.entries[id] != nil
                 state.entries[id] = Entry(
                     transaction: transaction, database: database.id, user: request.access.user, isReadOnly: isReadOnly,
                     isImplicit: isImplicit,

@@ -105,5 +105,7 @@ struct BackupAssembly: Sendable {
 
     func offer(_ databases: BackupService.Databases) { service.offer(databases) }
 
+    func accept(_ relays: Relays) { service.relays = relays }
+
     func close() async { await service.close() }
 }

@@ -34,6 +34,7 @@ extension DatabaseFactories {
             isClustered: true)
         assembly.control = parts.group
         assembly.cluster = (parts.group, onFailure)
+        assembly.relays = parts.relays
         assembly.offerForBackups = { parts.backup.offer($0) }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
             try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
@@ -85,6 +86,7 @@ private struct ClusterParts: Sendable {
     let tcp: TCPNetwork
     let loop: MemberLoop
     let backup: BackupAssembly
+    let relays: Relays
     let etcd: EtcdCoordinator?
     let coordinators: CoordinatorWatch
     let announcements: MemberAnnouncements
@@ -166,9 +168,13 @@ private struct ClusterParts: Sendable {
                     "\(Settings.backupEnabled.name)=false: a member of a cluster must serve store copies; set it to true"
                 )
             }
+            let relays = Relays(ticket: group.relayTicket, security: security?.client, fallback: fallback) {
+                group.relayAddress(of: $0)
+            }
+            backup.accept(relays)
             return ClusterParts(
-                member: member, group: group, tcp: tcp, loop: loop, backup: backup, etcd: etcd, coordinators: watch,
-                announcements: announcements,
+                member: member, group: group, tcp: tcp, loop: loop, backup: backup, relays: relays, etcd: etcd,
+                coordinators: watch, announcements: announcements,
                 tasks: [watch.start(), announcements.start { member.status }])
         } catch {
             await etcd?.close()

@@ -20,6 +20,14 @@ extension Settings {
     static let databaseLimit: Setting<Int> = Setting<Int>(
         "dbms.max_databases", default: "1000", allowed: "2 to 10000",
         "The most databases, with the default one and system", parse: Parse.integer(2...10_000))
+    static let primaryCount: OptionalSetting<Int> = OptionalSetting<Int>(
+        "initial.dbms.default_primaries_count", allowed: "1 to 100",
+        "In a cluster, the primaries of a database whose CREATE DATABASE names none; absent: all members that can be",
+        parse: Parse.integer(1...100))
+    static let secondaryCount: OptionalSetting<Int> = OptionalSetting<Int>(
+        "initial.dbms.default_secondaries_count", allowed: "0 to 100",
+        "The same for its secondaries. With neither setting, every member holds a database that has no TOPOLOGY",
+        parse: Parse.integer(0...100))
     static let droppedKeepTime: Setting<Milliseconds> = Setting<Milliseconds>(
         "martlet.databases.keep_dropped", default: "1d", allowed: "a duration; 0 keeps nothing",
         "How long the files of a dropped database stay, so that UNDROP DATABASE can bring it back",

@@ -9,7 +9,7 @@ extension Settings {
     /// All of them, in the order of the documentation.
     public static let all: [SettingKey] = [
         mode.key, location.key, databaseName.key, databaseCommands.key, databaseLimit.key, droppedKeepTime.key,
-        edition.key, webAddress.key, webPort.key, webAdvertisedAddress.key,
+        primaryCount.key, secondaryCount.key, edition.key, webAddress.key, webPort.key, webAdvertisedAddress.key,
         secureEnabled.key,
         securePort.key, certificate.key, certificateKey.key,
         boltEnabled.key, boltListenAddress.key, boltAdvertisedAddress.key, router.key, boltTLSLevel.key,

@@ -19,6 +19,7 @@ public struct DatabaseAssembly: Sendable {
     var changeCoordinator: CoordinatorChange?
     /// What the other databases of a member take part with, and what ends the process.
     var cluster: (group: MemberGroup, onFailure: @Sendable (GraphError) -> Void)?
+    var relays: Relays?
     /// Lets the backup service serve all databases.
     var offerForBackups: @Sendable (BackupService.Databases) -> Void = { _ in }
     /// The HTTP server listens at this host and port: a cluster tells its members. It answers already, with what the

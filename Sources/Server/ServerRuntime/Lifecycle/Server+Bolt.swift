@@ -14,12 +14,13 @@ extension Server {
     ///   - authenticator: nil where nobody has to log on.
     func listenForBolt(
         _ database: Database, _ http: RESTService, _ security: TLSServer?, _ authenticator: Authenticator?,
-        _ audit: AuditLog?
+        _ audit: AuditLog?, _ relays: Relays?
     ) async throws(GraphError) -> BoltService? {
         guard configuration.value(Settings.boltEnabled) else { return nil }
         var options = try boltOptions(security)
         options.authenticator = authenticator
         options.audit = audit
+        options.relays = relays
         options.discover = { [weak http] host in http?.discoveryDocument(host: host) ?? [] }
         let service = BoltService(database, options: options)
         do throws(GraphError) { try await service.start() } catch {

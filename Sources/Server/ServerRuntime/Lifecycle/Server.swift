@@ -168,7 +168,8 @@ public final class Server: Sendable {
                 let address = configuration.announced(HostPort(host: host, port: http.securePort))
                 database.change { $0.operations.httpsAddress = address.description }
             }
-            let bolt = try await listenForBolt(database, http, certificate, open.authenticator, open.security.audit)
+            let bolt = try await listenForBolt(
+                database, http, certificate, open.authenticator, open.security.audit, assembly.relays)
             parts.withLock { $0?.bolt = bolt }
             if let agentPort = configuration.value(Settings.agentCheckPort) {
                 try await startAgentCheck(HostPort(host: host, port: agentPort), database, http, open.security)
@@ -192,6 +193,7 @@ public final class Server: Sendable {
         options.authenticator = authenticator
         options.rules = security.rules
         options.changeCoordinator = assembly.changeCoordinator
+        options.relays = assembly.relays
         options.audit = security.audit
         options.resourceUsage = { resources.usage }
         if let requestLog { options.logRequest = { requestLog.write($0) } }

@@ -38,6 +38,10 @@ struct SeveralDatabases {
         policy.countMaximum = configuration.value(Settings.databaseLimit)
         policy.keepTime = configuration.value(Settings.droppedKeepTime)
         if let cluster = assembly.cluster {
+            policy.primaryCount = configuration.value(Settings.primaryCount)
+            policy.secondaryCount = configuration.value(Settings.secondaryCount)
+            policy.primaryCountMinimum = max(
+                configuration.value(Settings.syncSetMinimum), configuration.value(Settings.commitZones))
             policy.refusal = refusal(hasBegunWithCommands: false)
             if refusal(hasBegunWithCommands: true) == nil { registry.allowCommandsInNewCluster() }
             keeper = try ClusterKeeper(
@@ -109,7 +113,11 @@ struct SeveralDatabases {
     // MARK: For backups
 
     private static func forBackups(_ registry: DatabaseRegistry) -> BackupService.Databases {
-        BackupService.Databases {
+        BackupService.Databases { id in
+            guard registry.clusterKeeper?.hasStore(of: id) == false, let entry = registry.catalog[id], entry.holdsName
+            else { return nil }
+            return registry.holder(of: entry.name)
+        } list: {
             let named = registry.listed.map(\.entry).filter { entry in
                 entry.id == .system ? registry.system != nil : entry.id == .default || entry.holdsName
             }

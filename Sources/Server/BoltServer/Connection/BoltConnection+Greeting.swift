@@ -1,0 +1,52 @@
+internal import BoltProtocol
+internal import GraphModel
+internal import QueryEngine
+internal import Security
+internal import Synchronization
+
+// What a client and this server tell each other first.
+extension BoltConnection {
+    func greet(_ greeting: Greeting) -> BoltSession.Ending? {
+        if isPatched(greeting) { form.usesUTC = true }
+        notifications = greeting.notifications
+        listing.withLock { $0.userAgent = ListedConnection.shortened(greeting.userAgent) }
+        if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
+        succeed { describe(greeting, &$0) }
+        return .done
+    }
+
+    /// Before version 5 a client that can take instants says so, and is told.
+    private func isPatched(_ greeting: Greeting) -> Bool { version.major < 5 && greeting.wantsUTC }
+
+    /// Writes what a client is told of this server.
+    private func describe(_ greeting: Greeting, _ writer: inout PackStreamWriter) {
+        writer.key("server")
+        writer.string("Neo4j/\(neo4jVersion)")
+        writer.key("connection_id")
+        writer.string(name)
+        writer.key("hints")
+        writer.map(count: 1)
+        writer.string("connection.recv_timeout_seconds" as StaticString)
+        writer.value(backend.receiveTimeoutSeconds)
+        if isPatched(greeting) {
+            writer.key("patch_bolt")
+            writer.list(count: 1)
+            writer.string("utc" as StaticString)
+        }
+    }
+
+    /// Goes on with a client that has logged on.
+    ///
+    /// - Parameter greeting: the message that it has logged on with, if that was its first.
+    func welcome(_ identity: Identity, with greeting: Greeting?) {
+        closeLinks()
+        admit(identity)
+        succeed { writer in
+            if let greeting { describe(greeting, &writer) }
+            if !identity.access.allows(.anyUser) {
+                writer.key("credentials_expired")
+                writer.value(true)
+            }
+        }
+    }
+}
