@@ -7,7 +7,7 @@
 | tools | neo4j-cli, two MCP servers, langchain-neo4j, neo4j-viz, yFiles: IntegrationTests/applications/neo4j_tools |
 | llama-index | llama-index-graph-stores-neo4j: the same folder |
 | datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
-| datashare-projects | the same for a server that calls itself enterprise, where each project has a database |
+| datashare-projects | those, and its published code for projects and tasks, on a server that calls itself enterprise: each project has a database |
 | neomodel, graphio, cartography, langchain-neo4j, neo4j-graphrag, graphiti-core, mcp-neo4j-memory | their own suites |
 | neontology, nodestream, retrieval (mem0, LightRAG), cognee | their interfaces, with fake models: IntegrationTests/applications/frameworks |
 
@@ -43,7 +43,7 @@ SUITES = {
     ),
     "llama-index": (OLD, [os.path.join("neo4j_tools", "test_llama_index.py")]),
     "datashare": (OLD, ["datashare"]),
-    "datashare-projects": (OLD, ["datashare_projects"]),
+    "datashare-projects": ("datashare", ["datashare_projects"]),
     "neomodel": (NEW, []),
     "neontology": ("mappers", ["frameworks/test_neontology.py"]),
     "nodestream": ("nodestream", ["frameworks/test_nodestream.py"]),
@@ -187,6 +187,9 @@ def test(suite, program, strangers, is_cluster):
     ]
     # The tools may reach one address only.
     settings = {"dbms.routing.default_router": "SERVER"} if is_cluster else {}
+    if is_cluster:
+        # So some of the databases that they create are not at the member that they reach.
+        settings["initial.dbms.default_primaries_count"] = "1"
     if suite == "datashare-projects":
         settings["martlet.edition"] = "enterprise"
     with home, temporary(Members if is_cluster else Instance, settings, program=program) as server:

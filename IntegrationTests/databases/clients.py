@@ -80,3 +80,21 @@ def thread_count(member, name):
 def at_rest(members):
     """Waits until only the default database and system have their threads."""
     until("all databases rest", lambda: all(thread_count(member, "martlet-member") == 2 for member in members))
+
+
+def copies(driver, name):
+    """The role and the status of each member's copy, by ha.server_id."""
+    text = "SHOW DATABASE $name YIELD serverID, role, currentStatus RETURN [serverID, role, currentStatus]"
+    return {int(member): (role, status) for member, role, status in run(driver, text, name=name)}
+
+
+def holders(driver, name):
+    """Waits until no copy is being made or given up. Returns the ha.server_id of the members that have one."""
+    settled = lambda found: {status for _, status in found.values()} == {"online"} and sorted(found)
+    return until(f"the copies of {name} are in place", lambda: settled(copies(driver, name)))
+
+
+def files_of(member, driver, name):
+    """The names of a database's files and directories at a member."""
+    (number,) = run(driver, "CALL martlet.listDatabases() YIELD id, name WHERE name = $name RETURN id", name=name)
+    return [path.name for path in Path(member.store + ".databases").iterdir() if path.name.split(".")[0] == str(number)]

@@ -124,10 +124,14 @@ def test_stop_alter_and_drop_hold_everywhere(members, direct):
     until("it is forgotten", lambda: number not in run(direct[0], "CALL martlet.listDatabases() YIELD id"))
 
 
-def test_a_topology_is_taken_only_if_it_is_true(direct):
+def test_a_topology_is_taken_only_if_it_can_be_met(direct):
     run(direct[0], "CREATE DATABASE three TOPOLOGY 3 PRIMARIES 0 SECONDARIES")
-    with pytest.raises(neo4j.exceptions.ClientError, match="every member holds every database: say TOPOLOGY 3"):
-        run(direct[0], "CREATE DATABASE one TOPOLOGY 1 PRIMARY")
+    with pytest.raises(
+        neo4j.exceptions.ClientError, match="needs 3 primaries and 1 secondaries, and there are members"
+    ):
+        run(direct[0], "CREATE DATABASE four TOPOLOGY 3 PRIMARIES 1 SECONDARY")
+    with pytest.raises(neo4j.exceptions.ClientError, match="every member holds the default database: say TOPOLOGY 3"):
+        run(direct[0], "ALTER DATABASE neo4j SET TOPOLOGY 1 PRIMARY")
 
 
 def test_a_backup_of_one_database_seeds_another(members, direct):

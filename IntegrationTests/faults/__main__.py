@@ -8,6 +8,7 @@
     IntegrationTests/run faults isolation [--rounds 3]     which anomalies each isolation level shows under faults
     IntegrationTests/run faults large                      large transactions commit, and the master stays
     IntegrationTests/run faults zones                      a zone is lost with its disks
+    IntegrationTests/run faults databases [--schedules 4]  databases are created, moved and dropped under faults
     IntegrationTests/run faults degraded                   slow disks and links, resets, and what status says
     IntegrationTests/run faults proxied                    drivers behind HAProxy, with rolling restarts and resets
     IntegrationTests/run faults ci                         the short form that the tests run

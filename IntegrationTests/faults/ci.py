@@ -4,7 +4,7 @@ import os
 import shutil
 import tempfile
 
-from . import degraded, large, list_append, proxied, schedule, selftest, zones
+from . import databases, degraded, large, list_append, proxied, schedule, selftest, zones
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -45,6 +45,7 @@ def run(net, program):
         list_append.run(net, program, rounds=1)
         + large.run(net, program, [large.SLOW_LINK])
         + zones.run(net, program, rounds=1)
+        + databases.run(net, program, [1], databases.SHORT)
         + [holds for holds in slow if holds is not None]
     ):
         passed, failed = passed + holds, failed + (not holds)

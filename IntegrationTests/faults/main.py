@@ -8,7 +8,7 @@ import tempfile
 
 from harness import PROGRAM
 
-from . import ci, degraded, figures, large, list_append, network, proxied, report, schedule, zones
+from . import ci, databases, degraded, figures, large, list_append, network, proxied, report, schedule, zones
 
 
 def _arguments(text):
@@ -34,6 +34,10 @@ def _arguments(text):
     _common(commands.add_parser("zones"))
     _common(commands.add_parser("degraded"))
     _common(commands.add_parser("proxied"))
+    command = commands.add_parser("databases")
+    command.add_argument("--schedules", type=int, default=4)
+    command.add_argument("--first", type=int, default=1, help="the first seed")
+    _common(command)
     command = commands.add_parser("isolation")
     command.add_argument("--rounds", type=int, default=3, help="kills and partitions for each level")
     _common(command)
@@ -70,6 +74,9 @@ def main(text):
         return ci.run(net, _program(options))
     if options.command == "zones":
         return zones.run(net, _program(options), rounds=12).count(False)
+    if options.command == "databases":
+        seeds = range(options.first, options.first + options.schedules)
+        return databases.run(net, _program(options), seeds, databases.LONG).count(False)
     if options.command == "degraded":
         return degraded.run(net, _program(options), degraded.CASES).count(False)
     if options.command == "proxied":

@@ -146,18 +146,28 @@ class Instance:
 
 
 class Members(list):
-    """Three instances that are a cluster. With a password, their processes share a secret."""
+    """Instances that are a cluster; the first three have its coordinators. With a password, their processes share a secret."""
 
-    def __init__(self, program, directory, settings=(), password=None):
-        addresses = [f"127.0.0.1:{port}" for port in free_ports(6)]
-        common = {"org.neo4j.server.database.mode": "HA", "ha.coordinators": ",".join(addresses[:3]), **dict(settings)}
+    def __init__(self, program, directory, settings=(), password=None, count=3):
+        self.coordinators = [f"127.0.0.1:{port}" for port in free_ports(3)]
+        common = {"org.neo4j.server.database.mode": "HA", "ha.coordinators": ",".join(self.coordinators)}
+        common.update(settings)
         if password:
             self.secret = common["martlet.security.secret_file"] = f"{directory}/cluster.secret"
             with open(self.secret, "w") as file:
                 file.write(os.urandom(24).hex())
-        for index in range(3):
-            own = {"ha.server_id": index + 1, "ha.coordinator": addresses[index], "ha.server": addresses[3 + index]}
-            self.append(Instance(program, f"{directory}/member{index + 1}", common | own, password))
+        self.make = lambda number, own: Instance(program, f"{directory}/member{number}", common | own, password)
+        for _ in range(count):
+            self.add()
+
+    def add(self):
+        """One more member, which is not started yet."""
+        number = max((member.settings["ha.server_id"] for member in self), default=0) + 1
+        own = {"ha.server_id": number, "ha.server": f"127.0.0.1:{free_ports(1)[0]}"}
+        if number <= len(self.coordinators):
+            own["ha.coordinator"] = self.coordinators[number - 1]
+        self.append(self.make(number, own))
+        return self[-1]
 
     def master(self):
         masters = lambda: [one for one in self if Connection(one.http).ask("/hastatus/master")[0] == 200]

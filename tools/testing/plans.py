@@ -89,6 +89,7 @@ def soak() -> list[Stage]:
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
+        suite("faults", "databases"),
         suite("faults", "degraded"),
         suite("faults", "proxied"),
         suite("library", MARTLET_DEPENDENCY="1"),

@@ -34,9 +34,23 @@ async def use_storage():
     await storage.finalize()
 
 
+async def use_two_workspaces(monkeypatch):
+    initialize_share_data()
+    storages = {name: Neo4JStorage("graph", {}, None, workspace=name) for name in ("birds", "towns")}
+    for name, storage in storages.items():
+        monkeypatch.setenv("NEO4J_DATABASE", name)
+        await storage.initialize()
+        await storage.upsert_node(name, {"entity_id": name, "entity_type": "Thing"})
+    for name, storage in storages.items():
+        assert await storage.get_all_labels() == [name] == await storage.search_labels(name[:3])
+        records, _, _ = await storage._driver.execute_query("MATCH (n) RETURN labels(n)", database_=name)
+        assert [record[0] for record in records] == [[name]]
+        await storage.finalize()
+
+
 async def use_two_storages():
     initialize_share_data()
-    storages = {name: Neo4JStorage(name, {}, None) for name in ("birds", "towns")}
+    storages = {name: Neo4JStorage(name, {}, None) for name in ("swifts", "towers")}
     await asyncio.gather(*(storage.initialize() for storage in storages.values()))
     for name, storage in storages.items():
         await storage.upsert_node(name, {"entity_id": name, "entity_type": "Thing"})
@@ -58,3 +72,7 @@ def test_entities_are_stored_and_explored():
 
 def test_each_namespace_has_a_database():
     asyncio.run(use_two_storages())
+
+
+def test_each_workspace_has_the_database_that_it_is_given(monkeypatch):
+    asyncio.run(use_two_workspaces(monkeypatch))
