@@ -49,6 +49,20 @@ import Testing
         #expect(cluster.finishWithCatalog() == nil)
     }
 
+    /// The news must not get lost when the database is just coming to rest.
+    @Test(arguments: Array(stride(from: 0 as UInt64, to: 800, by: 50))) func anIdleSecondaryIsPromoted(pause: UInt64)
+        throws
+    {
+        let cluster = try held(1, by: [1])
+        cluster.allocate(primaries: [1], secondaries: [2])
+        cluster.advance(milliseconds: 2000)
+        cluster.stopClients()
+        cluster.advance(milliseconds: pause)
+        cluster.allocate(primaries: [1, 2])
+        cluster.advance(milliseconds: 5000)
+        #expect(cluster.syncSet(as: 1) == [1, 2])
+    }
+
     @Test(arguments: seeds) func aCopyStaysUntilItsReplacementCounts(seed: UInt64) throws {
         let cluster = try held(seed, by: [1, 2, 3])
         cluster.crashForGood(4)

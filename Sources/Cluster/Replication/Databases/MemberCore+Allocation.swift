@@ -57,6 +57,12 @@ extension MemberCore {
         return hasItsPrimaries && (!isSurplus || assignment.isVacated)
     }
 
+    /// Whether the register has it in another role than it should. It must not rest before it has said so.
+    var hasRoleToAnnounce: Bool {
+        guard assignment != nil, let entry = register?.member(id) else { return false }
+        return entry.isSlaveOnly != standsAsSlaveOnly
+    }
+
     // MARK: The surplus member
 
     /// Takes the steps out of the register. Returns whether the member is on its way out, and so must not announce itself.

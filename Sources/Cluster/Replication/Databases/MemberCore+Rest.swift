@@ -85,7 +85,7 @@ extension MemberCore {
         let hasPlans =
             master.handover != nil || master.proposal != nil || master.failbackAt.map { now >= $0 } == true
             || !master.removals.isEmpty
-            || !master.modeChanges.isEmpty || !dispensableMembers.isEmpty
+            || !master.modeChanges.isEmpty || !dispensableMembers.isEmpty || hasRoleToAnnounce
         guard !hasPlans, refusalOfOrders(now: now) == nil, log.applied.transactionID == last,
             master.acknowledgedToClients == last
         else { return nil }
@@ -109,7 +109,7 @@ extension MemberCore {
         at position: RestPosition, toldBy sender: MemberID, _ log: any ReplicatedLog, _ now: Instant
     ) -> RestWatch.Sleeper? {
         guard case .slave(let slave) = role, slave.master == sender, slave.epoch == position.epoch, store == .open,
-            hard.isComplete, RestPosition(log.last) == position, log.applied == log.last
+            hard.isComplete, RestPosition(log.last) == position, log.applied == log.last, !hasRoleToAnnounce
         else { return nil }
         rest = .resting
         return RestWatch.Sleeper(position: position, isMaster: false, partners: [(sender, now)])
