@@ -110,6 +110,9 @@ def test_a_rolling_restart_of_the_holders_fails_no_request_that_is_passed_on(tmp
                 member.start()
                 members.whole()
                 in_order(members[:3], ["sales"])
+                # The manual's condition for stopping the next one.
+                check = ["cluster", "status", "--check", "--from", f"127.0.0.1:{members[3].http}"]
+                until("no member has a problem", lambda check=check: martlet(*check).returncode == 0)
 
 
 def test_a_member_gives_up_its_copy_after_its_open_transactions(tmp_path):

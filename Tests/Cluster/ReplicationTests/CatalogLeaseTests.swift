@@ -26,6 +26,13 @@ import Testing
         #expect(lease.end == held.end)
     }
 
+    @Test func aNewProcessGetsItAtOnceButOnlyTheFirstTime() {
+        var lease = CatalogLease(leaseTime: 1000, isNewProcess: true)
+        lease.note(isInTouch: true, isCurrent: true, now: at(1000))
+        lease.note(isInTouch: true, isCurrent: true, now: at(30_000))
+        #expect(lease.end == at(11_000))
+    }
+
     @Test func aProcessThatHasStoodStillDoesNotGoByItsOldHeartbeats() {
         var lease = held
         lease.note(isInTouch: true, isCurrent: true, now: at(30_000))

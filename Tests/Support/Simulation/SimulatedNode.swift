@@ -167,7 +167,7 @@ final class SimulatedNode: MemberHost {
         }
         guard cluster.schedule.topology != nil, memberID != nil else { return try openDatabase() }
         keeper.isRunning = true
-        keeper.lease = CatalogLease(leaseTime: 1000)
+        keeper.lease = CatalogLease(leaseTime: 1000, isNewProcess: true)
     }
 
     /// Opens its database if the catalog allocates that to it, or it has files of it.

@@ -13,9 +13,16 @@ package struct CatalogLease: Sendable {
     package private(set) var end: Instant = Instant(nanoseconds: 0)
     /// The times of the first and the last of the latest looks, if they all found the member in touch.
     private var touch: (since: Instant, until: Instant)?
+    /// Whether old heartbeats may be waiting to be read.
+    private var mayHaveBacklog: Bool
 
-    /// - Parameter leaseTime: that of a master.
-    package init(leaseTime: Milliseconds) { self.leaseTime = leaseTime }
+    /// - Parameters:
+    ///   - leaseTime: that of a master.
+    ///   - isNewProcess: then its first touch counts at once. A mastership may be handed to it a moment after its start.
+    package init(leaseTime: Milliseconds, isNewProcess: Bool = false) {
+        self.leaseTime = leaseTime
+        mayHaveBacklog = !isNewProcess
+    }
 
     /// It outlasts several elections in `system`.
     private var duration: Milliseconds { leaseTime * 10 }
@@ -34,6 +41,8 @@ package struct CatalogLease: Sendable {
         let since = unbroken ?? now
         touch = (since, now)
         // A process that has stood still first reads old heartbeats, and only then the news.
-        if isCurrent, now < end || now >= since + leaseTime / 2 { end = now + duration }
+        guard isCurrent, !mayHaveBacklog || now < end || now >= since + leaseTime / 2 else { return }
+        end = now + duration
+        mayHaveBacklog = true
     }
 }

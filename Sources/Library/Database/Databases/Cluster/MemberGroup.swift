@@ -266,7 +266,11 @@ package final class MemberGroup: Sendable {
         tell()
     }
 
-    func noteClosed(through transaction: TransactionID) { told.withLock { $0.closedThrough = transaction } }
+    func noteClosed(through transaction: TransactionID) {
+        told.withLock { $0.closedThrough = transaction }
+        // A member that has just started must not wait a heartbeat for its lease on the catalog.
+        if isBeating.load(ordering: .relaxed), .now >= shared.catalogLeaseEnd { updateConditions() }
+    }
 
     /// Tells the others that this member serves no database any more.
     func announceStop() {

@@ -22,7 +22,7 @@ package final class SharedConditions: Sendable {
     init(leaseTime: Milliseconds) {
         restWatch = SharedRestWatch(RestWatch(leaseTime: leaseTime))
         state = BriefMutex((ServerConditions(), Numbers()))
-        catalogLease = BriefMutex(CatalogLease(leaseTime: leaseTime))
+        catalogLease = BriefMutex(CatalogLease(leaseTime: leaseTime, isNewProcess: true))
     }
 
     var conditions: ServerConditions { state.withLock { $0.conditions } }
