@@ -7,8 +7,21 @@ import signal
 import subprocess
 
 import pytest
-from clients import COUNT, UNSUPPORTED, at_rest, code_of, driver_of, in_order, martlet, masters, run, voters
-from harness import PROGRAM, Members, free_ports, temporary, until
+from clients import (
+    COUNT,
+    UNAVAILABLE,
+    UNSUPPORTED,
+    at_rest,
+    code_of,
+    driver_of,
+    in_order,
+    martlet,
+    masters,
+    run,
+    voters,
+)
+from etcd import with_etcd
+from harness import PROGRAM, Members, temporary, until
 
 NAMES = ["alpha", "beta", "gamma"]
 
@@ -53,20 +66,29 @@ def test_a_member_dies_while_its_databases_rest():
 
 
 def test_the_same_with_etcd(tmp_path):
-    client, peer = (f"127.0.0.1:{port}" for port in free_ports(2))
-    words = ["etcd", "--data-dir", tmp_path / "etcd", "--initial-cluster", f"default=http://{peer}"]
-    words += ["--listen-client-urls", f"http://{client}", "--advertise-client-urls", f"http://{client}"]
-    words += ["--listen-peer-urls", f"http://{peer}", "--initial-advertise-peer-urls", f"http://{peer}"]
-    members = Members(PROGRAM, str(tmp_path))
-    for member in members:
-        del member.settings["ha.coordinator"]
-        member.configure({"ha.coordination": "etcd", "ha.coordinators": client})
-    with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as etcd:
-        try:
-            with members:
-                lose_a_member_at_rest(members)
-        finally:
-            etcd.kill()
+    with with_etcd(tmp_path) as (members, _):
+        lose_a_member_at_rest(members)
+
+
+def test_a_member_that_has_heard_no_coordinator_knows_that_it_is_one_of_several(tmp_path):
+    identity = "CALL db.info() YIELD id RETURN id"
+    with with_etcd(tmp_path) as (members, etcd):
+        fill(members)
+        slave = members.slave()
+        own_id = str(slave.settings["ha.server_id"])
+        stores = {name: slave.connect().rows(f"USE {name} {identity}") for name in ("neo4j", "alpha")}
+        slave.end()
+        etcd.kill()
+        etcd.wait()
+        slave.start().ready()
+
+        connection = slave.connect()
+        for name, store in stores.items():
+            assert connection.rows(f"USE {name} {identity}") == store
+            assert [own_id] in connection.rows(f"SHOW DATABASE {name} YIELD serverID")
+        assert [own_id] in connection.rows("SHOW SERVERS YIELD name")
+        with driver_of(slave, scheme="bolt") as driver:
+            assert code_of(driver, "CREATE DATABASE placed TOPOLOGY 3 PRIMARIES") == UNAVAILABLE
 
 
 def test_restarts_and_a_new_disk_keep_all_databases():

@@ -4,7 +4,7 @@ public import Storage
 /// What is around an engine. Commands such as SHOW DATABASES tell of it. The owner of the engine provides it.
 public protocol QuerySurroundings: AnyObject, Sendable {
     var settings: [SettingDescription] { get }
-    /// The servers that serve the database: one, or the members of a cluster.
+    /// The servers that serve the database: one, or the members of a cluster. This one is always among them.
     var servers: [ServerDescription] { get }
     /// Lets the calling thread wait until the schema, as it is committed and populated here, meets a condition.
     ///

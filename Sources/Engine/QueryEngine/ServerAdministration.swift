@@ -60,8 +60,8 @@ package protocol ServerAdministration: AnyObject, Sendable {
     func accounts() throws(GraphError) -> Accounts
     /// The default database, the others by name, `system`, and then those that are dropped.
     var listed: [ListedDatabase] { get }
-    /// Empty for a server that stands alone.
-    var clusterMembers: [Allocator.Member] { get }
+    /// Empty for a server that stands alone. Throws `.unavailable` at a member that does not know the others yet.
+    func clusterMembers() throws(GraphError) -> [Allocator.Member]
     /// The members that have a copy of a database, or are to have one; nil where every member holds it.
     func holders(of entry: DatabaseEntry) -> [ServerDescription]?
     /// What runs in each open database.

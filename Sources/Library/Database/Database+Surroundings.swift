@@ -13,8 +13,9 @@ extension Database: QuerySurroundings {
         own.isReadOnly = status.isReadOnly
         own.httpsAddress = options.operations.httpsAddress
         own.version = martletVersion
-        guard status.mode == .ha else {
-            own.id = own.databaseID
+        // Until a coordinator has named the others, a member knows only itself.
+        guard status.mode == .ha, !status.members.isEmpty else {
+            own.id = status.serverID.map { String($0.rawValue) } ?? own.databaseID
             own.address = boltAddress
             own.isWriter = status.isWritableMaster
             own.isOnline = status.isReadable

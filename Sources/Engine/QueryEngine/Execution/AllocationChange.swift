@@ -39,10 +39,10 @@ struct AllocationChange {
     /// Empty for a server that stands alone.
     private let members: [Allocator.Member]
 
-    init(_ writer: CatalogWriter, _ server: any ServerAdministration) {
+    init(_ writer: CatalogWriter, _ server: any ServerAdministration) throws(GraphError) {
         self.writer = writer
         policy = server.policy
-        members = server.clusterMembers
+        members = try server.clusterMembers()
     }
 
     // MARK: TOPOLOGY

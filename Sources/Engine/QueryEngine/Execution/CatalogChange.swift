@@ -38,6 +38,7 @@ struct CatalogChange {
     private let server: any ServerAdministration
     /// In milliseconds since 1970.
     private let now: Int64
+    let allocations: AllocationChange
 
     init(in transaction: Transaction, _ control: ExecutionControl, now: Int64) throws(GraphError) {
         try control.policy.requireCommands()
@@ -46,9 +47,9 @@ struct CatalogChange {
         self.server = server
         self.now = now
         writer = CatalogWriter(transaction)
+        // Every command needs the members, because it waits for them after its commit.
+        allocations = try AllocationChange(writer, server)
     }
-
-    var allocations: AllocationChange { AllocationChange(writer, server) }
 
     // MARK: Commands
 

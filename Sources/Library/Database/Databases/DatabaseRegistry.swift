@@ -259,7 +259,7 @@ extension DatabaseRegistry: ServerAdministration {
         return listed.sorted { $0.entry.placeInList < $1.entry.placeInList }
     }
 
-    package var clusterMembers: [Allocator.Member] { clusterKeeper?.group.allocationTargets ?? [] }
+    package func clusterMembers() throws(GraphError) -> [Allocator.Member] { try clusterKeeper?.knownMembers() ?? [] }
 
     package func holders(of entry: DatabaseEntry) -> [ServerDescription]? { clusterKeeper?.holders(of: entry) }
 

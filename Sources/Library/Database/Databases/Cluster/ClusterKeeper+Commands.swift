@@ -9,6 +9,20 @@ extension ClusterKeeper {
     private static let commandTimeout: Milliseconds = 30_000
     /// The other members copy a seeded store, which may be large.
     private static let seedTimeout: Milliseconds = 86_400_000
+    /// Time enough for the coordinators to elect a leader.
+    private static let memberListTimeout: Milliseconds = 3000
+
+    /// A member that has just started may follow its master before a coordinator has told it who else is there.
+    func knownMembers() throws(GraphError) -> [Allocator.Member] {
+        if memberIDs.isEmpty {
+            let deadline = Instant.now + Self.memberListTimeout
+            defaultDatabase.whileBlocked { _ = try? group.wait(until: deadline) { memberIDs.first } }
+        }
+        let members = group.allocationTargets
+        guard members.isEmpty else { return members }
+        throw GraphError(
+            .unavailable, "this member has reached no coordinator since its start: try again, or at another member")
+    }
 
     package func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
         let wanted = entries.latest
