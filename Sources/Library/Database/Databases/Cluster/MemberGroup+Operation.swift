@@ -21,9 +21,17 @@ extension MemberGroup {
     /// See ``ClusterMember/takeOver()``. If the default database has a master, it is for the databases that wait for votes.
     package func takeOver() async throws(GraphError) -> MemberID {
         let master = home.current.master
-        let orphans = all.values.filter { member in
+        let masterless = all.values.filter { member in
             let snapshot = member.current
-            return snapshot.hasStore && snapshot.master == nil && (master == nil || snapshot.obstacle == .noVoters)
+            return snapshot.hasStore && snapshot.master == nil
+        }
+        // An election that has just begun may still succeed, and would lose nothing.
+        let orphans = masterless.filter { master == nil || $0.current.obstacle == .noVoters }
+        if orphans.isEmpty, !masterless.isEmpty {
+            throw GraphError(
+                .unavailable,
+                "\(masterless.count) of the databases are still electing a master: repeat the take-over after ha.sync_timeout"
+            )
         }
         for member in orphans { member.enqueue { engine, now in engine.takeOver(now: now) } }
         let deadline = Instant.now + options.leaseTime * 6
