@@ -48,7 +48,10 @@ extension SimulatedCluster {
     func runCommand() {
         guard !isCalm else { return }
         schedule(.command, in: (1 + random.below(2 * schedule.commandIntervalMilliseconds)) * 1_000_000)
-        guard !catalog.latest.isCreating else { return }
+        // The steward gives a new database other members while too few of them are heard.
+        guard !catalog.latest.isCreating else {
+            return allocate(drawAllocation(catalog.latest.allocation.topology, from: nil))
+        }
         let primaryCount = 1 + Int(random.below(3))
         let topology = Allocation.Topology(
             primaryCount: primaryCount,

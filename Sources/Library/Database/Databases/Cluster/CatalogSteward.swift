@@ -13,6 +13,7 @@ internal import Storage
 /// | the default database | that it has handed over | the members that are heard offer `system` |
 /// | a new database | `online` | it is replicated |
 /// | `system` | other holders | one has left the cluster, or a member has come that an allocation lacks |
+/// | `system` | other holders of a new database | too few of its primaries are heard to create it |
 /// | `system` | `destroyed` | the time of a dropped database is over |
 /// | `system` | that the catalog forgets one | the coordinators have retired its register |
 struct CatalogSteward {
@@ -63,31 +64,12 @@ struct CatalogSteward {
     }
 
     private func repairAllocations(_ catalog: Catalog) throws(GraphError) {
-        let members = group.allocationTargets
+        let repair = AllocationRepair(members: group.allocationTargets, heard: Set(group.expected))
         // Soon after a start the others are not known to be there.
-        guard hasWaited(group.home), !Self.repairs(of: catalog, among: members).isEmpty else { return }
+        guard hasWaited(group.home), !repair.changes(to: catalog).isEmpty else { return }
         try system.commitOwnChange { transaction throws(GraphError) in
             let writer = CatalogWriter(transaction)
-            for entry in Self.repairs(of: writer.catalog, among: members) { try writer.set(entry) }
-        }
-    }
-
-    /// The entries whose allocations can come closer to their topologies.
-    private static func repairs(of catalog: Catalog, among members: [Allocator.Member]) -> [DatabaseEntry] {
-        let all = Set(members.map(\.id))
-        let electable = Set(members.filter { !$0.isSlaveOnly }.map(\.id))
-        let faulty = catalog.entries.filter { entry in
-            guard entry.state == .online, let allocation = entry.allocation else { return false }
-            return !allocation.isComplete || !electable.isSuperset(of: allocation.primaries)
-                || !all.isSuperset(of: allocation.secondaries)
-        }
-        if faulty.isEmpty { return [] }
-        var allocator = Allocator(members, catalog)
-        return faulty.compactMap { entry in
-            guard let former = entry.allocation else { return nil }
-            var repaired = entry
-            repaired.allocation = allocator.allocate(entry.id, former.topology, from: former)
-            return repaired == entry || repaired.allocation?.primaries == [] ? nil : repaired
+            for entry in repair.changes(to: writer.catalog) { try writer.set(entry) }
         }
     }
 

@@ -49,19 +49,30 @@ extension ClusterKeeper {
     }
 
     /// - Parameter obstacle: what is still waited for; nil ends the wait.
-    private func wait(until deadline: Instant, for obstacle: () -> String?) throws(GraphError) {
+    private func wait(until deadline: Instant, for obstacle: () throws(GraphError) -> String?) throws(GraphError) {
         var last: String?
         _ = try group.wait(until: deadline) { () throws(GraphError) -> Bool? in
             if isClosed { throw .notInForce(GraphError.serverIsStopping.message) }
-            last = obstacle()
+            last = try obstacle()
             return last == nil ? true : nil
         }
         if let last { throw .notInForce(last) }
     }
 
+    /// A seed may take hours to copy, but only while the members that are to hold it are there.
     private func awaitCreation(of entry: DatabaseEntry, until deadline: Instant) throws(GraphError) {
-        try wait(until: deadline) {
-            guard registry.catalog[entry.id]?.state == .creating else { return nil }
+        var hadMajorityAt = Instant.now
+        try wait(until: deadline) { () throws(GraphError) -> String? in
+            guard let current = registry.catalog[entry.id], current.state == .creating else { return nil }
+            let heard = Set(group.expected)
+            if let allocation = current.allocation, !allocation.hasMajority(among: heard) {
+                let silent = allocation.primaries.filter { !heard.contains($0) }.map(\.rawValue).sorted()
+                let lack =
+                    "members \(silent), which are to hold \"\(entry.name)\", are not heard, and no others are free"
+                guard .now < hadMajorityAt + Self.commandTimeout else { throw .notInForce(lack) }
+                return lack
+            }
+            hadMajorityAt = .now
             return failure(of: entry.id)?.message ?? "\"\(entry.name)\" has no master with a majority of the members"
         }
         guard registry.catalog[entry.id]?.holdsName == true else {
@@ -80,7 +91,7 @@ extension ClusterKeeper {
             guard let presence = presences[member], presence.catalogTransaction >= transaction else {
                 return "member \(member.rawValue) has not read the catalog"
             }
-            for entry in online where !presence.failed.contains(entry.id) && Self.awaits(member, for: entry) {
+            for entry in online where !presence.failed.contains(entry.id) && Self.awaits(member, for: entry, catalog) {
                 if presence.reports[entry.id]?.isServing == true { continue }
                 return "member \(member.rawValue) does not serve \"\(entry.name)\""
             }
@@ -93,8 +104,8 @@ extension ClusterKeeper {
     }
 
     /// The copies that a move makes may take hours. Meanwhile their members pass requests on.
-    private static func awaits(_ member: MemberID, for entry: DatabaseEntry) -> Bool {
-        entry.allocation.map { entry.state == .creating && $0.contains(member) } ?? true
+    private static func awaits(_ member: MemberID, for entry: DatabaseEntry, _ catalog: Catalog) -> Bool {
+        catalog[entry.id]?.allocation.map { entry.state == .creating && $0.contains(member) } ?? true
     }
 
     private func hasMaster(_ entry: DatabaseEntry) -> Bool {
