@@ -64,7 +64,8 @@ def everything() -> list[Stage]:
         *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["shell", "drivers", "databases", "neo4j_5", "library", "kubernetes", "monitoring"]),
+        suite("databases", "-k", "not test_rare"),
+        *map(suite, ["shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [
@@ -89,6 +90,7 @@ def soak() -> list[Stage]:
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
+        suite("databases", "-k", "test_rare"),
         suite("faults", "databases"),
         suite("faults", "degraded"),
         suite("faults", "proxied"),
