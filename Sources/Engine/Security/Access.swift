@@ -2,6 +2,9 @@ package import GraphModel
 
 /// What the sender of a request may do. This is the one place that decides: every request comes to ``require(_:at:)``
 /// before the database is asked.
+///
+/// A user who has only built-in roles is judged by the highest of them. Any other one is judged by his privileges, and is
+/// *restricted*.
 package struct Access: Sendable, Equatable {
     private enum Standing: Sendable, Equatable {
         case unrestricted
@@ -14,6 +17,10 @@ package struct Access: Sendable, Equatable {
     package let user: String
     /// See ``Account/home``.
     package private(set) var home: String?
+    /// The privileges of each role of a restricted user; empty for all others.
+    private var grants: [[Grant]] = []
+    /// See ``within(_:isHome:)``.
+    private var resolved: Rights?
     /// A check that tests leave out.
     private var omitted: AccessCheck?
 
@@ -29,18 +36,76 @@ package struct Access: Sendable, Equatable {
     package static let nobody = Access(.nobody, user: "")
 
     /// What the owner of an account may do; the same as for nobody while the account is suspended.
-    package init(of account: Account) {
+    package init(of account: Account, _ roles: CustomRoles = CustomRoles()) {
         self.init(
             account.isSuspended
                 ? .nobody : .user(account.roles.max(), mustChangePassword: account.mustChangePassword),
             user: account.name)
         home = account.home
+        guard !account.isSuspended, !account.customRoles.isEmpty || roles.isPublicChanged else { return }
+        grants = (account.roleNames + [CustomRoles.publicName]).compactMap { roles[$0] }
     }
+
+    // MARK: Restricted users
+
+    package var isRestricted: Bool { !grants.isEmpty }
+
+    /// Whether the user can undo whatever is denied to anybody.
+    package var isAdministrator: Bool { role == .admin && rights?.allows(.removePrivilege) ?? true }
+
+    /// What the same user may do in one database.
+    package func within(_ database: DatabaseID, isHome: Bool) -> Access {
+        guard isRestricted else { return self }
+        var access = self
+        access.resolved = Rights(
+            grants.joined().filter {
+                $0.scope == .all || $0.scope == .database(database) || $0.scope == .home && isHome
+            })
+        return access
+    }
+
+    /// nil unless the user is restricted. Before a database is named, they allow only what all databases allow.
+    package var rights: Rights? {
+        guard isRestricted else { return nil }
+        return resolved ?? Rights(grants.joined().filter { $0.isDenial || $0.scope == .all })
+    }
+
+    /// The rights by which the graph must be filtered; nil where the user may read all of it.
+    package var filter: Rights? { rights.flatMap { $0.readsAll || omits(.filter) ? nil : $0 } }
+
+    /// Whether the user may see or end a transaction.
+    package func allows(_ action: Action, ofTransactionOf owner: String?) -> Bool {
+        if owner == user { return true }
+        guard let rights, !omits(.otherQueries) else { return allows(.operate, at: .otherQueries) }
+        return rights.allows(action, for: owner ?? "")
+    }
+
+    /// Decides about a statement, or a part of it.
+    ///
+    /// - Parameters:
+    ///   - privilege: what a user needs who is not restricted.
+    ///   - needs: what a restricted one needs.
+    package func require(
+        _ privilege: Privilege, or needs: @autoclosure () -> [Need], at check: AccessCheck
+    ) throws(GraphError) {
+        guard let rights else { return try require(privilege, at: check) }
+        try require(min(privilege, .anyUser), at: check)
+        for need in needs() where check != omitted {
+            if let lack = rights.lack(of: need) { throw refusal(lacking: lack) }
+        }
+    }
+
+    /// - Parameter lack: a privilege in the words of a command.
+    package func refusal(lacking lack: String) -> GraphError {
+        GraphError(.forbidden, "user '\(user)' lacks the privilege \(lack): SHOW USER PRIVILEGES lists the user's own")
+    }
+
+    // MARK: All users
 
     /// What the same user may do now, for work that commits more than once. A store without accounts has no say.
     package func renewed(from accounts: Accounts) -> Access {
         guard case .user = standing, !accounts.isEmpty else { return self }
-        return (accounts[user].map(Access.init(of:)) ?? .nobody).omitting(omitted)
+        return (accounts[user].map { Access(of: $0, accounts.roles) } ?? .nobody).omitting(omitted)
     }
 
     /// The same without one of the checks, for tests.
@@ -85,6 +150,7 @@ package struct Access: Sendable, Equatable {
                     "The credentials you provided were valid, but must be changed before you can use this instance: ALTER CURRENT USER SET PASSWORD FROM … TO …"
                 )
             }
+            if privilege > .anyUser, let rights { return rights.lack(of: .whole(privilege)).map(refusal(lacking:)) }
             guard let needed = privilege.role, role.map({ $0 < needed }) ?? true else { return nil }
             return GraphError(
                 .forbidden, "user '\(user)' may not \(privilege.action): it takes the role \(needed.name)")

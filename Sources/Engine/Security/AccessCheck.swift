@@ -21,6 +21,8 @@ package enum AccessCheck: String, CaseIterable, Sendable {
     case otherUser
     /// The queries of other users.
     case otherQueries
+    /// What a restricted user reads.
+    case filter
     /// A Bolt message that begins or commits work: whether the login still holds.
     case message
     /// A Bolt message that takes more rows of a result.

@@ -6,7 +6,7 @@ package import GraphModel
 /// As text: a path, in which `*` stands for any part; then the role that it takes, or `nobody`; then `from` and addresses.
 /// `/db/manage/* admin from 10.0.0.0/8 127.0.0.1`
 package struct AccessRule: Sendable, Equatable {
-    private let pattern: [UInt8]
+    private let pattern: Glob
     private let role: Role?
     private let isClosed: Bool
     /// Empty for all.
@@ -19,7 +19,7 @@ package struct AccessRule: Sendable, Equatable {
     package init?(_ text: String) {
         var words = text.split(separator: " ").map(String.init)[...]
         guard let path = words.popFirst(), path.hasPrefix("/") else { return nil }
-        pattern = Array(Self.lowercasingDatabaseName(path).utf8)
+        pattern = Glob(Self.lowercasingDatabaseName(path))
         isClosed = words.first == "nobody"
         role = words.first.flatMap { Role(name: $0) }
         if isClosed || role != nil { words.removeFirst() }
@@ -60,33 +60,10 @@ package struct AccessRule: Sendable, Equatable {
     }
 
     /// `/db/manage/*` is also about `/db/manage`.
-    private func covers(_ path: String) -> Bool { matches(path) || matches(path + "/") }
+    private func covers(_ path: String) -> Bool { pattern.matches(path) || pattern.matches(path + "/") }
 
     /// `/db/data/*` means the REST API of Neo4j 1.8, which lies there, and not the database named `data`.
     private func coversSynonym(_ path: String) -> Bool {
         covers(path) && !(path.hasPrefix("/db/data/") && covers("/db/data"))
-    }
-
-    /// Goes back no further than to the last star, so its time is bounded by the product of the lengths.
-    private func matches(_ path: String) -> Bool {
-        let text = Array(path.utf8)
-        let star = UInt8(ascii: "*")
-        var (at, place) = (0, 0)
-        var last: (place: Int, at: Int)?
-        while at < text.count {
-            if place < pattern.count, pattern[place] == star {
-                last = (place, at)
-                place += 1
-            } else if place < pattern.count, pattern[place] == text[at] {
-                at += 1
-                place += 1
-            } else if let before = last {
-                last = (before.place, before.at + 1)
-                (place, at) = (before.place + 1, before.at + 1)
-            } else {
-                return false
-            }
-        }
-        return pattern[place...].allSatisfy { $0 == star }
     }
 }

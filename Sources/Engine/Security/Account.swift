@@ -11,6 +11,8 @@ package struct Account: Sendable, Equatable {
     package var mustChangePassword: Bool
     package var isSuspended = false
     package var roles: Set<Role> = []
+    /// The names of its ``CustomRoles``, without `PUBLIC`.
+    package var customRoles: Set<String> = []
     package var tokens: [AccessToken] = []
     /// The database of sessions that name none, in lower case; nil for the default one. It need not exist.
     package var home: String?
@@ -19,7 +21,7 @@ package struct Account: Sendable, Equatable {
         _ name: String, password: PasswordHash, mustChangePassword: Bool, isSuspended: Bool = false,
         roles: Set<Role> = []
     ) throws(GraphError) {
-        try Self.requireValid(name)
+        try Self.requireValid(name, as: "a username")
         self.name = name
         self.password = password
         passwordID = .random(in: .min ... .max)
@@ -42,6 +44,18 @@ package struct Account: Sendable, Equatable {
         self.tokens = tokens
     }
 
+    /// The built-in roles from the lowest on, and then the others by name.
+    package var roleNames: [String] { roles.sorted().map(\.name) + customRoles.sorted() }
+
+    /// Gives it a role of any kind, or takes it.
+    package mutating func setRole(_ name: String, isHeld: Bool) {
+        if let role = Role(name: name) {
+            if isHeld { roles.insert(role) } else { roles.remove(role) }
+        } else if name != CustomRoles.publicName {
+            if isHeld { customRoles.insert(name) } else { customRoles.remove(name) }
+        }
+    }
+
     /// Sets another password. Tokens that were issued before end with the old one.
     package mutating func setPassword(_ hash: PasswordHash, mustChange: Bool) {
         password = hash
@@ -58,14 +72,14 @@ package struct Account: Sendable, Equatable {
     package static let passwordByteCountMaximum = 1024
 
     /// Names have the characters that Neo4j allows. HTTP divides name and password by a colon.
-    private static func requireValid(_ name: String) throws(GraphError) {
+    static func requireValid(_ name: String, as what: String) throws(GraphError) {
         let isValid = name.utf8.allSatisfy { byte in
             (0x21...0x7E).contains(byte) && byte != UInt8(ascii: ",") && byte != UInt8(ascii: ":")
         }
         guard isValid, (1...nameByteCountMaximum).contains(name.utf8.count) else {
             throw GraphError(
                 .argumentError,
-                "a username has 1 to \(nameByteCountMaximum) ASCII characters that are not ',', ':' or whitespace")
+                "\(what) has 1 to \(nameByteCountMaximum) ASCII characters that are not ',', ':' or whitespace")
         }
     }
 

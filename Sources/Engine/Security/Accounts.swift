@@ -1,21 +1,23 @@
 package import GraphModel
 
-/// All users of a database as of one transaction. They are the same on every member of a cluster.
+/// All users and roles of a database as of one transaction. They are the same on every member of a cluster.
 package struct Accounts: Sendable, Equatable {
     // Names are ASCII, so that Swift's comparison of strings is exact.
     private var byName: [String: Account] = [:]
+    package var roles: CustomRoles = CustomRoles()
 
     package init() {}
 
     package init(_ accounts: [Account]) { for account in accounts { byName[account.name] = account } }
 
+    /// Whether there is no user.
     package var isEmpty: Bool { byName.isEmpty }
     package var count: Int { byName.count }
     /// Sorted by name.
     package var all: [Account] { byName.values.sorted { $0.name < $1.name } }
     package subscript(name: String) -> Account? { byName[name] }
     /// Whether somebody can manage users.
-    package var hasAdministrator: Bool { byName.values.contains(where: \.isAdministrator) }
+    package var hasAdministrator: Bool { byName.values.contains(where: isAdministrator) }
 
     package mutating func set(_ account: Account) { byName[account.name] = account }
     package mutating func remove(_ name: String) { byName[name] = nil }
@@ -26,7 +28,7 @@ package struct Accounts: Sendable, Equatable {
         guard let account = byName[login.name], account.passwordID == login.passwordID, !account.isSuspended else {
             return nil
         }
-        return Access(of: account)
+        return Access(of: account, roles)
     }
 
     /// Whether the account of someone who has logged on is still there and not suspended, whatever its password is now.
@@ -65,18 +67,50 @@ package struct Accounts: Sendable, Equatable {
     }
 
     private mutating func replace(_ name: String, by account: Account?) throws(GraphError) {
-        var next = byName
-        next[name] = account
-        guard !hasAdministrator || next.values.contains(where: \.isAdministrator) else {
+        var next = self
+        next.byName[name] = account
+        guard !hasAdministrator || next.hasAdministrator else {
             throw GraphError(
                 .argumentError,
                 "'\(name)' is the last user who is active and has the role admin: give that role to another one first")
         }
-        byName = next
+        self = next
     }
-}
 
-extension Account {
-    /// Whether the owner can manage users.
-    fileprivate var isAdministrator: Bool { roles.contains(.admin) && !isSuspended }
+    private func isAdministrator(_ account: Account) -> Bool {
+        account.roles.contains(.admin) && Access(of: account, roles).isAdministrator
+    }
+
+    // MARK: Changes of roles by commands. All throw `.argumentError`.
+
+    package mutating func createRole(_ name: String, with grants: [Grant]) throws(GraphError) {
+        try roles.create(name, with: grants)
+    }
+
+    /// Also takes it from its users.
+    package mutating func dropRole(_ name: String) throws(GraphError) {
+        _ = try roles.remove(name)
+        for user in byName.keys { byName[user]?.customRoles.remove(name) }
+    }
+
+    package mutating func renameRole(_ name: String, to newName: String) throws(GraphError) {
+        var next = self
+        let grants = try next.roles.remove(name)
+        try next.roles.create(newName, with: grants)
+        for user in byName.keys where next.byName[user]?.customRoles.remove(name) != nil {
+            next.byName[user]?.customRoles.insert(newName)
+        }
+        self = next
+    }
+
+    package mutating func changeRole(_ name: String, _ body: (inout [Grant]) -> Void) throws(GraphError) {
+        var next = self
+        try next.roles.change(name, body)
+        guard !hasAdministrator || next.hasAdministrator else {
+            throw GraphError(
+                .argumentError,
+                "no user with the role admin could revoke this again: take the role '\(name)' from one of them first")
+        }
+        self = next
+    }
 }

@@ -142,7 +142,8 @@ import Testing
         #expect(found == [])
     }
 
-    @Test(arguments: AccessCheck.allCases.filter { !$0.isOfBolt })
+    // Only restricted users have a filter: RestrictedDifferentialTests leaves that out.
+    @Test(arguments: AccessCheck.allCases.filter { !$0.isOfBolt && $0 != .filter })
     func noCheckCanBeLeftOut(check: AccessCheck) async throws {
         #expect(try await !differences(omitting: check).isEmpty)
     }
