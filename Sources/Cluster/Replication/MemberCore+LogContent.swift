@@ -11,7 +11,7 @@ extension LogContent {
         case .users: 3
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
-        case .analyzerVersions, .databases: 6
+        case .analyzerVersions, .databases, .roles: 6
         }
     }
 }
@@ -73,6 +73,7 @@ extension MemberCore {
                 case .users: (.usersUnsupported, "users cannot be made or changed")
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
                 case .databases: (.unsupportedAdministration, "there cannot be a second database")
+                case .roles: (.unsupportedAdministration, "there cannot be custom roles or privileges")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

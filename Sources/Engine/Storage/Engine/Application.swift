@@ -237,7 +237,8 @@ struct Application {
                 throw GraphError(.corrupt, "token \(token) \"\(name)\" is not the next of its kind")
             }
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
-            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole:
+            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole,
+            .setRole, .dropRole:
             try applySchema(command, transaction)
         case .addToManualIndex(let index, let id, let key, let value):
             try changeManualIndex(index, id, key, value, isAddition: true, transaction)

@@ -11,14 +11,15 @@ internal import Security
 struct Manifest: Sendable {
     static let fileName = "manifest"
     static let magic: [UInt8] = Array("MMAN".utf8)
-    static let formatVersion: UInt16 = 9
+    static let formatVersion: UInt16 = 10
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
     /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3,
-    /// version 7 no versions of analyzers, version 8 no catalog.
+    /// version 7 no versions of analyzers, version 8 no catalog, version 9 no custom roles.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
+        if !schema.accounts.roles.stored.isEmpty { return 10 }
         if schema.catalog.role != .standard { return 9 }
         if schema.hasAnalyzerVersions { return 8 }
         if hasFormat3 || schema.hasVariants { return 7 }
@@ -127,6 +128,7 @@ struct Manifest: Sendable {
             writer.write(schema.capture.start.rawValue)
         }
         if version >= 9 { schema.catalog.encode(into: &writer) }
+        if version >= 10 { schema.accounts.roles.encode(into: &writer) }
         writer.write(CRC32C.checksum(writer.bytes))
         return writer.bytes
     }
@@ -184,6 +186,7 @@ struct Manifest: Sendable {
                 schema.capture = try ChangeCapture(mode: CaptureMode(&reader), start: TransactionID(reader.read()))
             }
             if version >= 9 { schema.catalog = try Catalog(&reader) }
+            if version >= 10 { schema.accounts.roles = try CustomRoles(&reader) }
             for name in allSegments.map(\.name) where !Self.isSegmentName(name) {
                 throw MalformedBytes(offset: 0, detail: "\"\(name)\" is no name of a segment")
             }

@@ -7,6 +7,7 @@ extension Account {
     private static let mustChangePasswordFlag: UInt8 = 1
     private static let isSuspendedFlag: UInt8 = 2
     private static let hasHomeFlag: UInt8 = 4
+    private static let hasCustomRolesFlag: UInt8 = 8
 
     func encode(into writer: inout ByteWriter) {
         writer.write(string: name)
@@ -16,6 +17,7 @@ extension Account {
         if mustChangePassword { flags |= Self.mustChangePasswordFlag }
         if isSuspended { flags |= Self.isSuspendedFlag }
         if home != nil { flags |= Self.hasHomeFlag }
+        if !customRoles.isEmpty { flags |= Self.hasCustomRolesFlag }
         writer.write(flags)
         writer.write(roles.reduce(UInt8(0)) { $0 | 1 << $1.rawValue })
         writer.write(UInt32(tokens.count))
@@ -24,6 +26,9 @@ extension Account {
             writer.write(data: token.digest)
         }
         if let home { writer.write(string: home) }
+        if customRoles.isEmpty { return }
+        writer.write(UInt32(customRoles.count))
+        for name in customRoles.sorted() { writer.write(string: name) }
     }
 
     init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -36,7 +41,7 @@ extension Account {
         let flags: UInt8 = try reader.read()
         let mask: UInt8 = try reader.read()
         let roles = Set(Role.allCases.filter { mask & 1 << $0.rawValue != 0 })
-        guard flags <= Self.mustChangePasswordFlag | Self.isSuspendedFlag | Self.hasHomeFlag,
+        guard flags <= Self.mustChangePasswordFlag | Self.isSuspendedFlag | Self.hasHomeFlag | Self.hasCustomRolesFlag,
             roles.reduce(UInt8(0), { $0 | 1 << $1.rawValue }) == mask
         else {
             throw MalformedBytes(offset: reader.offset - 2, detail: "a user has flags or roles that are not known here")
@@ -51,6 +56,10 @@ extension Account {
             mustChangePassword: flags & Self.mustChangePasswordFlag != 0,
             isSuspended: flags & Self.isSuspendedFlag != 0, roles: roles, tokens: tokens)
         if flags & Self.hasHomeFlag != 0 { home = try reader.readString() }
+        if flags & Self.hasCustomRolesFlag == 0 { return }
+        for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 4)) {
+            customRoles.insert(try reader.readString())
+        }
     }
 }
 

@@ -60,6 +60,9 @@ package enum Command: Sendable, Equatable {
     indirect case setDatabase(DatabaseEntry)
     case forgetDatabase(DatabaseID)
     case setStoreRole(StoreRole)
+    /// Adds a custom role, or replaces its privileges.
+    case setRole(name: String, [Grant])
+    case dropRole(name: String)
 
     package static let provisionalBit: TokenID = 0x8000_0000
 
@@ -74,6 +77,7 @@ package enum Command: Sendable, Equatable {
         case setAccount, dropAccount
         case setCaptureMode, noteChanges
         case setDatabase, forgetDatabase, setStoreRole
+        case setRole, dropRole
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -174,6 +178,13 @@ package enum Command: Sendable, Equatable {
         case .setStoreRole(let role):
             tag(.setStoreRole)
             writer.write(role.rawValue)
+        case .setRole(let name, let grants):
+            tag(.setRole)
+            writer.write(string: name)
+            grants.encode(into: &writer)
+        case .dropRole(let name):
+            tag(.dropRole)
+            writer.write(string: name)
         }
     }
 
@@ -265,6 +276,8 @@ package enum Command: Sendable, Equatable {
         case .setDatabase: return .setDatabase(try DatabaseEntry(&reader))
         case .forgetDatabase: return .forgetDatabase(DatabaseID(try reader.read()))
         case .setStoreRole: return .setStoreRole(try StoreRole(&reader))
+        case .setRole: return .setRole(name: try reader.readString(), try [Grant](&reader))
+        case .dropRole: return .dropRole(name: try reader.readString())
         }
     }
 
@@ -296,7 +309,8 @@ package enum Command: Sendable, Equatable {
         switch self {
         case .createToken, .deleteNode, .deleteRelationship, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
-            .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole:
+            .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole,
+            .setRole, .dropRole:
             return self
         case .createNode(let id, let labels, let properties):
             return .createNode(id, labels: labels.map { map(.label, $0) }, properties: keys(properties))

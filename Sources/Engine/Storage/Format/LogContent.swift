@@ -16,11 +16,15 @@ package enum LogContent: Comparable, Sendable {
     case analyzerVersions
     /// The catalog, the roles of stores, and home databases.
     case databases
+    /// Custom roles and their privileges. A program that passed over a denial would show what is hidden.
+    case roles
 }
 
 extension Command {
     var content: LogContent {
         switch self {
+        case .setRole, .dropRole: .roles
+        case .setAccount(let account) where !account.customRoles.isEmpty: .roles
         case .setDatabase, .forgetDatabase, .setStoreRole: .databases
         case .setAccount(let account) where account.home != nil: .databases
         case .setAccount, .dropAccount: .users
@@ -39,6 +43,7 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
+        if !accounts.roles.stored.isEmpty { return .roles }
         if Catalog(of: self).role != .standard { return .databases }
         if state.view.schema.schema.hasAnalyzerVersions { return .analyzerVersions }
         if state.view.base.manifest.hasFormat3 { return .segmentFormat3 }

@@ -28,7 +28,8 @@ struct ReadValidator {
         case .createToken(let kind, _, let name): reads.contains(.unknownName, TokenID(kind.rawValue), name.stableHash)
         case .addToManualIndex, .removeFromManualIndex, .createManualIndex, .dropManualIndex: hasReadNamedIndexes
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .setAutoIndexing, .noteRequest, .compareGraphs,
-            .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole:
+            .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole,
+            .setRole, .dropRole:
             false
         case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel:

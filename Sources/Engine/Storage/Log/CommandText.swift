@@ -44,8 +44,10 @@ struct CommandText {
         case .compareGraphs: "compare graphs"
         // Without the hash of the password: people show dumps around.
         case .setAccount(let account):
-            "set user \(quoted(account.name)): \(account.roles.sorted().map(\.name).joined(separator: ", "))\(account.isSuspended ? ", suspended" : "")"
+            "set user \(quoted(account.name)): \(account.roleNames.joined(separator: ", "))\(account.isSuspended ? ", suspended" : "")"
         case .dropAccount(let name): "drop user \(quoted(name))"
+        case .setRole(let name, let grants): "set role \(quoted(name)): \(grants.count) privileges"
+        case .dropRole(let name): "drop role \(quoted(name))"
         case .setCaptureMode(let mode): "capture changes: \(mode.name)"
         case .setDatabase(let entry):
             "set database \(entry.id.rawValue) \(quoted(entry.name)): \(entry.state)\(entry.isReadOnly ? ", read-only" : "")"

@@ -6,7 +6,8 @@ extension Command {
     var changesSchema: Bool {
         switch self {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
-            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole:
+            .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole,
+            .setRole, .dropRole:
             true
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
@@ -124,6 +125,8 @@ struct Schema: Sendable, Equatable {
                 throw GraphError(.invalidRequest, "user '\(name)' cannot be dropped: there is none")
             }
             accounts.remove(name)
+        case .setRole(let name, let grants): accounts.roles.set(name, grants)
+        case .dropRole(let name): accounts.roles.set(name, nil)
         case .setCaptureMode(let mode): capture.mode = mode
         case .setDatabase(let entry): try catalog.set(entry)
         case .forgetDatabase(let id): catalog.forget(id)

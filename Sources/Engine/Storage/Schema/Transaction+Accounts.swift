@@ -10,7 +10,7 @@ extension Transaction {
     /// The users as this transaction sees them, with its own changes.
     package var accounts: Accounts { isReadOnly ? view.schema.schema.accounts : currentSchema.accounts }
 
-    /// Changes the users. Like all changes of the schema it is refused as a conflict when another one was faster.
+    /// Changes users and roles. Like all changes of the schema it is refused as a conflict when another one was faster.
     package func changeAccounts(_ body: (inout Accounts) throws(GraphError) -> Void) throws(GraphError) {
         try requireWritable()
         try view.schema.schema.catalog.role.requireAdministration()
@@ -21,6 +21,13 @@ extension Transaction {
         var commands: [Command] = []
         for account in after.all where before[account.name] != account { commands.append(.setAccount(account)) }
         for account in before.all where after[account.name] == nil { commands.append(.dropAccount(name: account.name)) }
+        for (name, grants) in after.roles.stored.sorted(by: { $0.key < $1.key })
+        where before.roles.stored[name] != grants {
+            commands.append(.setRole(name: name, grants))
+        }
+        for name in before.roles.stored.keys.sorted() where after.roles.stored[name] == nil {
+            commands.append(.dropRole(name: name))
+        }
         for command in commands {
             try schema.apply(command)
             try record(command)

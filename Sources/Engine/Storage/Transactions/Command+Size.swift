@@ -31,8 +31,12 @@ extension Command {
         case .addToManualIndex(_, _, let key, let value), .removeFromManualIndex(_, _, let key, let value):
             32 + key.utf8.count + value.heapByteCount
         case .noteRequest(let id): 5 + id.text.utf8.count
-        case .setAccount(let account): 192 + account.name.utf8.count + 40 * account.tokens.count
-        case .dropAccount(let name): 16 + name.utf8.count
+        case .setAccount(let account):
+            account.customRoles.reduce(192 + account.name.utf8.count + 40 * account.tokens.count) {
+                $0 + 4 + $1.utf8.count
+            }
+        case .setRole(let name, let grants): grants.reduce(16 + name.utf8.count) { $0 + $1.byteCount }
+        case .dropAccount(let name), .dropRole(let name): 16 + name.utf8.count
         case .setAutoIndexing(_, let settings): settings.keys.reduce(16) { $0 + 4 + $1.utf8.count }
         case .createNode(_, let labels, let properties): CountedSize.node(labelCount: labels.count) + size(properties)
         case .createRelationship(_, _, _, _, let properties): CountedSize.relationship + size(properties)

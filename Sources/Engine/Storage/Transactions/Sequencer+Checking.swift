@@ -120,7 +120,8 @@ extension Sequencer {
         case .removeFromManualIndex(let id, _, _, _): try requireManualIndex(id, writeSet, &indexes.created)
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setAccount,
-            .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole:
+            .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole, .setRole,
+            .dropRole:
             break
         case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel:
