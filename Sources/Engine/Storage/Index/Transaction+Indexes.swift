@@ -94,7 +94,7 @@ extension Transaction {
         var key = takeScratch()
         defer { giveBack(key) }
         for value in values where !IndexKey.append(value, to: &key) { return }
-        key.withUnsafeBytes { seek(index, $0, into: &ids) }
+        key.withUnsafeBytes { seekVisible(index, $0, into: &ids) }
         try requireIntact()
     }
 
@@ -107,7 +107,7 @@ extension Transaction {
         var key = takeScratch()
         defer { giveBack(key) }
         guard IndexKey.append(value, to: &key) else { return }
-        key.withUnsafeBytes { seek(index, $0, into: &ids) }
+        key.withUnsafeBytes { seekVisible(index, $0, into: &ids) }
         try requireIntact()
     }
 
@@ -123,7 +123,7 @@ extension Transaction {
     ) throws(GraphError) {
         let index = try readable(id)
         let run = index.run.flatMap { $0.chunkCount > 0 ? $0 : nil }
-        let hasLayers = !index.isMerged || ownLayer(of: index) != nil
+        let isRunAlone = index.isMerged && ownLayer(of: index) == nil && filter == nil
         var bytes = takeScratch()
         defer { giveBack(bytes) }
         withUnsafeTemporaryAllocation(of: (bytes: Range<Int>, hash: UInt64, chunk: Int).self, capacity: rows.count) {
@@ -145,8 +145,8 @@ extension Transaction {
                 for (range, hash, chunk) in keys {
                     let (key, before) = (UnsafeRawBufferPointer(rebasing: bytes[range]), ids.count)
                     // Null has no key, and an empty one finds nothing.
-                    if hasLayers {
-                        seek(index, key, into: &ids)
+                    if !isRunAlone {
+                        seekVisible(index, key, into: &ids)
                     } else {
                         reads?.record(.index, id.rawValue, hash)
                         run?.forEachRun(key, hash: hash, from: chunk) { $0.append($1, to: &ids) }
@@ -157,6 +157,14 @@ extension Transaction {
             }
         }
         try requireIntact()
+    }
+
+    @inline(__always)
+    private func seekVisible(_ index: IndexView, _ key: UnsafeRawBufferPointer, into ids: inout ContiguousArray<UInt64>)
+    {
+        let start = ids.count
+        seek(index, key, into: &ids)
+        if let filter { ids.keep(from: start) { filter.showsEntry(of: $0, index.entity, index.keys) } }
     }
 
     /// Appends the ids of all entities with this key, in ascending order: those of the run, corrected by the layers.
@@ -224,6 +232,13 @@ extension Transaction {
         reads?.record(range, of: id)
         if cursor.isAtEnd { return false }
         let index = try readable(id)
+        let start = ids.count
+        defer {
+            if let filter, filter.affects(index.entity, index.keys) {
+                ids.keep(from: start) { filter.showsEntry(of: $0, index.entity, index.keys) }
+                cursor.lastPositions = 0..<0
+            }
+        }
         if let run = index.run, cursor.last == nil, var positions = cursor.positions ?? positions(of: range, in: index)
         {
             cursor.lastPositions = positions.take(limit, order)
@@ -274,6 +289,7 @@ extension Transaction {
     ) throws(GraphError) -> (cursor: IndexCursor, count: Int, lastID: UInt64)? {
         reads?.record(range, of: id)
         let index = try readable(id)
+        if let filter, filter.affects(index.entity, index.keys) { return nil }
         var cursor = IndexCursor()
         if let run = index.run, var positions = positions(of: range, in: index) {
             let skipped = run.skip(count, of: &positions, order: order, keepsTiesTogether: keepsTiesTogether)
@@ -305,6 +321,7 @@ extension Transaction {
     /// The number of entries and an estimate of distinct keys. O(1).
     public func statistics(_ id: SchemaRuleID) -> IndexStatistics {
         guard let index = view.schema.index(id) else { return IndexStatistics(entryCount: 0, distinctKeyCount: 0) }
+        if let filter, filter.affects(index.entity, index.keys) { return filter.statistics(of: index) }
         let entries = max(0, index.entryCount + (ownLayer(of: index)?.netCount ?? 0))
         guard entries > 0 else { return IndexStatistics(entryCount: 0, distinctKeyCount: 0) }
         // Assumes that new entries have as many distinct keys as old ones. Without old ones every entry counts as a key

@@ -58,6 +58,12 @@ extension Transaction {
     }
 
     private func readable(_ kind: SchemaRule.EntityKind, _ name: String) throws(GraphError) -> ManualIndex? {
+        guard filter == nil else {
+            throw GraphError(
+                .forbidden,
+                "the named index `\(name)` is only for users who may read the whole graph: use MATCH, or a full-text index"
+            )
+        }
         reads?.recordAll(.namedIndexes)
         if manualIndex(kind, named: name) == nil, currentSchema.autoIndexing(kind).isEnabled,
             codeUnitsEqual(name, kind.autoIndexName)

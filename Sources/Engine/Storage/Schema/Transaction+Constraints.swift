@@ -44,6 +44,7 @@ extension Transaction {
     /// Throws `.constraintViolation` when an entity has got a duplicate key since ``changeCount`` was `first`. This is
     /// an early check: the commit makes the complete one.
     package func checkUniqueness(since first: Int) throws(GraphError) {
+        if filter != nil { return try unfiltered { () throws(GraphError) in try checkUniqueness(since: first) } }
         // Most transactions write in one statement. Its locks and its commit then use the result of this check.
         if first == 0, hasWrites, !view.schema.hasUnpopulatedConstraint {
             return checkedClaims = (changeCount, try untracked(uniquenessClaims))

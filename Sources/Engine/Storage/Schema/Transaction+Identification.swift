@@ -9,7 +9,7 @@ extension Transaction {
     /// be seen at once: when the index has changed since the snapshot, and in transactions that write. O(number of
     /// rules).
     public func identifies(_ key: TokenID, nodesWithLabels labels: [TokenID]) -> Bool {
-        guard isReadOnly else { return false }
+        guard isReadOnly, filter == nil else { return false }
         for index in view.schema.indexes {
             let rule = index.rule
             guard rule.kind == .uniqueness, rule.entity == .node, rule.keys == [key], rule.state == .online else {
@@ -25,7 +25,8 @@ extension Transaction {
     /// Whether all nodes with a label are known to have numbers in a property that rise with their ids.
     /// That is so for serial numbers. Never while the property's index has changes since the last checkpoint.
     package func risesWithIDs(_ key: TokenID, label: TokenID) -> Bool {
-        guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index), index.isMerged,
+        guard isReadOnly, filter == nil, let index = index(label: label, keys: [key]).flatMap(view.schema.index),
+            index.isMerged,
             index.rule.kind == .uniqueness, index.rule.state == .online,
             let run = index.run, run.entryCount == nodeCount(label: label)
         else { return false }
@@ -34,7 +35,9 @@ extension Transaction {
 
     /// Whether an index of one property is known to have every node of its label. Never in a write transaction.
     package func indexHasAllNodes(label: TokenID, key: TokenID) -> Bool {
-        guard isReadOnly, let index = index(label: label, keys: [key]).flatMap(view.schema.index) else { return false }
+        guard isReadOnly, filter == nil, let index = index(label: label, keys: [key]).flatMap(view.schema.index) else {
+            return false
+        }
         return index.exactEntryCount(at: at) == nodeCount(label: label)
     }
 }

@@ -80,6 +80,8 @@ extension Transaction {
 
     /// Appends the key that an entity has in an index now; nothing when the index does not have the entity.
     func appendKey(of id: UInt64, in index: IndexView, to bytes: inout [UInt8]) {
+        // Constraints go by these entries too.
+        if filter != nil { return unfiltered { appendKey(of: id, in: index, to: &bytes) } }
         switch index.entity {
         case .node:
             if let version = writes?.nodes[id]?.version, !version.isPartial {

@@ -34,6 +34,12 @@ extension Transaction {
             for token in rule.tokens { reads.recordScan(token, ofNodes: rule.entity == .node) }
             for key in rule.keys { reads.recordAll(rule.entity == .node ? .nodeProperty : .relationshipProperty, key) }
         }
+        if let filter {
+            guard filter.hidesPart(of: rule) else {
+                return try unfiltered { () throws(GraphError) in try searchIndex(rule, check: check) }
+            }
+            return try filter.ownIndex(of: rule) { () throws(GraphError) in try indexVisible(rule, check) }.committed
+        }
         let place = try ownSearchPlace(rule, check)
         var own = ownSearches[place].search
         defer { ownSearches[place].search = own }
@@ -48,6 +54,25 @@ extension Transaction {
         }
         try requireIntact()
         return stack
+    }
+
+    /// Searches a vector index. Distances tell nothing of other entities, so a restricted user searches the shared one, among
+    /// the visible entities.
+    ///
+    /// - Parameter candidates: in ascending order; nil for all.
+    package func nearest(
+        _ search: VectorSearch, in rule: SchemaRule, among candidates: [UInt64]?, check: CancellationCheck
+    )
+        throws(GraphError) -> [SearchHit]
+    {
+        var allowed = candidates
+        if let filter, filter.hidesPart(of: rule) {
+            let visible = candidates ?? entities(rule.entity, withAnyOf: rule.tokens)
+            let vectorKey = Array(rule.keys.prefix(1))
+            allowed = visible.filter { filter.showsEntry(of: $0, rule.entity, vectorKey) }
+        }
+        let stack = try unfiltered { () throws(GraphError) in try searchIndex(rule, check: check) }
+        return try search.run(on: stack, among: allowed, check: check)
     }
 
     private func ownSearchPlace(_ rule: SchemaRule, _ check: CancellationCheck) throws(GraphError) -> Int {
@@ -83,6 +108,10 @@ extension Transaction {
                 "index \"\(rule.name)\" is still being populated on this member: try again, or call db.awaitIndex first"
             )
         }
+        return try indexVisible(rule, check)
+    }
+
+    private func indexVisible(_ rule: SchemaRule, _ check: CancellationCheck) throws(GraphError) -> OwnSearch {
         let ids = entities(rule.entity, withAnyOf: rule.tokens)
         let held = try heldSegments(of: ids, rule, over: SegmentStack(), for: .queries, check: check)
         return OwnSearch(committed: SegmentStack(held.segments), memory: held.memory)

@@ -43,7 +43,9 @@ package struct ColumnWriter {
     ///
     /// - Parameter columns: their keys are distinct.
     package init?(_ transaction: Transaction, _ columns: [Column]) {
-        guard let writes = transaction.writes, !transaction.followsProperties else { return nil }
+        guard let writes = transaction.writes, !transaction.followsProperties, !transaction.isFiltered else {
+            return nil
+        }
         for (key, values) in columns {
             let cells = values.cells
             let isTooLong =

@@ -52,6 +52,12 @@ extension Transaction {
                     type: token, cursor: &cursor, below: ids.upperBound, limit: .max, into: &census.others)
         }
         census.others.removeAll(keepingCapacity: true)
+        if let filter, filter.hides(nodes: areNodes), !areNodes || !filter.visibility.goesByLabelsAlone {
+            census.kinds.removeAll()
+            list(start..<end)
+            cursor = end
+            return cursor < last
+        }
         var counter = KindCounter()
         while cursor < end {
             let changed = changedIDs(from: cursor, upTo: end, areNodes: areNodes)
@@ -69,6 +75,7 @@ extension Transaction {
             list(start..<end)
         } else {
             census.kinds = ContiguousArray(counter.kinds.lazy.map { ($0.id, $0.count) })
+            if let filter { census.kinds.removeAll { !filter.visibility.shows($0.id, isNode: areNodes) } }
         }
         return cursor < last
     }

@@ -26,6 +26,11 @@ extension Transaction {
     /// - Returns: false when the values, or others in their segments, do not fit one vector, or when this transaction
     ///   has deleted one of the entities.
     package func read(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) -> Bool {
+        if let filter {
+            guard unfiltered({ read(key, of: ids, areNodes: areNodes, into: vector) }) else { return false }
+            filter.forEachHidden(key, of: ids, areNodes: areNodes, vector.setNull)
+            return true
+        }
         vector.begin(.null, count: ids.count)
         return ids.withUnsafeBufferPointer { ids in
             var changed: [Int] = []
@@ -83,6 +88,13 @@ extension Transaction {
     package func readOrderKeys(
         _ key: TokenID, _ sort: Temporal.Sort, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector
     ) -> Bool {
+        if let filter {
+            guard unfiltered({ readOrderKeys(key, sort, of: ids, areNodes: areNodes, into: vector) }) else {
+                return false
+            }
+            filter.forEachHidden(key, of: ids, areNodes: areNodes, vector.setNull)
+            return true
+        }
         vector.begin(.integer, count: ids.count)
         let gathering = ColumnGathering(base: base, key: key, isOfNodes: areNodes, temporalSort: sort)
         var changed: [Int] = []
@@ -150,6 +162,7 @@ extension Transaction {
                 overlayReads.add(1, in: base)
             }
         }
+        filter?.forEachHidden(key, of: ids, areNodes: areNodes) { vector.cells.words[$0] = -1 }
     }
 
     /// Replaces `keys` by those of the properties of a node or relationship, sorted. It reads no value from a segment.
@@ -157,7 +170,9 @@ extension Transaction {
         reads?.record(isNode ? .nodeProperty : .relationshipProperty, nil, id)
         keys.removeAll(keepingCapacity: true)
         let hasDraft = !isReadOnly && (isNode ? writes?.nodes[id] != nil : writes?.relationships[id] != nil)
-        if !hasDraft, id < VirtualEntities.idMinimum, let (set, slot) = view.columns(of: id, isNode: isNode, at: at) {
+        if !hasDraft, filter == nil, id < VirtualEntities.idMinimum,
+            let (set, slot) = view.columns(of: id, isNode: isNode, at: at)
+        {
             set.forEachProperty(slot: slot) { column, _ in keys.append(column.key) }
         } else {
             let all = isNode ? properties(ofNode: NodeID(id)) : properties(ofRelationship: RelationshipID(id))
@@ -179,6 +194,11 @@ extension Transaction {
         reads?.record(areNodes ? .labels : .relationship, nil, ids)
         vector.begin(.integer, count: ids.count)
         let words = vector.cells.words
+        defer {
+            if let filter, filter.hides(nodes: areNodes) {
+                for row in ids.indices where !filter.visibility.shows(ids[row], isNode: areNodes) { words[row] = -1 }
+            }
+        }
         if areNodes { return readLabelCodes(of: ids, into: words) }
         // A relationship keeps its type. So the base knows it, unless the relationship is newer.
         var known = (ids: 0..<0 as Range<UInt64>, code: -1 as Int64)
@@ -265,7 +285,12 @@ extension Transaction {
     }
 
     /// Another transaction over the same snapshot, for another thread; nil when this one may write.
-    package func sibling() -> Transaction? { isReadOnly ? Transaction(reading: state) : nil }
+    package func sibling() -> Transaction? {
+        guard isReadOnly else { return nil }
+        let sibling = Transaction(reading: state)
+        sibling.restrict(to: filter?.rights)
+        return sibling
+    }
 
     /// All nodes of the snapshot have lower ids.
     package var nodeIDEnd: UInt64 { state.nextNodeID }

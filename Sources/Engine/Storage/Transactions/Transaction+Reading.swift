@@ -6,24 +6,28 @@ extension Transaction {
     /// The number of nodes. O(1).
     public func nodeCount() -> Int {
         reads?.recordScan(nil, ofNodes: true)
+        if let filter, filter.hides(nodes: true) { return filter.count(nil, ofNodes: true) }
         return estimatedNodeCount
     }
 
     /// The number of nodes with a label. O(1).
     public func nodeCount(label: TokenID) -> Int {
         reads?.recordScan(label, ofNodes: true)
+        if let filter, filter.hides(nodes: true) { return filter.count(label, ofNodes: true) }
         return state.counts.nodes(label: label) + (writes?.labelChanges[UInt64(label)]?.count ?? 0)
     }
 
     /// The number of relationships. O(1).
     public func relationshipCount() -> Int {
         reads?.recordScan(nil, ofNodes: false)
+        if let filter, filter.hides(nodes: false) { return filter.count(nil, ofNodes: false) }
         return estimatedRelationshipCount
     }
 
     /// The number of relationships of a type. O(1).
     public func relationshipCount(type: TokenID) -> Int {
         reads?.recordScan(type, ofNodes: false)
+        if let filter, filter.hides(nodes: false) { return filter.count(type, ofNodes: false) }
         return state.counts.relationships(type: type) + (writes?.typeCountChanges[UInt64(type)] ?? 0)
     }
 
@@ -32,7 +36,7 @@ extension Transaction {
 
     /// The same for the nodes with a label, or the relationships of a type.
     package func estimatedCount(_ kind: TokenKind, _ token: TokenID) -> Int {
-        untracked { kind == .label ? nodeCount(label: token) : relationshipCount(type: token) }
+        unfiltered { untracked { kind == .label ? nodeCount(label: token) : relationshipCount(type: token) } }
     }
     package var estimatedRelationshipCount: Int { state.counts.relationships + (writes?.relationshipCountChange ?? 0) }
 
@@ -40,6 +44,7 @@ extension Transaction {
 
     public func nodeExists(_ id: NodeID) -> Bool {
         reads?.record(.node, nil, id.rawValue)
+        if let filter, !filter.visibility.shows(node: id.rawValue) { return false }
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id) != nil }
         if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.exists }
         return view.nodeExists(id.rawValue, at: at)
@@ -48,6 +53,7 @@ extension Transaction {
     /// The labels of a node; none when it does not exist.
     public func labels(of id: NodeID) -> [TokenID] {
         reads?.record(.labels, nil, id.rawValue)
+        if let filter, !filter.visibility.shows(node: id.rawValue) { return [] }
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.labels ?? [] }
         if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.version.labels }
         return view.labels(ofNode: id.rawValue, at: at)
@@ -55,6 +61,7 @@ extension Transaction {
 
     public func hasLabel(_ label: TokenID, _ id: NodeID) -> Bool {
         reads?.record(.labels, label, id.rawValue)
+        if let filter, !filter.visibility.shows(node: id.rawValue) { return false }
         if id.rawValue >= VirtualEntities.idMinimum { return labels(of: id).contains(label) }
         if !isReadOnly, let draft = writes?.nodes[id.rawValue] { return draft.version.hasLabel(label) }
         return view.hasLabel(label, id.rawValue, at: at)
@@ -63,6 +70,7 @@ extension Transaction {
     /// A property of a node; nil when the property is not set or the node does not exist.
     public func property(_ key: TokenID, ofNode id: NodeID) -> Value? {
         reads?.record(.nodeProperty, key, id.rawValue)
+        if let filter, !filter.visibility.shows(key, ofNode: id.rawValue) { return nil }
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualNode(id)?.properties.first { $0.key == key }?.value
         }
@@ -76,7 +84,8 @@ extension Transaction {
         reads?.record(.nodeProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualNode(id)?.properties ?? [] }
         let draft = isReadOnly ? nil : writes?.nodes[id.rawValue].map { self.properties(of: $0, id.rawValue) }
-        let properties = draft ?? view.properties(ofNode: id.rawValue, at: at)
+        var properties = draft ?? view.properties(ofNode: id.rawValue, at: at)
+        if let filter { properties.removeAll { !filter.visibility.shows($0.key, ofNode: id.rawValue) } }
         return properties.map { ($0.key, $0.value) }
     }
 
@@ -85,6 +94,7 @@ extension Transaction {
     /// The type and the two nodes of a relationship; nil when it does not exist.
     public func relationship(_ id: RelationshipID) -> RelationshipRecord? {
         reads?.record(.relationship, nil, id.rawValue)
+        if let filter, !filter.visibility.shows(relationship: id.rawValue) { return nil }
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.record }
         if !isReadOnly, let draft = writes?.relationships[id.rawValue] { return draft.exists ? draft.record : nil }
         return view.relationship(id.rawValue, at: at)
@@ -92,6 +102,7 @@ extension Transaction {
 
     public func property(_ key: TokenID, ofRelationship id: RelationshipID) -> Value? {
         reads?.record(.relationshipProperty, key, id.rawValue)
+        if let filter, !filter.visibility.shows(key, ofRelationship: id.rawValue) { return nil }
         if id.rawValue >= VirtualEntities.idMinimum {
             return virtualRelationship(id)?.properties.first { $0.key == key }?.value
         }
@@ -105,11 +116,16 @@ extension Transaction {
         reads?.record(.relationshipProperty, nil, id.rawValue)
         if id.rawValue >= VirtualEntities.idMinimum { return virtualRelationship(id)?.properties ?? [] }
         let draft = isReadOnly ? nil : writes?.relationships[id.rawValue].map { self.properties(of: $0) }
-        let properties = draft ?? view.properties(ofRelationship: id.rawValue, at: at)
+        var properties = draft ?? view.properties(ofRelationship: id.rawValue, at: at)
+        if let filter { properties.removeAll { !filter.visibility.shows($0.key, ofRelationship: id.rawValue) } }
         return properties.map { ($0.key, $0.value) }
     }
 
     // MARK: Expansion
+
+    /// Whether it sees the relationships of its snapshot, no more and no fewer.
+    @inline(__always)
+    var hasStoredAdjacency: Bool { !hasOwnAdjacency && filter?.hidesElements != true }
 
     /// A node's relationships, if they lie side by side in the base and nothing has changed them.
     @inline(__always)
@@ -130,6 +146,11 @@ extension Transaction {
         neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>,
         counts: inout ContiguousArray<Int>
     ) {
+        if let filter, filter.hidesElements {
+            return filter.expand(nodes, types: types, &neighbours, &relationships, &counts) {
+                expand(nodes, direction, types: types, limit: limit, neighbours: &$0, relationships: &$1, counts: &$2)
+            }
+        }
         reads?.recordExpansion(nodes, direction, types)
         var (source, pending) = (UnsafePointer<Adjacency>?.none, 0..<0)
         func copyPending() {
@@ -163,6 +184,9 @@ extension Transaction {
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>,
         relationships: inout ContiguousArray<UInt64>
     ) {
+        if let filter, filter.hidesElements {
+            return filter.expand(node, direction, types: types, &neighbours, &relationships)
+        }
         reads?.recordExpansion(node, direction, types)
         if let (adjacency, entries) = storedRun(node.rawValue, direction, types) {
             adjacency.pointee.append(entries, to: &neighbours)
@@ -203,6 +227,7 @@ extension Transaction {
     /// depends on the changes at the node, not on its degree. Only `.both` reads all neighbours, to find such
     /// relationships.
     public func degree(_ node: NodeID, _ direction: Direction, types: [TokenID]) -> Int {
+        if let filter, filter.hidesElements { return filter.degree(node, direction, types: types) }
         reads?.recordExpansion(node, direction, types)
         if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
         let isChanged =
@@ -226,7 +251,7 @@ extension Transaction {
         func ask(_ row: Int) {
             cells.words[row] = nodes[row] == .max ? 0 : Int64(degree(NodeID(nodes[row]), direction, types: types))
         }
-        guard !hasOwnAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
+        guard hasStoredAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
         let changedCount = nodes.withUnsafeBufferPointer { nodes in
             view.degrees(
                 of: nodes, isIncoming: direction == .incoming, type: types.first, changed: changedTypes.among(types),

@@ -17,6 +17,11 @@ extension Transaction {
     package func scanNodes(
         label: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
+        if let filter, filter.hides(nodes: true) {
+            return filter.scan(areNodes: true, limit: limit, into: &ids) {
+                scanNodes(label: label, cursor: &cursor, below: bound, limit: $0, into: &$1)
+            }
+        }
         reads?.recordScan(label, ofNodes: true)
         let drafts = ownChanges(ofLabel: label) ?? IDGroups()
         let end = min(bound, max(state.nextNodeID, isReadOnly ? 0 : writes?.createdNodesEnd ?? 0))
@@ -71,6 +76,11 @@ extension Transaction {
     package func scanRelationships(
         type: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
+        if let filter, filter.hides(nodes: false) {
+            return filter.scan(areNodes: false, limit: limit, into: &ids) {
+                scanRelationships(type: type, cursor: &cursor, below: bound, limit: $0, into: &$1)
+            }
+        }
         reads?.recordScan(type, ofNodes: false)
         let drafts = isReadOnly ? IDGroups() : writes?.relationships.groups ?? IDGroups()
         let end = min(bound, max(state.nextRelationshipID, isReadOnly ? 0 : writes?.createdRelationshipsEnd ?? 0))

@@ -83,7 +83,7 @@ extension Transaction {
             if writes?.nodes[at: place].exists ?? false { return place }
             throw GraphError(.entityDeleted, "Node \(id.rawValue) has been deleted in this transaction")
         }
-        guard view.nodeExists(id.rawValue, at: at) else {
+        guard view.nodeExists(id.rawValue, at: at), filter?.visibility.shows(node: id.rawValue) ?? true else {
             throw GraphError(.entityNotFound, "Node \(id.rawValue) not found")
         }
         try lock(id, .exclusive)
@@ -96,11 +96,35 @@ extension Transaction {
             if writes?.relationships[at: place].exists ?? false { return place }
             throw GraphError(.entityDeleted, "Relationship \(id.rawValue) has been deleted in this transaction")
         }
-        guard let record = view.relationship(id.rawValue, at: at) else {
+        guard let record = view.relationship(id.rawValue, at: at),
+            filter?.visibility.shows(relationship: id.rawValue) ?? true
+        else {
             throw GraphError(.entityNotFound, "Relationship \(id.rawValue) not found")
         }
         try lock(id, .exclusive)
         return writes?.addDraft(of: record) ?? 0
+    }
+
+    /// The number of a key that the user may not read at this entity.
+    @inline(__always)
+    private func hiddenKey(_ key: String, of entity: EntityID) -> TokenID? {
+        guard let filter, let token = token(.propertyKey, key) else { return nil }
+        return filter.visibility.shows(token, of: entity.number, isNode: entity.kind == .node) ? nil : token
+    }
+
+    /// Sets or removes a hidden property. It makes a command whatever the value was: a refusal would otherwise tell that value.
+    private func change(_ key: TokenID, to value: Value, of entity: EntityID, at place: Int) throws(GraphError) {
+        let stored = value.isNull ? nil : try Self.storable(value, name(.propertyKey, key))
+        let old: Value?
+        switch entity {
+        case .node(let id):
+            old = unfiltered { property(key, ofNode: id) }
+            try record(.setNodeProperty(id.rawValue, key: key, value: stored), at: place)
+        case .relationship(let id):
+            old = unfiltered { property(key, ofRelationship: id) }
+            try record(.setRelationshipProperty(id.rawValue, key: key, value: stored), at: place)
+        }
+        if followsProperties { try follow(entity.kind, entity.number, key, from: old, to: stored) }
     }
 
     // MARK: Nodes
@@ -138,6 +162,7 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofNode id: NodeID) throws(GraphError) {
         let place = try nodeDraft(id)
+        if let hidden = hiddenKey(key, of: .node(id)) { return try change(hidden, to: value, of: .node(id), at: place) }
         let value = value.isNull ? value : try Self.storable(value, key)
         let stored = value.stored
         let follows = followsProperties
@@ -150,6 +175,10 @@ extension Transaction {
 
     /// Removes a property. Returns false when the node exists without it.
     package func removeProperty(_ key: String, ofNode id: NodeID) throws(GraphError) -> Bool {
+        if let hidden = hiddenKey(key, of: .node(id)) {
+            try change(hidden, to: .null, of: .node(id), at: try nodeDraft(id))
+            return false
+        }
         guard let token = token(.propertyKey, key), let old = property(token, ofNode: id) else {
             if !nodeExists(id) { _ = try nodeDraft(id) }
             try touch(.node(id))
@@ -199,7 +228,7 @@ extension Transaction {
             if writes?.nodes[at: place].exists ?? false { return }
             throw GraphError(.entityDeleted, "Node \(node.rawValue) has been deleted in this transaction")
         }
-        guard view.nodeExists(node.rawValue, at: at) else {
+        guard view.nodeExists(node.rawValue, at: at), filter?.visibility.shows(node: node.rawValue) ?? true else {
             throw GraphError(.entityNotFound, "Node \(node.rawValue) not found")
         }
         try lockForAttaching(node)
@@ -240,6 +269,9 @@ extension Transaction {
     /// Sets a property. Null removes it.
     public func setProperty(_ key: String, to value: Value, ofRelationship id: RelationshipID) throws(GraphError) {
         let place = try relationshipDraft(id)
+        if let hidden = hiddenKey(key, of: .relationship(id)) {
+            return try change(hidden, to: value, of: .relationship(id), at: place)
+        }
         let value = value.isNull ? value : try Self.storable(value, key)
         let stored = value.stored
         let follows = followsProperties

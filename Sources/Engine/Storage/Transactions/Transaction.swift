@@ -55,6 +55,10 @@ public final class Transaction {
     package internal(set) var hasLockedLate = false
     /// The highest privilege that a statement has needed to write in it.
     package var usedPrivilege = Privilege.anybody
+    /// What its commands on users, databases and the schema have needed of a restricted user.
+    package var usedNeeds: [Need] = []
+    /// Set while a statement of a user runs from whom a part of the graph is hidden.
+    private(set) var filter: GraphFilter?
     /// The client, for captured changes.
     package var author: (any TransactionAuthor)?
     /// Whether a statement has changed the schema in it although its text does not say so, as procedures can.
@@ -125,6 +129,7 @@ public final class Transaction {
             writing: state, of: old.store, reserve: old.reserve, locks: old.locks, options: old.options,
             reads: old.reads)
         (usedPrivilege, author, virtual) = (old.usedPrivilege, old.author, old.virtual)
+        usedNeeds = old.usedNeeds
         hasHiddenSchemaChanges = old.hasHiddenSchemaChanges
         lastSeparateCommit = old.lastSeparateCommit
         if old.startMilliseconds != 0 { startMilliseconds = old.startMilliseconds }
@@ -157,6 +162,8 @@ public final class Transaction {
         guard let writes else { throw GraphError(.readOnly, "a read transaction has nothing to commit") }
         if let failure { throw failure }
         try requireWritable()
+        // Constraints and the checks of a deletion see the whole store.
+        filter = nil
         // Readers of captured changes are told of every assignment.
         let redundant = captureMode == .off ? RedundantAssignments(in: writes, over: state).numbers : []
         try requireIntact()
@@ -206,6 +213,23 @@ public final class Transaction {
         writeSet.changeNote = note
         writeSet.namedNodes = recorder.namedNodes
         writeSet.claims += recorder.renamedNodes.map(WriteSet.Claim.init(renaming:))
+    }
+
+    // MARK: Restricted users
+
+    package var isFiltered: Bool { filter != nil }
+
+    /// From now on reads show only what these rights do; with nil, everything.
+    package func restrict(to rights: Rights?) {
+        if rights !== filter?.rights { filter = rights.map { GraphFilter($0, over: self) } }
+    }
+
+    /// Runs reads of which the user learns nothing.
+    @inline(__always)
+    package func unfiltered<R, Failure: Error>(_ body: () throws(Failure) -> R) throws(Failure) -> R {
+        let filter = self.filter.take()
+        defer { self.filter = filter }
+        return try body()
     }
 
     // MARK: Life
@@ -350,7 +374,8 @@ public final class Transaction {
     /// All names of this kind, in the order of their first use.
     public func names(_ kind: TokenKind) -> [String] {
         reads?.recordAll(.unknownName, TokenID(kind.rawValue))
-        let known = (0..<state.tokens.count(kind)).compactMap { state.tokens.name(kind, TokenID($0)) }
+        let tokens = (0..<TokenID(state.tokens.count(kind))).filter { filter?.lists(kind, $0) ?? true }
+        let known = tokens.compactMap { state.tokens.name(kind, $0) }
         return known + (writes?.newNames.filter { $0.kind == kind }.map(\.name) ?? [])
     }
 }

@@ -35,6 +35,7 @@ package final class TemporalVector {
         sort = nil
         kind = nil
         recentZones.removeAll(keepingCapacity: true)
+        defer { transaction.filter?.forEachHidden(key, of: ids, areNodes: areNodes, words.setNull) }
         return ids.withUnsafeBufferPointer { ids in
             transaction.reads?.record(areNodes ? .nodeProperty : .relationshipProperty, key, ids)
             guard readStored(key, of: ids, areNodes: areNodes, in: transaction.base) else { return false }

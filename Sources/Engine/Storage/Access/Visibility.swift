@@ -1,0 +1,179 @@
+internal import GraphModel
+internal import Security
+
+/// Which nodes, relationships and properties of one snapshot a restricted user may see.
+///
+/// - A node is visible if TRAVERSE is granted for one of its labels or for all nodes, and denied for none. All its labels are
+///   visible with it.
+/// - A relationship is visible if that holds for its type, and both of its nodes are visible.
+/// - A property is visible if its entity is, and the same holds for READ.
+///
+/// It goes by the labels and values of the snapshot, not by the changes of a transaction. So nothing appears or vanishes under
+/// a statement that writes. What the snapshot lacks is the transaction's own, and visible.
+final class Visibility {
+    private let view: StoreView
+    private let base: Base
+    private let at: UInt64
+    private let nodeIDEnd: UInt64
+    private let relationshipIDEnd: UInt64
+    private let hasChangedNodes: Bool
+    private var nodes: KindTable
+    private let relationships: KindTable
+    /// A direct-mapped cache of the base's label sets.
+    private let labelSets: UnsafeMutableBufferPointer<KnownLabelSet>
+    /// Up to the last type that a rule names.
+    private let kindsOfTypes: ContiguousArray<Int>
+    let hidesNodes: Bool
+    /// Also some whose nodes are visible.
+    let hidesRelationships: Bool
+
+    private struct KnownLabelSet {
+        /// Made of a range of the base and the number of a label set there; -1 in an empty place.
+        var key: Int = -1
+        var kind: Int32 = 0
+        /// Whether all its nodes are, whatever their properties.
+        var isVisible: Bool = false
+    }
+
+    /// A power of two.
+    private static var labelSetCount: Int { 512 }
+
+    init(_ rights: Rights, in state: AppliedState) {
+        view = state.view
+        base = state.view.base
+        at = state.position.transactionID.rawValue
+        nodeIDEnd = state.nextNodeID
+        relationshipIDEnd = state.nextRelationshipID
+        hasChangedNodes = state.view.hasNodes
+        nodes = KindTable(rights, .node, in: state)
+        labelSets = .allocate(capacity: Self.labelSetCount)
+        labelSets.initialize(repeating: KnownLabelSet())
+        var relationships = KindTable(rights, .relationship, in: state)
+        let typeCount = relationships.namedTokens.last.map { Int($0) + 1 } ?? 0
+        var kindsOfTypes = ContiguousArray(repeating: KindTable.plainKind, count: typeCount)
+        for type in relationships.namedTokens {
+            kindsOfTypes[Int(type)] = relationships.kind(KindTable.plainKind, with: type)
+        }
+        self.relationships = relationships
+        self.kindsOfTypes = kindsOfTypes
+        hidesNodes = nodes.hidesEntities
+        hidesRelationships = relationships.hidesEntities
+    }
+
+    deinit { labelSets.deallocate() }
+
+    // MARK: The whole graph
+
+    /// Whether all nodes with the same labels are visible, or none.
+    var goesByLabelsAlone: Bool { !nodes.hasConditions }
+
+    func mayHide(_ key: TokenID, ofNodes: Bool) -> Bool { ofNodes ? nodes.mayHide(key) : relationships.mayHide(key) }
+
+    func mayShow(_ key: TokenID) -> Bool { nodes.mayShow(key) || relationships.mayShow(key) }
+
+    /// Whether a relationship of these types is visible whenever its nodes are. No types stand for all.
+    func showsAll(ofTypes types: [TokenID]) -> Bool {
+        !hidesRelationships
+            || !types.isEmpty && types.allSatisfy { relationships.visibility(of: kind(ofType: $0)) == .yes }
+    }
+
+    // MARK: Nodes
+
+    @inline(__always)
+    func shows(node id: UInt64) -> Bool {
+        if !hidesNodes { return true }
+        let isStored = id < nodeIDEnd && !(hasChangedNodes && view.mayHaveChanged(id))
+        return isStored && labelSet(ofNode: id)?.isVisible == true || decides(node: id)
+    }
+
+    private func decides(node id: UInt64) -> Bool {
+        guard let kind = kind(ofNode: id) else { return true }
+        return nodes.shows(kind) { view.property($0, ofNode: id, at: at) }
+    }
+
+    func shows(_ key: TokenID, ofNode id: UInt64) -> Bool {
+        guard let kind = kind(ofNode: id) else { return true }
+        func value(_ key: TokenID) -> Value? { view.property(key, ofNode: id, at: at) }
+        return nodes.shows(key, of: kind, value: value) && nodes.shows(kind, value: value)
+    }
+
+    /// Starts loading what ``shows(node:)`` needs.
+    @inline(__always)
+    func prefetch(node id: UInt64) { base.prefetchLabelSet(ofNode: id) }
+
+    /// nil for a node that the snapshot lacks.
+    private func kind(ofNode id: UInt64) -> Int? {
+        guard id < nodeIDEnd else { return nil }
+        if hasChangedNodes, view.mayHaveChanged(id), let version = view.version(ofNode: id, at: at) {
+            return version.exists ? kind(ofNodeWith: version.hasLabel) : nil
+        }
+        return labelSet(ofNode: id).map { Int($0.kind) }
+    }
+
+    /// nil for a node that the base lacks.
+    @inline(__always)
+    private func labelSet(ofNode id: UInt64) -> KnownLabelSet? {
+        guard let (range, number) = base.labelSet(ofNode: id) else { return nil }
+        let spread = 101
+        let place = (range &+ spread &* Int(number)) & (Self.labelSetCount &- 1)
+        let key = range &<< UInt16.bitWidth | Int(number)
+        if labelSets[place].key != key { labelSets[place] = learn(number, in: range, key: key) }
+        return labelSets[place]
+    }
+
+    @inline(never)
+    private func learn(_ labelSet: UInt16, in range: Int, key: Int) -> KnownLabelSet {
+        let kind = kind(ofNodeWith: { base.labelSet(labelSet, range: range, contains: $0) })
+        return KnownLabelSet(key: key, kind: Int32(kind), isVisible: nodes.visibility(of: kind) == .yes)
+    }
+
+    private func kind(ofNodeWith hasLabel: (TokenID) -> Bool) -> Int {
+        var kind = KindTable.plainKind
+        for label in nodes.namedTokens where hasLabel(label) { kind = nodes.kind(kind, with: label) }
+        return kind
+    }
+
+    // MARK: Relationships
+
+    func shows(relationship id: UInt64) -> Bool {
+        guard hidesNodes || hidesRelationships, let record = record(id) else { return true }
+        return showsByItself(record) && showsNodes(of: record)
+    }
+
+    /// The same for one whose nodes are known to be visible.
+    func shows(linking id: UInt64) -> Bool { record(id).map(showsByItself) ?? true }
+
+    func shows(_ key: TokenID, ofRelationship id: UInt64) -> Bool {
+        guard let record = record(id) else { return true }
+        let kind = kind(ofType: record.type)
+        let isReadable = relationships.shows(key, of: kind) { view.property($0, ofRelationship: id, at: at) }
+        return isReadable && showsByItself(record) && showsNodes(of: record)
+    }
+
+    private func record(_ id: UInt64) -> RelationshipRecord? {
+        id < relationshipIDEnd ? view.relationship(id, at: at) : nil
+    }
+
+    private func showsNodes(of record: RelationshipRecord) -> Bool {
+        shows(node: record.start.rawValue) && shows(node: record.end.rawValue)
+    }
+
+    private func showsByItself(_ record: RelationshipRecord) -> Bool {
+        let kind = kind(ofType: record.type)
+        return relationships.shows(kind) { view.property($0, ofRelationship: record.id.rawValue, at: at) }
+    }
+
+    private func kind(ofType type: TokenID) -> Int {
+        Int(type) < kindsOfTypes.count ? kindsOfTypes[Int(type)] : KindTable.plainKind
+    }
+
+    // MARK: Either
+
+    @inline(__always)
+    func shows(_ id: UInt64, isNode: Bool) -> Bool { isNode ? shows(node: id) : shows(relationship: id) }
+
+    @inline(__always)
+    func shows(_ key: TokenID, of id: UInt64, isNode: Bool) -> Bool {
+        isNode ? shows(key, ofNode: id) : shows(key, ofRelationship: id)
+    }
+}
