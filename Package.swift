@@ -128,7 +128,7 @@ var targets: [Target] = [
         "Engine/Storage",
         ["GraphModel", "FileSystem", "JSON", "Gzip", "Security", "LuceneQuery", "CMartlet", "CWords", "SearchIndex"],
         exclude: ["DESIGN.md"]),
-    module("Engine/Cypher", ["GraphModel"]),
+    module("Engine/Cypher", ["GraphModel", "Security"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
     module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher", "Traversal"]),
     module(
@@ -249,7 +249,7 @@ targets += [
         "Engine/QueryEngineTests",
         [
             "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport", "CDistance",
-            "SearchIndex",
+            "SearchIndex", "Security",
         ], optimized: true),
     tests(
         "Engine/SearchIndexTests", ["GraphModel", "FileSystem", "SearchIndex", "TestSupport"],

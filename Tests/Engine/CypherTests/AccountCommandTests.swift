@@ -59,8 +59,9 @@ import Testing
     @Test(arguments: [
         "CREATE USER alice", "CREATE USER alice SET STATUS ACTIVE", "CREATE USER SET PASSWORD 'hidden'",
         "CREATE USER alice SET PASSWORD hidden", "ALTER USER alice", "ALTER USER alice SET PASSWORD CHANGE 'hidden'",
-        "ALTER CURRENT USER SET PASSWORD 'hidden'", "GRANT READ ON GRAPH * TO reader", "CREATE ROLE mine",
-        "DROP ROLE mine", "CREATE USER alice SET PASSWORD 'hidden' AND MORE", "CREATE USER a SET PASSWORD 'hidden",
+        "ALTER CURRENT USER SET PASSWORD 'hidden'", "GRANT READ ON GRAPH * TO reader", "CREATE ROLE mine AS reader",
+        "DROP ROLE mine, yours", "CREATE USER alice SET PASSWORD 'hidden' AND MORE",
+        "CREATE USER a SET PASSWORD 'hidden",
     ])
     func mistakesAreErrorsThatRepeatNoPassword(text: String) {
         #expect {
@@ -81,5 +82,10 @@ import Testing
     @Test func theManualsEndpointsTellThemApart() {
         #expect(Dialect.detect(in: "CREATE USER alice SET PASSWORD 'secret'") == .cypher9)
         #expect(Dialect.detect(in: "GRANT ROLE reader TO alice") == .cypher9)
+        for text in [
+            "CREATE ROLE mine", "CREATE OR REPLACE ROLE mine", "DROP ROLE mine", "DENY ACCESS ON DATABASE * TO mine",
+        ] {
+            #expect(Dialect.detect(in: text) == .cypher9, "\(text)")
+        }
     }
 }

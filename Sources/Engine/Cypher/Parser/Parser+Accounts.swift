@@ -11,7 +11,6 @@ extension Parser {
         case "create":
             let replaces = isNext(.or, 1) && isWord("REPLACE", 2)
             let start = replaces ? 3 : 1
-            try refuseRole(start)
             guard isWord("USER", start), isText(start + 1) else { return nil }
             position += start + 1
             let name = try name(&texts)
@@ -39,7 +38,6 @@ extension Parser {
             try expect("TO")
             action = .alter(old, AccountCommand.Settings(name: try name(&texts)), ifExists: ifExists)
         case "drop":
-            try refuseRole(1)
             guard isWord("USER", 1) else { return nil }
             position += 2
             action = .drop(try name(&texts), ifExists: try acceptIfExists())
@@ -86,7 +84,10 @@ extension Parser {
         guard acceptWord("PRIVILEGES") || acceptWord("PRIVILEGE") else { throw expected("PRIVILEGES") }
         arguments = [Expression(.list(texts), at: offset)]
         let asCommands = accept(.as)
-        if asCommands { try expect("COMMANDS") }
+        if asCommands {
+            arguments.append(literal(.boolean(acceptWord("REVOKE"))))
+            try expectWord("COMMANDS", or: "COMMAND")
+        }
         return "dbms.security.show\(isOfUser ? "User" : "Role")\(asCommands ? "Commands" : "Privileges")"
     }
 
@@ -107,16 +108,10 @@ extension Parser {
         return true
     }
 
-    private func refuseRole(_ count: Int) throws(GraphError) {
-        if isWord("ROLE", count), isText(count + 1) {
-            throw fail("the roles are reader, editor, publisher, architect and admin: none can be made or dropped")
-        }
-    }
-
     // MARK: Names and passwords
 
     /// Whether a name or a parameter comes there, so that `CREATE user = (a)-->(b)` stays a pattern.
-    private func isText(_ count: Int) -> Bool {
+    func isText(_ count: Int) -> Bool {
         [.word, .quotedName, .dollar].contains(ahead(count).kind)
     }
 
@@ -204,10 +199,7 @@ extension Parser {
     private mutating func rolesAndUsers(
         _ preposition: String, _ texts: inout [Expression]
     ) throws(GraphError) -> (roles: [AccountCommand.Text], users: [AccountCommand.Text]) {
-        position += 1
-        guard acceptWord("ROLE") || acceptWord("ROLES") else {
-            throw fail("expected ROLE: what a role may do is fixed, and users get roles")
-        }
+        position += 2
         let roles = try names(&texts)
         try expect(preposition)
         return (roles, try names(&texts))

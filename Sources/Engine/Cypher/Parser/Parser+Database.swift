@@ -27,7 +27,7 @@ extension Parser {
         return (command, call(of: command.procedureName(waits: try waitClause()), [name] + others, from: offset))
     }
 
-    private func call(of procedure: String, _ arguments: [Expression], from offset: Int) -> QueryBody {
+    func call(of procedure: String, _ arguments: [Expression], from offset: Int) -> QueryBody {
         let call = ProcedureCall(name: procedure, arguments: arguments, yields: nil, offset: offset)
         return QueryBody(
             branches: [[Clause(kind: .call(call), offset: offset)]], unionIsDistinct: true, offset: offset,
@@ -172,5 +172,5 @@ extension Parser {
         return name
     }
 
-    private func literal(_ value: Value) -> Expression { Expression(.literal(value), at: current.start) }
+    func literal(_ value: Value) -> Expression { Expression(.literal(value), at: current.start) }
 }

@@ -159,6 +159,8 @@ public struct Parser {
         let managing = try databaseCommand()
         if let managing {
             statement = .query(managing.body)
+        } else if let body = try roleCommand() {
+            statement = .query(body)
         } else if let command = try accountCommand() {
             statement = .accounts(command)
             shown = sourceWithoutStrings

@@ -85,14 +85,14 @@ private struct Words {
         return .named(name)
     }
 
-    /// nil unless a command on users or databases comes next.
+    /// nil unless a command on users, roles or databases comes next.
     mutating func targetOfCommand() -> StatementTarget? {
-        if accept("GRANT", "REVOKE", "RENAME", "DRYRUN", "REALLOCATE", "DEALLOCATE") { return .administration }
+        if accept("GRANT", "DENY", "REVOKE", "RENAME", "DRYRUN", "REALLOCATE", "DEALLOCATE") { return .administration }
         if accept("ALTER") { return accept("DATABASE") ? targetOfAlteration() : .administration }
         guard accept("CREATE", "DROP", "UNDROP", "START", "STOP") else { return nil }
         if accept("OR") { _ = accept("REPLACE") }
         // `CREATE user = (a)-->(b)` is a pattern.
-        return accept("USER", "DATABASE") && name() != nil ? .administration : nil
+        return accept("USER", "ROLE", "DATABASE") && name() != nil ? .administration : nil
     }
 
     /// The options of a database are in its own store.
