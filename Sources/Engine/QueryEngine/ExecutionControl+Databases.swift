@@ -32,6 +32,20 @@ extension ExecutionControl {
         return surroundings
     }
 
+    /// The id of a database that is not dropped. Throws `.databaseNotFound`.
+    func databaseID(named name: String, in catalog: Catalog) throws(GraphError) -> DatabaseID {
+        if name.lowercased() == DatabaseName.system { return .system }
+        let defaultNames = administration?.defaultNames ?? DefaultDatabaseNames()
+        if defaultNames.contains(name) { return .default }
+        guard let entry = catalog[named: name.lowercased()] else { throw defaultNames.notFound(name) }
+        return entry.id
+    }
+
+    /// What the client may do in any database of the server.
+    func access(in id: DatabaseID, named name: String) -> Access {
+        administration?.access(of: access, in: id, named: name) ?? access
+    }
+
     /// Throws unless the name means the database in which the statement runs. A transaction stays in one database.
     func requireOwnDatabase(_ name: String) throws(GraphError) {
         guard try surroundings(ofDatabase: name) === surroundings else {

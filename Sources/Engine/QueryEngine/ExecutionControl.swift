@@ -25,8 +25,11 @@ public final class ExecutionControl: Sendable, Interruptible {
     let statementInstant: StatementInstant?
     /// Who runs the query; nil when nobody said so.
     public let origin: QueryOrigin?
-    /// What the client may do. Programs that embed the database may do everything.
-    package var access: Access { origin?.access ?? .unrestricted }
+    /// What the client may do in the statement's database. Programs that embed the database may do everything.
+    package var access: Access { restrictedAccess ?? origin?.access ?? .unrestricted }
+    private let restrictedAccess: Access?
+    /// See ``Access/filter``.
+    let filter: Rights?
     /// Makes hashes for statements that set passwords; nil where there are no users.
     package let passwords: (any PasswordHasher)?
     /// Which form its answers have, where there are two.
@@ -89,6 +92,13 @@ public final class ExecutionControl: Sendable, Interruptible {
     ) {
         self.memory = memory
         self.origin = origin
+        if let origin, origin.access.isRestricted {
+            let database = surroundings as? any OperatedSurroundings
+            restrictedAccess = database?.access(of: origin.access) ?? origin.access.within(.default, isHome: true)
+        } else {
+            restrictedAccess = nil
+        }
+        filter = restrictedAccess?.filter
         self.passwords = passwords
         self.form = form
         self.surroundings = surroundings

@@ -63,6 +63,8 @@ public final class PreparedQuery: Sendable {
 
     /// What a client needs to run the query. New names, which it may introduce, come on top of that.
     package var privilege: Privilege { plan.privilege }
+    /// The same for a restricted user, whose changes are also checked one by one.
+    package var needs: [Need] { plan.needs }
 
     /// The remarks that held when the query was planned. The graph may have got the missing names since.
     package var notifications: [QueryNotification] { plan.notifications }
@@ -118,8 +120,11 @@ public final class PreparedQuery: Sendable {
         idle = IdleExecutions(allowance)
         text = String(decoding: query.source, as: UTF8.self)
         self.allowance = allowance
-        let context = PlanContext(query, transaction, options, mode: query.mode)
-        plan = try transaction.untracked { () throws(GraphError) in try Plan(Planner.plan(context)) }
+        // All users share plans and statistics.
+        let context = transaction.unfiltered { PlanContext(query, transaction, options, mode: query.mode) }
+        plan = try transaction.unfiltered { () throws(GraphError) in
+            try transaction.untracked { () throws(GraphError) in try Plan(Planner.plan(context)) }
+        }
         variants = PlanVariants(query, options, context)
         var plain = options
         plain.nullParameters = options.nullParameters ?? [:]
@@ -145,11 +150,15 @@ public final class PreparedQuery: Sendable {
     private var substitutes: [PreparedQuery] { [general].compactMap { $0 } + (variants?.all ?? []) }
 
     /// What runs in this one's place: a better plan for these parameters, or one without this one's assumptions.
-    private func substitute(in transaction: Transaction, _ parameters: [String: Value]) -> PreparedQuery? {
+    private func substitute(in transaction: Transaction, _ parameters: [String: Value], _ control: ExecutionControl)
+        -> PreparedQuery?
+    {
         let variant = variants?.variant(for: parameters) { query, options in
             try? PreparedQuery(query, over: transaction, options, running, allowance)
         }
         if let variant { return variant }
+        // What holds for the whole graph need not hold for a part of it.
+        if control.filter != nil { return general }
         guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction, statistics) }) else { return nil }
         return general
     }
@@ -183,13 +192,13 @@ public final class PreparedQuery: Sendable {
     ) throws(GraphError) -> QueryStatistics {
         if plan.databaseCommand?.changesCatalog == true { try control.policy.requireCommands() }
         for name in usedDatabases where !changesSystem { try control.requireOwnDatabase(name) }
-        if let other = substitute(in: transaction, parameters) {
+        if let other = substitute(in: transaction, parameters, control) {
             return try other.run(
                 in: transaction, parameters: parameters, control: control, commits: commits, onBatch: onBatch)
         }
         if isExplain {
             var statistics = QueryStatistics()
-            let description = PlanDescription(plan)
+            let description = PlanDescription(plan, hidesEstimates: control.filter != nil)
             statistics.plan = description
             statistics.missingParameters = plan.references.parameters.filter { parameters[$0] == nil }
             try onBatch(ResultBatch([.string(description.text)]), transaction)
@@ -211,19 +220,29 @@ public final class PreparedQuery: Sendable {
     ) throws(GraphError) -> QueryStatistics {
         for name in usedDatabases { try frame.control.requireOwnDatabase(name) }
         if isExplain { return QueryStatistics() }
-        if let other = substitute(in: frame.transaction, parameters) {
+        if let other = substitute(in: frame.transaction, parameters, frame.control) {
             return try other.run(within: frame, parameters, onBatch: onBatch)
         }
-        let execution = plan.isReusable ? idle.take() ?? Execution(plan, running) : Execution(plan, running)
+        let execution = execution(for: frame.control)
         let statistics = try execution.run(
             in: frame.transaction, parameters: parameters, control: frame.control,
             depth: frame.innerStatements.depth + 1
         ) { batch, _ throws(GraphError) in try onBatch(batch) }
-        if plan.isReusable {
-            execution.reset()
-            idle.put(execution)
-        }
+        keep(execution, after: frame.control)
         return statistics
+    }
+
+    /// Operators remember what they have read of a snapshot. So those that read through a filter serve only one run.
+    private func reusesOperators(_ control: ExecutionControl) -> Bool { plan.isReusable && control.filter == nil }
+
+    private func execution(for control: ExecutionControl) -> Execution {
+        (reusesOperators(control) ? idle.take() : nil) ?? Execution(plan, running)
+    }
+
+    private func keep(_ execution: Execution, after control: ExecutionControl) {
+        guard reusesOperators(control) else { return }
+        execution.reset()
+        idle.put(execution)
     }
 
     private static let greatByteCount = 64 << 20
@@ -242,7 +261,7 @@ public final class PreparedQuery: Sendable {
                     origin: control.origin)
             }
         }
-        let execution = plan.isReusable ? idle.take() ?? Execution(plan, running) : Execution(plan, running)
+        let execution = execution(for: control)
         // An execution that throws is not used again, because its operators stopped half-way.
         let statistics: QueryStatistics
         do throws(GraphError) {
@@ -257,10 +276,7 @@ public final class PreparedQuery: Sendable {
             error.endedStream = plan.isStreamed
             throw error
         }
-        if plan.isReusable {
-            execution.reset()
-            idle.put(execution)
-        }
+        keep(execution, after: control)
         return statistics
     }
 }

@@ -196,13 +196,13 @@ public final class RunningQueries: Sendable {
 
     // MARK: For clients
 
-    /// The queries that a client may see: its own, or all for who manages the server.
-    package func list(for access: Access) -> [Entry] {
-        access.allows(.operate, at: .otherQueries) ? list() : list().filter { $0.origin?.access.user == access.user }
+    /// The queries that a client may see or end: its own, and those of the users for whom it has the privilege.
+    package func list(for access: Access, to action: Action = .showTransaction) -> [Entry] {
+        list().filter { access.allows(action, ofTransactionOf: $0.origin?.access.user) }
     }
 
-    /// Cancels a query that the client may see. Returns false when there is none of this name.
+    /// Cancels a query that the client may end. Returns false when there is none of this name.
     package func terminate(_ name: String, by access: Access) -> Bool {
-        list(for: access).contains { $0.name == name } && terminate(name)
+        list(for: access, to: .terminateTransaction).contains { $0.name == name } && terminate(name)
     }
 }

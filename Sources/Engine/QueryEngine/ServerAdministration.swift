@@ -64,8 +64,9 @@ package protocol ServerAdministration: AnyObject, Sendable {
     func clusterMembers() throws(GraphError) -> [Allocator.Member]
     /// The members that have a copy of a database, or are to have one; nil where every member holds it.
     func holders(of entry: DatabaseEntry) -> [ServerDescription]?
-    /// What runs in each open database.
-    var runningQueries: [RunningQueries] { get }
+    var openDatabases: [any OperatedSurroundings] { get }
+    /// What a user may do in a database, which need not be open.
+    func access(of user: Access, in id: DatabaseID, named name: String) -> Access
     /// Whether the server has done what an entry of the catalog asks for.
     func isInForce(_ entry: DatabaseEntry) -> Bool
     /// An id above those of all files, which a restored catalog may not know.

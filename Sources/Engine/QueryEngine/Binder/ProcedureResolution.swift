@@ -5,7 +5,10 @@ internal import GraphModel
 
 extension PlanContext {
     func procedure(for call: ProcedureCall) throws(GraphError) -> Procedure {
-        try call.command.isEmpty ? procedure(call) : command(call)
+        let procedure = try call.command.isEmpty ? procedure(call) : command(call)
+        require(procedure.needs)
+        if RoleCommand(rawValue: procedure.name) != nil { changesRoles = true }
+        return procedure
     }
 
     private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {

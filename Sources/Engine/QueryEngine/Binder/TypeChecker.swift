@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import Security
 
 /// Refuses bound expressions that would fail with any graph and any parameters, unless an operand is null.
 ///
@@ -114,6 +115,8 @@ struct TypeChecker {
 extension PlanContext {
     /// - Parameter name: in lower case.
     func function(named name: String) -> Function? {
-        options.extensions.functions[name] ?? Function.find(name, dialect)
+        let function = options.extensions.functions[name] ?? Function.find(name, dialect)
+        if let function, function.category == .added { require([.function(function.name)]) }
+        return function
     }
 }

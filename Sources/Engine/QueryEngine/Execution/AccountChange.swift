@@ -50,6 +50,7 @@ private final class AccountChangeOperator: Operator {
                         newName, password: old.password, mustChangePassword: old.mustChangePassword,
                         isSuspended: old.isSuspended, roles: old.roles)
                     renamed.home = old.home
+                    renamed.customRoles = old.customRoles
                     try accounts.create(renamed)
                     try accounts.drop(name)
                 }
@@ -62,10 +63,13 @@ private final class AccountChangeOperator: Operator {
         case .changeOwnPassword(let old, let new): try changeOwnPassword(from: try text(old), to: try text(new))
         case .grant(let names, let users):
             let roles = try roles(names)
-            try change(users) { $0.roles.formUnion(roles) }
+            try change(users) { for role in roles { $0.setRole(role, isHeld: true) } }
         case .revoke(let names, let users):
             let roles = try roles(names)
-            try change(users) { $0.roles.subtract(roles) }
+            guard !roles.contains(CustomRoles.publicName) else {
+                throw GraphError(.argumentError, "every user has the role PUBLIC: revoke its privileges instead")
+            }
+            try change(users) { for role in roles { $0.setRole(role, isHeld: false) } }
         }
         return true
     }
@@ -88,16 +92,10 @@ private final class AccountChangeOperator: Operator {
         return isOfDefault ? name.lowercased() : try DatabaseName.checked(name)
     }
 
-    private func roles(_ names: [AccountCommand.Text]) throws(GraphError) -> Set<Role> {
-        var roles: Set<Role> = []
-        for index in names {
-            let name = try text(index)
-            guard let role = Role(name: name) else {
-                let known = Role.allCases.map(\.name).joined(separator: ", ")
-                throw GraphError(.argumentError, "Role '\(name)' does not exist: there are \(known)")
-            }
-            roles.insert(role)
-        }
+    /// Throws for a role that does not exist.
+    private func roles(_ names: [AccountCommand.Text]) throws(GraphError) -> [String] {
+        let roles = try names.map(text)
+        for role in roles { _ = try frame.transaction.accounts.roles.grants(of: role) }
         return roles
     }
 

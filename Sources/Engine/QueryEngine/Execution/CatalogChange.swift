@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import Security
 internal import Storage
 
 /// What CREATE, DROP, UNDROP, START, STOP and ALTER DATABASE do to the catalog. They touch no file: after the commit, the
@@ -37,6 +38,7 @@ struct CatalogChange {
     private let writer: CatalogWriter
     private let server: any ServerAdministration
     /// In milliseconds since 1970.
+    private let control: ExecutionControl
     private let now: Int64
     let allocations: AllocationChange
 
@@ -45,10 +47,19 @@ struct CatalogChange {
         try control.requireAdministration()
         guard let server = control.administration else { throw .outsideSystem }
         self.server = server
+        self.control = control
         self.now = now
         writer = CatalogWriter(transaction)
         // Every command needs the members, because it waits for them after its commit.
         allocations = try AllocationChange(writer, server)
+    }
+
+    /// For what a restricted user needs beyond the command's ``Procedure/needs``.
+    private func require(_ action: Action, for name: String) throws(GraphError) {
+        guard control.access.isRestricted else { return }
+        // Whether a name exists is told only to those who have the privilege for all databases.
+        let id = (try? control.databaseID(named: name, in: writer.catalog)) ?? writer.catalog.nextID
+        try control.access(in: id, named: name.lowercased()).require(.operate, or: [.action(action)], at: .statement)
     }
 
     // MARK: Commands
@@ -64,6 +75,7 @@ struct CatalogChange {
         if let existing = writer.catalog[named: name] {
             if ifNotExists { return try confirm(existing) }
             guard replaces else { throw Self.exists(name) }
+            try require(.dropDatabase, for: name)
             try drop(name, ifExists: false, destroys: false)
         }
         try requireRoom(for: name)
@@ -112,6 +124,7 @@ struct CatalogChange {
     }
 
     func start(_ name: String) throws(GraphError) {
+        try require(.start, for: name)
         if server.defaultNames.contains(name) { return }
         var entry = try entry(named: name)
         guard entry.state == .stopped else { return try confirm(entry) }
@@ -121,6 +134,7 @@ struct CatalogChange {
     }
 
     func stop(_ name: String) throws(GraphError) {
+        try require(.stop, for: name)
         try requireNotBuiltIn(name, "stopped")
         var entry = try entry(named: name)
         if entry.state == .creating {
@@ -136,6 +150,7 @@ struct CatalogChange {
     func alter(
         _ name: String, ifExists: Bool, isReadOnly: Bool?, _ topology: AllocationChange.Request
     ) throws(GraphError) {
+        if !topology.isEmpty { try require(.alterDatabase, for: name) }
         var entry: DatabaseEntry
         if name.lowercased() == DatabaseName.system {
             throw GraphError(.argumentError, "the database system cannot be altered: name another one")

@@ -46,7 +46,7 @@ final class Execution {
             _ = try head.push(source)
             try head.finish()
             if let profile = frame.profile {
-                frame.statistics.plan = PlanDescription(plan, profile)
+                frame.statistics.plan = PlanDescription(plan, profile, hidesEstimates: control.filter != nil)
             }
             return frame.statistics
         }

@@ -125,6 +125,7 @@ extension Frame {
         let label = token(name)
         // The transaction itself may have deleted the node of a row.
         guard label != noToken, transaction.isReadOnly else { return false }
-        return transaction.nodeCount(label: label) == transaction.nodeCount()
+        // What all nodes of the store have, the visible ones have too. Counting those would take a scan.
+        return transaction.estimatedCount(.label, label) == transaction.estimatedNodeCount
     }
 }

@@ -225,6 +225,7 @@ final class Frame {
 
     private func use(_ transaction: Transaction) {
         current = transaction
+        transaction.restrict(to: control.filter)
         isReadOnly = transaction.isReadOnly
         if namesVersion != transaction.namesVersion || !isReadOnly {
             for (index, name) in plan.references.names.enumerated() {

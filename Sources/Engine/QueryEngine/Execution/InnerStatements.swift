@@ -45,7 +45,7 @@ extension Frame {
         take: (MapValue) throws(GraphError) -> Void
     ) throws(GraphError) {
         let plan = try innerStatements.plan(statement, over: transaction, running, extensions)
-        try control.access.require(plan.privilege, at: .innerStatement)
+        try control.access.require(plan.privilege, or: plan.needs, at: .innerStatement)
         // The text around it would show the password, and the audit log would miss the change.
         guard plan.isCacheable else {
             throw GraphError(.argumentError, "a procedure cannot change users or databases: send the command by itself")

@@ -172,9 +172,9 @@ private final class JoinedScanOperator: BatchingOperator {
 
     /// About what a whole scan finds.
     private var wholeCount: Int {
-        guard plan.scan.slot.holding == .node else { return frame.transaction.relationshipCount() }
-        guard let label = plan.scan.name.map(frame.token) else { return frame.transaction.nodeCount() }
-        return label == noToken ? 0 : frame.transaction.nodeCount(label: label)
+        guard plan.scan.slot.holding == .node else { return frame.transaction.estimatedRelationshipCount }
+        guard let label = plan.scan.name.map(frame.token) else { return frame.transaction.estimatedNodeCount }
+        return label == noToken ? 0 : frame.transaction.estimatedCount(.label, label)
     }
 
     /// The table, with the numbers of the rows' keys; nil when there is none.

@@ -43,6 +43,9 @@ final class PlanContext {
     var isWrite = false
     /// What a client needs to run the plans inside expressions.
     var privilege = Privilege.anybody
+    /// What its procedures and functions need of a restricted user.
+    var needs: [Need] = []
+    var changesRoles: Bool = false
     /// Whether a part of the statement commits by itself, and whether such a part writes.
     var commitsParts = false
     /// Whether it must do so. A procedure's batches may also run in an open transaction.

@@ -44,6 +44,7 @@ extension Planner {
         var outputs = [(field: 1, slot: line), (field: 2, slot: file)]
         for row in call.yields ?? [] { outputs.append((0, try declare(row.variable, .any, at: row.offset))) }
         context.randomCallCount += 1
+        context.require(Procedure.loadCSV.needs)
         steps.append(.call(.init(procedure: .loadCSV, arguments: arguments, outputs: outputs, isUnit: false)))
         context.loadedRow = ["linenumber": line, "file": file]
     }

@@ -52,6 +52,8 @@ struct Plan: Sendable {
     let usesGraph: Bool
     /// What a client needs to run the plan.
     let privilege: Privilege
+    /// The same for a restricted user.
+    let needs: [Need]
     /// The operators as EXPLAIN and PROFILE show them.
     let recorded: [PlanRecorder.Node]
     /// The number of operators that PROFILE measures.
@@ -84,7 +86,8 @@ struct Plan: Sendable {
         // A statement that writes may introduce the names itself.
         notifications = logical.context.notifications.filter { !logical.isWrite || !$0.subject.isUnknownName }
         (commitsParts, needsCommits) = (logical.context.commitsParts, logical.context.needsCommits)
-        changesAccounts = logical.steps.contains { if case .accounts = $0 { true } else { false } }
+        changesAccounts =
+            logical.context.changesRoles || logical.steps.contains { if case .accounts = $0 { true } else { false } }
         databaseCommand = logical.context.query.databaseCommand
         let isAdministration = changesAccounts || databaseCommand != nil
         usesGraph = !isAdministration && (logical.isWrite || logical.steps.contains(where: \.isGraphClause))
@@ -107,6 +110,7 @@ struct Plan: Sendable {
             throw GraphError(.general, "the rule \(rule) has made a wrong plan: this is a fault of the planner")
         }
         firedRules = logical.context.firedRules
+        needs = logical.needs(usesGraph: usesGraph)
         recorded = recorder?.namedOperators ?? []
         profiledCount = recorder?.profiles == true ? recorder?.operatorCount ?? 0 : 0
         references = logical.context.references

@@ -26,13 +26,16 @@ public struct PlanDescription: Sendable, Equatable {
     /// The rules that have changed the plan, with how often each has.
     public let rules: [String: Int]
 
-    init(_ plan: Plan, _ profile: Profile? = nil) {
-        operators = Self.operators(plan.recorded, profile)
+    /// - Parameter hidesEstimates: then all are 1. They are made from counts of the whole graph.
+    init(_ plan: Plan, _ profile: Profile? = nil, hidesEstimates: Bool) {
+        operators = Self.operators(plan.recorded, profile, hidesEstimates)
         columns = plan.columns.map(\.name)
         rules = Dictionary(uniqueKeysWithValues: plan.firedRules.map { ($0.rawValue, $1) })
     }
 
-    private static func operators(_ recorded: [PlanRecorder.Node], _ profile: Profile?) -> [Operator] {
+    private static func operators(_ recorded: [PlanRecorder.Node], _ profile: Profile?, _ hidesEstimates: Bool)
+        -> [Operator]
+    {
         recorded.map { node in
             let name = node.text.prefix { $0 != " " }
             invariant(OperatorCatalog.summary(of: String(name)) != nil, "the catalog lacks the operator \(name)")
@@ -44,8 +47,8 @@ public struct PlanDescription: Sendable, Equatable {
             let subqueries = run.isEmpty ? node.subqueries.filter { !$0.isAlternative } : run
             return Operator(
                 name: String(name), details: String(node.text.dropFirst(name.count + 1)),
-                inside: (node.inside + subqueries.map(\.operators)).map { operators($0, profile) },
-                estimatedRowCount: node.estimatedRowCount, rowCount: entry?.rowCount,
+                inside: (node.inside + subqueries.map(\.operators)).map { operators($0, profile, hidesEstimates) },
+                estimatedRowCount: hidesEstimates ? 1 : node.estimatedRowCount, rowCount: entry?.rowCount,
                 hitCount: entry?.hitCount, nanoseconds: entry?.nanoseconds)
         }
     }

@@ -31,7 +31,7 @@ enum AccountTables {
 
     private static func row(_ account: Account) -> [Value] {
         [
-            .string(account.name), .list(account.roles.sorted().map { .string($0.name) }),
+            .string(account.name), .strings(account.roleNames),
             .boolean(account.mustChangePassword), .boolean(account.isSuspended),
             account.home.map { .string($0) } ?? .null,
         ]
@@ -39,117 +39,96 @@ enum AccountTables {
 
     // MARK: Roles
 
+    /// `PUBLIC` is listed once any role has been made or changed. Programs from before custom roles do not expect it.
+    private static func roleNames(of accounts: Accounts) -> [String] {
+        let stored = accounts.roles.stored.keys
+        let custom = stored.isEmpty ? [] : Set(stored).union([CustomRoles.publicName]).sorted()
+        return Role.allCases.map(\.name) + custom
+    }
+
     /// - Parameter onlyPopulated: whether roles that nobody has are left out.
     static func roles(of accounts: Accounts, onlyPopulated: Bool) -> [[Value]] {
-        Role.allCases.filter { !onlyPopulated || !members($0, accounts).isEmpty }.map { [.string($0.name)] }
+        let members = members(of: accounts)
+        return roleNames(of: accounts).filter { !onlyPopulated || members[$0] != nil }.map { [.string($0)] }
     }
 
     /// A row for each user of a role; one without a user for a role that nobody has.
     static func members(of accounts: Accounts, onlyPopulated: Bool) -> [[Value]] {
-        Role.allCases.flatMap { role -> [[Value]] in
-            let members = members(role, accounts)
-            if members.isEmpty { return onlyPopulated ? [] : [[.string(role.name), .null]] }
-            return members.map { [.string(role.name), .string($0)] }
+        let members = members(of: accounts)
+        return roleNames(of: accounts).flatMap { role -> [[Value]] in
+            guard let users = members[role] else { return onlyPopulated ? [] : [[.string(role), .null]] }
+            return users.map { [.string(role), .string($0)] }
         }
     }
 
-    private static func members(_ role: Role, _ accounts: Accounts) -> [String] {
-        accounts.all.filter { $0.roles.contains(role) }.map(\.name)
+    /// The users of each role that has any.
+    private static func members(of accounts: Accounts) -> [String: [String]] {
+        var members: [String: [String]] = [:]
+        for account in accounts.all {
+            for role in account.roleNames + [CustomRoles.publicName] { members[role, default: []].append(account.name) }
+        }
+        return members
     }
 
     // MARK: Privileges
 
-    /// One privilege in Neo4j's words.
-    private struct Grant {
-        /// The lowest role that has it.
-        let role: Role
-        let action: String
-        let resource: String
-        let segment: String
-        /// Between GRANT and TO.
-        let command: String
+    /// Those of the roles with these names, or of all when there is no name.
+    static func grants(ofRoles names: [Value], _ frame: Frame) throws(GraphError) -> [ShownGrant] {
+        let accounts = try accounts(frame)
+        let roles = names.isEmpty ? roleNames(of: accounts) : try names.map(text)
+        return try grants(of: roles, in: accounts, frame)
     }
 
-    private static let grants = [
-        Grant(
-            role: .reader, action: "access", resource: "database", segment: "database", command: "ACCESS ON DATABASE *"),
-        Grant(
-            role: .reader, action: "match", resource: "all_properties", segment: "NODE(*)",
-            command: "MATCH {*} ON GRAPH * NODE *"),
-        Grant(
-            role: .reader, action: "match", resource: "all_properties", segment: "RELATIONSHIP(*)",
-            command: "MATCH {*} ON GRAPH * RELATIONSHIP *"),
-        Grant(role: .editor, action: "write", resource: "graph", segment: "NODE(*)", command: "WRITE ON GRAPH *"),
-        Grant(
-            role: .editor, action: "write", resource: "graph", segment: "RELATIONSHIP(*)", command: "WRITE ON GRAPH *"),
-        Grant(
-            role: .publisher, action: "token", resource: "database", segment: "database",
-            command: "NAME MANAGEMENT ON DATABASE *"),
-        Grant(
-            role: .architect, action: "index", resource: "database", segment: "database",
-            command: "INDEX MANAGEMENT ON DATABASE *"),
-        Grant(
-            role: .architect, action: "constraint", resource: "database", segment: "database",
-            command: "CONSTRAINT MANAGEMENT ON DATABASE *"),
-        Grant(
-            role: .admin, action: "transaction_management", resource: "database", segment: "USER(*)",
-            command: "TRANSACTION MANAGEMENT (*) ON DATABASE *"),
-        Grant(
-            role: .admin, action: "dbms_actions", resource: "database", segment: "database",
-            command: "ALL DBMS PRIVILEGES ON DBMS"),
-    ]
-
-    static func privileges(of roles: [Role]) -> [[Value]] {
-        roles.flatMap { role -> [[Value]] in
-            grants.filter { $0.role <= role }.map { grant -> [Value] in
-                [
-                    .string("GRANTED"), .string(grant.action), .string(grant.resource), .string("*"),
-                    .string(grant.segment), .string(role.name), .boolean(true),
-                ]
-            }
-        }
-    }
-
-    /// The same as statements, as which they could be given if roles were not as they are.
-    static func commands(of roles: [Role]) -> [[Value]] {
-        roles.flatMap { role -> [[Value]] in
-            var commands: [String] = []
-            for grant in grants where grant.role <= role && commands.last != grant.command {
-                commands.append(grant.command)
-            }
-            return commands.map { [.string("GRANT \($0) TO `\(role.name)`")] }
-        }
-    }
-
-    /// The roles with these names, or all when there is no name.
-    static func roles(named names: [Value]) throws(GraphError) -> [Role] {
-        if names.isEmpty { return Role.allCases }
-        var roles: [Role] = []
-        for name in names {
-            guard case .string(let text) = name, let role = Role(name: text.text) else {
-                throw GraphError(.argumentError, "there is no such role: SHOW ROLES lists them")
-            }
-            roles.append(role)
-        }
-        return roles
-    }
-
-    /// The roles of the users with these names, or of the client's own user when there is no name.
-    static func roles(ofUsers names: [Value], _ frame: Frame) throws(GraphError) -> [Role] {
-        let own = frame.control.access.user
+    /// Those of the users with these names, or of the client's own user when there is no name.
+    static func grants(ofUsers names: [Value], _ frame: Frame) throws(GraphError) -> [ShownGrant] {
+        let access = frame.control.access
+        let accounts = try accounts(frame)
         // Without logins everybody may do everything. Applications ask that only of the enterprise edition.
-        if names.isEmpty, own.isEmpty, frame.control.policy.edition == .enterprise { return [.admin] }
-        var roles: Set<Role> = []
-        for name in names.isEmpty ? [.string(own)] : names {
-            guard case .string(let text) = name else {
-                throw GraphError(.typeError, "a username is a string, not a value of type \(name.kindName)")
-            }
-            // What others may do is for those to know who manage users.
-            if text.text != own { try frame.control.access.require(.manageUsers, at: .otherUser) }
-            roles.formUnion(try accounts(frame)[text.text]?.roles ?? [])
+        if names.isEmpty, access.user.isEmpty, frame.control.policy.edition == .enterprise {
+            return try grants(of: [Role.admin.name], in: accounts, frame)
         }
-        return roles.sorted()
+        var held: Set<String> = []
+        for name in names.isEmpty ? [access.user] : try names.map(text) {
+            if name != access.user {
+                try access.require(.manageUsers, or: [.action(.showPrivilege), .action(.showUser)], at: .otherUser)
+            }
+            if let account = accounts[name] { held.formUnion(account.roleNames + [CustomRoles.publicName]) }
+        }
+        return try grants(of: roleNames(of: accounts).filter(held.contains), in: accounts, frame)
     }
+
+    /// Leaves out those for databases that are dropped.
+    private static func grants(of roles: [String], in accounts: Accounts, _ frame: Frame) throws(GraphError)
+        -> [ShownGrant]
+    {
+        var names: [DatabaseID: String] = [.default: DatabaseName.usual]
+        for listed in frame.control.administration?.listed ?? []
+        where listed.entry.id == .default || listed.entry.holdsName {
+            names[listed.entry.id] = listed.entry.name
+        }
+        var shown: [ShownGrant] = []
+        for role in roles {
+            for grant in try accounts.roles.grants(of: role) {
+                if case .database(let id) = grant.scope {
+                    if let name = names[id] { shown.append(ShownGrant(role: role, grant: grant, database: name)) }
+                } else {
+                    shown.append(ShownGrant(role: role, grant: grant, database: nil))
+                }
+            }
+        }
+        return shown
+    }
+
+    private static func text(_ name: Value) throws(GraphError) -> String {
+        guard case .string(let text) = name else {
+            throw GraphError(.typeError, "the name of a user or role is a string, not a value of type \(name.kindName)")
+        }
+        return text.text
+    }
+}
+
+extension [ShownGrant] {
+    fileprivate func commands(revokes: Bool) -> [[Value]] { map { [.string($0.command(revokes: revokes))] } }
 }
 
 // The procedures behind SHOW USERS, SHOW ROLES and SHOW PRIVILEGES.
@@ -185,26 +164,28 @@ extension Procedure {
         Procedure(
             "dbms.security.showRolePrivileges", [Parameter("roles", .strings)], gives: AccountTables.privilegeFields,
             mode: .dbms, needs: .manageUsers, "What roles may do."
-        ) { _, arguments throws(GraphError) in
-            AccountTables.privileges(of: try AccountTables.roles(named: arguments.list(0)))
+        ) { frame, arguments throws(GraphError) in
+            try AccountTables.grants(ofRoles: arguments.list(0), frame).flatMap(\.rows)
         },
         Procedure(
-            "dbms.security.showRoleCommands", [Parameter("roles", .strings)], gives: AccountTables.commandFields,
+            "dbms.security.showRoleCommands", [Parameter("roles", .strings), .boolean("revoke", false)],
+            gives: AccountTables.commandFields,
             mode: .dbms, needs: .manageUsers, "What roles may do, as statements."
-        ) { _, arguments throws(GraphError) in
-            AccountTables.commands(of: try AccountTables.roles(named: arguments.list(0)))
+        ) { frame, arguments throws(GraphError) in
+            try AccountTables.grants(ofRoles: arguments.list(0), frame).commands(revokes: arguments.boolean(1))
         },
         Procedure(
             "dbms.security.showUserPrivileges", [Parameter("users", .strings)], gives: AccountTables.privilegeFields,
             mode: .dbms, "What users may do; without a name, what the client may."
         ) { frame, arguments throws(GraphError) in
-            AccountTables.privileges(of: try AccountTables.roles(ofUsers: arguments.list(0), frame))
+            try AccountTables.grants(ofUsers: arguments.list(0), frame).flatMap(\.rows)
         },
         Procedure(
-            "dbms.security.showUserCommands", [Parameter("users", .strings)], gives: AccountTables.commandFields,
+            "dbms.security.showUserCommands", [Parameter("users", .strings), .boolean("revoke", false)],
+            gives: AccountTables.commandFields,
             mode: .dbms, "What users may do, as statements."
         ) { frame, arguments throws(GraphError) in
-            AccountTables.commands(of: try AccountTables.roles(ofUsers: arguments.list(0), frame))
+            try AccountTables.grants(ofUsers: arguments.list(0), frame).commands(revokes: arguments.boolean(1))
         },
     ]
 }

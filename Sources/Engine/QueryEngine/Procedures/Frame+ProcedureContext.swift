@@ -9,7 +9,7 @@ internal import Traversal
 extension Frame: ProcedureContext {
     func check() throws(GraphError) { try checkControl() }
     func require(_ privilege: Privilege) throws(GraphError) {
-        try control.access.require(privilege, at: .innerStatement)
+        try control.access.require(privilege, or: [.part(privilege)], at: .innerStatement)
     }
 
     func warn(_ description: String) { statistics.warn(description) }
@@ -63,6 +63,7 @@ extension Frame: ProcedureContext {
     }
 
     func open(_ address: String) throws(GraphError) -> DocumentBytes {
+        try control.access.require(.anybody, or: [.action(.load)], at: .innerStatement)
         guard let documents = control.surroundings as? any DocumentOpening else {
             throw GraphError(.externalResource, "LOAD CSV has no directory to read from")
         }

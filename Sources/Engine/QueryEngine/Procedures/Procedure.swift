@@ -26,6 +26,7 @@ extension Procedure {
         [graphCounts, listDatabases],
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     /// Those behind clauses and commands, which SHOW PROCEDURES leaves out.
-    private static let unlisted: [Procedure] = searchClauses + databaseCommands
+    private static let unlisted: [Procedure] = searchClauses + databaseCommands + roleCommands
+    static func isUnlisted(_ name: String) -> Bool { unlisted.contains { $0.name == name } }
     private static let byName = Dictionary((all + unlisted).map { ($0.name.lowercased(), $0) }) { a, _ in a }
 }

@@ -15,7 +15,7 @@ extension Procedure {
             "Who has logged in."
         ) { frame, _ throws(GraphError) in
             let name = frame.control.origin?.user ?? ""
-            let roles = try AccountTables.accounts(frame)[name]?.roles.sorted().map(\.name) ?? []
+            let roles = try AccountTables.accounts(frame)[name]?.roleNames ?? []
             return [[.string(name), .strings(roles), .strings([])]]
         },
         Procedure(

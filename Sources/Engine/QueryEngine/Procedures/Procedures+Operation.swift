@@ -1,3 +1,4 @@
+package import Security
 package import Storage
 internal import ProcedureAPI
 package import GraphModel
@@ -30,6 +31,8 @@ package protocol OperatedSurroundings: QuerySurroundings {
     /// The one that clients are told.
     var name: String { get }
     var administration: any ServerAdministration { get }
+    /// What a user may do in this database.
+    func access(of user: Access) -> Access
     /// Whether this database has the users and the catalog of its server.
     var holdsAdministration: Bool { get }
     /// A database of the same server. Throws `.databaseNotFound`, and `.unavailable` for one that is not open.

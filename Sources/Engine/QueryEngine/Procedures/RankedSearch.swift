@@ -65,8 +65,7 @@ struct RankedSearch {
         do throws(GraphError) { search = try VectorSearch(query, options, limit: limit, width: width) } catch {
             throw Self.failure(procedure, error.message)
         }
-        return try search.run(
-            on: frame.transaction.searchIndex(rule, check: frame.check), among: candidates, check: frame.check)
+        return try frame.transaction.nearest(search, in: rule, among: candidates, check: frame.check)
     }
 
     func text(_ query: String, analyzer name: String? = nil) throws(GraphError) -> TextSearch {

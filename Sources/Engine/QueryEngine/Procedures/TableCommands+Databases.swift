@@ -1,5 +1,6 @@
 internal import GraphModel
 internal import ProcedureAPI
+internal import Security
 internal import Storage
 
 extension TableCommand {
@@ -68,7 +69,19 @@ private struct ShownDatabase {
     static func all(seenFrom frame: Frame, where isWanted: (_ name: String) -> Bool) -> [ShownDatabase] {
         let listed = frame.control.administration?.listed ?? withoutServer
         let named = listed.filter { $0.entry.id == .default || $0.entry.holdsName }
-        return named.filter { isWanted($0.entry.name) }.map { ShownDatabase($0, seenFrom: frame) }
+        let shown = named.filter { isWanted($0.entry.name) && isKnown($0.entry, to: frame.control) }
+        return shown.map { ShownDatabase($0, seenFrom: frame) }
+    }
+
+    /// Restricted users are told only of the databases that are theirs to use or manage.
+    private static func isKnown(_ entry: DatabaseEntry, to control: ExecutionControl) -> Bool {
+        guard entry.id != .system, let rights = control.access(in: entry.id, named: entry.name).rights else {
+            return true
+        }
+        let reasons: [Action] = [
+            .access, .start, .stop, .createDatabase, .dropDatabase, .setDatabaseAccess, .serverManagement,
+        ]
+        return reasons.contains(where: rights.allows)
     }
 
     private static let withoutServer: [ListedDatabase] = [

@@ -1,6 +1,7 @@
 internal import ProcedureAPI
 internal import FileSystem
 internal import GraphModel
+internal import Security
 internal import Storage
 
 // SHOW for what the server has and does, and TERMINATE TRANSACTIONS.
@@ -92,13 +93,16 @@ extension TableCommand {
             return entries(seenFrom: frame).filter { names?.contains($0.name) ?? true }.map { row(of: $0, now: now) }
         })
 
-    private static func runningQueries(_ frame: Frame) -> [RunningQueries] {
-        frame.control.administration?.runningQueries ?? [frame.running]
+    /// What runs in each open database, and what the client may do there.
+    private static func runningQueries(_ frame: Frame) -> [(queries: RunningQueries, access: Access)] {
+        let access = frame.control.access
+        let databases = frame.control.administration?.openDatabases
+        return databases?.map { ($0.engine.running, $0.access(of: access)) } ?? [(frame.running, access)]
     }
 
     /// Those of all databases that the client may see: by database, and then the oldest first.
     private static func entries(seenFrom frame: Frame) -> [RunningQueries.Entry] {
-        runningQueries(frame).flatMap { $0.list(for: frame.control.access) }
+        runningQueries(frame).flatMap { $0.queries.list(for: $0.access) }
     }
 
     private static func row(of entry: RunningQueries.Entry, now: Int64) -> Row {
@@ -143,7 +147,7 @@ extension TableCommand {
             let running = entries(seenFrom: frame)
             return names.map { name in
                 let user = running.first { $0.name == name }.map { $0.origin?.user ?? "" }
-                let isFound = runningQueries(frame).contains { $0.terminate(name, by: frame.control.access) }
+                let isFound = runningQueries(frame).contains { $0.queries.terminate(name, by: $0.access) }
                 return [
                     "transactionId": .string(name), "username": user.map { .string($0) } ?? .null,
                     "message": .string(isFound ? "Transaction terminated." : "Transaction not found."),
@@ -161,7 +165,11 @@ extension TableCommand {
         ],
         needs: .operate,
         rows: { frame, names in
-            (frame.control.surroundings?.settings ?? []).filter { names?.contains($0.name) ?? true }.map { setting in
+            let rights = frame.control.access.rights
+            let allowed = (frame.control.surroundings?.settings ?? []).filter {
+                rights?.allows(.showSetting, for: $0.name) ?? true
+            }
+            return allowed.filter { names?.contains($0.name) ?? true }.map { setting in
                 [
                     "name": .string(setting.name), "value": .string(setting.value ?? ""),
                     "isDynamic": .boolean(setting.isDynamic),
