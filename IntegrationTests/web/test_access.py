@@ -43,7 +43,10 @@ def test_a_user_comes_and_goes(server, visit):
 
     ada = server.connect(basic("ada", "battery staple"))
     until("she reads", lambda: ada.ask("/db/data/node/0")[0] == 200)
+    for command in ("CREATE ROLE `<i>own`", "GRANT ROLE `<i>own` TO ada"):
+        server.connect().rows(command)
     page.get_by_label("ada: suspended").check()
+    expect(page.get_by_role("row", name="ada")).to_contain_text("<i>own")
     until("she is refused", lambda: ada.ask("/db/data/node/0")[0] == 401)
     page.on("dialog", lambda dialog: dialog.accept())
     page.get_by_role("row", name="ada").get_by_role("button", name="Delete").click()

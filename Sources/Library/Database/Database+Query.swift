@@ -257,7 +257,9 @@ extension Database {
     ) throws(GraphError) -> Consumer {
         do throws(GraphError) {
             let access = control.access
-            try access.require(query.privilege, at: .statement)
+            try access.require(query.privilege, or: query.needs, at: .statement)
+            // Locks, replays and events between the statements see the whole store.
+            defer { transaction.restrict(to: nil) }
             try requireGraph(for: query, from: control.origin)
             var consumer = consume consumer
             if let session = transaction.locks { writingTransactions.note(query.text, of: control.origin, in: session) }
@@ -275,7 +277,8 @@ extension Database {
             }
             try transaction.requireIntact()
             if query.changesGraph, !transaction.isReadOnly {
-                try access.requireNames(of: transaction)
+                try access.requireDetails(of: transaction, since: firstChange)
+                if query.changesAdministration { transaction.usedNeeds += query.needs }
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
             }
             if !query.changesAdministration, !SchemaChangeList(of: transaction, since: firstChange).descriptions.isEmpty

@@ -1,6 +1,7 @@
 internal import FileSystem
 public import GraphModel
 public import QueryEngine
+package import Security
 public import Storage
 
 extension Database: QuerySurroundings {
@@ -71,6 +72,10 @@ extension Database: QueryHelping {
 
 extension Database: OperatedSurroundings {
     package var administration: any ServerAdministration { context.databases }
+
+    package func access(of user: Access) -> Access {
+        user.isRestricted ? context.databases.access(of: user, in: id, named: name) : user
+    }
 
     package var holdsAdministration: Bool { id == (context.databases.system == nil ? .default : .system) }
 

@@ -7,21 +7,25 @@ extension Database.RequestOptions {
     package var access: Access { origin?.access ?? .unrestricted }
 }
 
+// A restricted user's access must be that within the transaction's database.
 extension Access {
     /// Looks at what a transaction has done, whatever way it took there. Nothing of it is committed when this throws.
     func requireChanges(of transaction: Transaction) throws(GraphError) {
-        if transaction.hasWrites { try require(.write, at: .changes) }
-        try requireNames(of: transaction)
+        if transaction.hasWrites, !isRestricted { try require(.write, at: .changes) }
+        try requireDetails(of: transaction)
     }
 
-    /// The same for statements, whose other privileges are known before they run.
-    func requireNames(of transaction: Transaction, at check: AccessCheck = .names) throws(GraphError) {
+    /// What only shows when a statement has run: the names that it introduces, and each change of a restricted user.
+    func requireDetails(of transaction: Transaction, since firstChange: Int = 0, at check: AccessCheck = .names)
+        throws(GraphError)
+    {
+        if isRestricted { return try ChangeCheck.require(of: transaction, since: firstChange, by: self) }
         if transaction.introducesNames { try require(.createNames, at: check) }
     }
 
     /// Throws unless the client still may do what its open transaction has done.
     package func requireCommit(of transaction: Transaction) throws(GraphError) {
-        try require(transaction.usedPrivilege, at: .commit)
-        try requireNames(of: transaction, at: .commit)
+        try require(transaction.usedPrivilege, or: transaction.usedNeeds, at: .commit)
+        try requireDetails(of: transaction, at: .commit)
     }
 }

@@ -27,6 +27,7 @@ package final class Authenticator: Sendable {
     }
 
     private let accounts: @Sendable () throws(GraphError) -> Accounts
+    private let areAccountsCurrent: @Sendable () -> Bool
     private let passwords: PasswordThread
     private let improve: Improve
     private let omitted: AccessCheck?
@@ -41,13 +42,16 @@ package final class Authenticator: Sendable {
     /// - Parameters:
     ///   - accounts: the users of this moment; throws while there is no store to ask.
     ///   - omitted: a check that a test leaves out.
+    ///   - areCurrent: whether the accounts are recent enough for restricted users.
     package init(
         _ passwords: PasswordThread, limiter: LoginLimiter = LoginLimiter(),
-        accounts: @escaping @Sendable () throws(GraphError) -> Accounts, omitting omitted: AccessCheck? = nil,
-        improve: @escaping Improve = { _, _ in }
+        accounts: @escaping @Sendable () throws(GraphError) -> Accounts,
+        omitting omitted: AccessCheck? = nil,
+        improve: @escaping Improve = { _, _ in }, areCurrent: @escaping @Sendable () -> Bool = { true }
     ) {
         self.passwords = passwords
         self.accounts = accounts
+        areAccountsCurrent = areCurrent
         self.improve = improve
         self.omitted = omitted
         state = BriefMutex(State(limiter: limiter))
@@ -57,14 +61,24 @@ package final class Authenticator: Sendable {
     }
 
     /// What somebody who has logged on may do now; nil when he has to log on again.
+    ///
+    /// - Throws: `.unavailable` while that is not known.
     package func access(of login: Login) throws(GraphError) -> Access? {
         let accounts = try accounts()
         if let token = login.token {
             guard token.expiresAt > wallClockMilliseconds(), accounts[login.name]?.tokens.contains(token) ?? false
             else { return nil }
         }
-        return accounts.access(of: login)?.omitting(omitted)
+        guard let access = accounts.access(of: login) else { return nil }
+        // Administrators are needed to mend the cluster.
+        if access.isRestricted, !areAccountsCurrent(), !access.isAdministrator { throw Self.outOfTouch }
+        return access.omitting(omitted)
     }
+
+    private static let outOfTouch: GraphError = GraphError(
+        .unavailable,
+        "this member has heard no master within martlet.security.privileges_max_age, and may not know your privileges: ask another member"
+    )
 
     /// Whether somebody who has logged on may hear the rest of an answer: unlike ``access(of:)`` this does not ask for the
     /// password, which the request itself may have changed.

@@ -96,9 +96,10 @@ extension RESTService {
         // Rules also close paths at which there is nothing.
         guard let segments = place?.target.segments ?? (try? Target(head.path))?.segments else { return (found, nil) }
         do throws(GraphError) {
-            let database = (try? place?.database.get()) ?? database
+            let open = try? place?.database.get()
             let caller = try await access.check(
-                head, segments, connection, in: database, needs: place?.route?.privilege)
+                head, segments, connection, in: open ?? database, absent: open == nil ? place?.parameters.first : nil,
+                needs: place?.route?.privilege)
             return (found, caller)
         } catch {
             return (.failure(error), nil)

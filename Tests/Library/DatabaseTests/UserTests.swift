@@ -91,8 +91,8 @@ final class PlainHasher: PasswordHasher {
         #expect(try await Self.rows("SHOW CURRENT USER", test.database).count == 1)
         for (text, count) in [
             ("SHOW ROLES", 5), ("SHOW ALL ROLES WITH USERS", 5), ("SHOW POPULATED ROLES", 1),
-            ("SHOW POPULATED ROLES WITH USERS", 1), ("SHOW ROLE reader PRIVILEGES", 3),
-            ("SHOW ROLES reader, editor PRIVILEGES AS COMMANDS", 7), ("SHOW USER alice PRIVILEGES", 3),
+            ("SHOW POPULATED ROLES WITH USERS", 1), ("SHOW ROLE reader PRIVILEGES", 5),
+            ("SHOW ROLES reader, editor PRIVILEGES AS COMMANDS", 11), ("SHOW USER alice PRIVILEGES", 5),
             ("SHOW USER bob PRIVILEGES", 0), ("SHOW USERS YIELD user, suspended WHERE user = 'bob' RETURN user", 1),
         ] {
             #expect(try await Self.rows(text, test.database).count == count + 1, "\(text)")
@@ -100,7 +100,7 @@ final class PlainHasher: PasswordHasher {
         #expect(try await Self.rows("SHOW PRIVILEGES", test.database).count > 10)
 
         // Others than administrators see what they may do themselves.
-        #expect(try await Self.rows("SHOW USER PRIVILEGES", test.database, as: alice).count == 4)
+        #expect(try await Self.rows("SHOW USER PRIVILEGES", test.database, as: alice).count == 6)
         for text in ["SHOW USERS", "SHOW ROLES", "SHOW PRIVILEGES", "SHOW USER bob PRIVILEGES"] {
             let found = await code { () async throws(GraphError) in
                 try await Self.rows(text, test.database, as: alice)

@@ -187,7 +187,10 @@ final class BoltSource: Neo4jSource {
         }
         store.users.append(name)
         for role in roles where role != "PUBLIC" && Role(name: role) == nil {
-            omissions.append(Omission("the role \(role) of \(name)", why: "Martlet has only Neo4j's built-in roles"))
+            omissions.append(
+                Omission(
+                    "the role \(role) of \(name)",
+                    why: "only built-in roles are imported: make it again with CREATE ROLE and GRANT"))
         }
     }
 }

@@ -263,7 +263,14 @@ extension DatabaseRegistry: ServerAdministration {
 
     package func holders(of entry: DatabaseEntry) -> [ServerDescription]? { clusterKeeper?.holders(of: entry) }
 
-    package var runningQueries: [RunningQueries] { all.map(\.engine.running) }
+    package var openDatabases: [any OperatedSurroundings] { all }
+
+    package func access(of user: Access, in id: DatabaseID, named name: String) -> Access {
+        let isHome =
+            id == .default
+            ? user.home.map { $0 != DatabaseName.system && defaultNames.contains($0) } ?? true : user.home == name
+        return user.within(id, isHome: isHome)
+    }
 
     package func isInForce(_ entry: DatabaseEntry) -> Bool {
         if entry.id == .default { return (try? resolve(nil))?.isAccessReadOnly == entry.isReadOnly }

@@ -21,7 +21,7 @@ extension Database {
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         try await waitUntilReady(for: request)
-        let (access, origin) = (request.access, request.origin)
+        let (access, origin) = (access(of: request.access), request.origin)
         return try await write(request.requestID, request.isolation) { transaction throws(GraphError) in
             let value = try body(transaction)
             try access.requireChanges(of: transaction)

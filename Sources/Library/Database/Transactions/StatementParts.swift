@@ -10,6 +10,7 @@ final class StatementParts: PartialCommits {
     private let control: ExecutionControl
     /// What the client needs for the statement.
     private let privilege: Privilege
+    private let needs: [Need]
     private let isolation: IsolationLevel?
     private var reading: Transaction?
     /// The last commit; nil when nothing was written.
@@ -17,6 +18,7 @@ final class StatementParts: PartialCommits {
 
     init(_ database: Database, _ query: PreparedQuery, _ control: ExecutionControl, _ isolation: IsolationLevel?) {
         privilege = query.privilege
+        needs = query.needs
         self.isolation = isolation
         self.database = database
         self.control = control
@@ -30,11 +32,12 @@ final class StatementParts: PartialCommits {
         let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil, isolation) {
             transaction throws(GraphError) in
             transaction.locks?.cancellation = control
+            defer { transaction.restrict(to: nil) }
             try body(transaction)
             // The user may have lost a role, or been suspended, since the statement began.
-            let access = control.access.renewed(from: try database.context.databases.accounts())
-            try access.require(max(privilege, transaction.usedPrivilege), at: .commit)
-            try access.requireNames(of: transaction, at: .namesOfPart)
+            let access = database.access(of: control.access.renewed(from: try database.context.databases.accounts()))
+            try access.require(max(privilege, transaction.usedPrivilege), or: needs, at: .commit)
+            try access.requireDetails(of: transaction, at: .namesOfPart)
             transaction.hasHiddenSchemaChanges = !SchemaChangeList(of: transaction).descriptions.isEmpty
             transaction.author = control.origin
         }

@@ -59,7 +59,8 @@ extension BoltConnection {
     func commitBriefly(_ detached: DetachedTransaction, snapshot: TransactionID?) -> Bool {
         guard lastStep == nil else { return false }
         joinsBatches = true
-        return detached.commitBriefly(in: batch.openCommits(to: database), identity.access.requireCommit) {
+        let access = database.access(of: identity.access)
+        return detached.commitBriefly(in: batch.openCommits(to: database), access.requireCommit) {
             [self] begun in
             batch.deliver { [self] in answerCommit(of: detached, begun, snapshot: snapshot) }
         }

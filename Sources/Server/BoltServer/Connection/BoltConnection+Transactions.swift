@@ -248,7 +248,7 @@ extension BoltConnection {
         Task(executorPreference: executor) { [self] in
             await lastStep?.value
             do throws(GraphError) {
-                let result = try await detached.commit(identity.access.requireCommit)
+                let result = try await detached.commit(database.access(of: identity.access).requireCommit)
                 if let known = transaction.schemaRules, result.transactionID != nil {
                     try await database.untilEnforced(newSince: known, database.makeControl(.init()))
                 }

@@ -73,7 +73,7 @@ final class Batch: Sendable {
         Result { () throws(GraphError) in
             let route = try BatchRoute(method, to, table)
             try access.checkRules(route.segments, call.connection, call.options.access)
-            try call.options.access.require(route.privilege, at: .job)
+            try call.database.get().access(of: call.options.access).require(route.privilege, at: .job)
             return route
         }
     }

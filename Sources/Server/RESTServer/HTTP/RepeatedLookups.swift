@@ -36,7 +36,8 @@ final class RepeatedLookups: HTTPShortcut {
         call.parameters = parameters
         let answer = try? service.database.readNow { transaction throws(GraphError) -> Answer? in
             guard let access = access(of: connection),
-                service.access.allows(access, target.segments, connection, needs: route.privilege)
+                service.access.allows(
+                    service.database.access(of: access), target.segments, connection, needs: route.privilege)
             else { return nil }
             return try work(call, transaction)
         }

@@ -40,12 +40,13 @@ struct RequestAccess: Sendable {
     ///
     /// - Parameters:
     ///   - segments: of the path, decoded.
+    ///   - absent: the name of the request's database, if that is not `database` because it is not open here.
     ///   - privilege: what the route takes; nil where there is none.
     /// - Throws: `.unauthorized`, `.forbidden`, `.credentialsExpired`, `.authenticationRateLimit`; `.unavailable` while
     ///   there is no store to ask.
     func check(
         _ head: HTTPRequest, _ segments: [String], _ connection: HTTPConnection, in database: Database,
-        needs privilege: Privilege?
+        absent: String?, needs privilege: Privilege?
     ) async throws(GraphError) -> QueryOrigin? {
         var origin: QueryOrigin?
         if let authenticator {
@@ -55,7 +56,10 @@ struct RequestAccess: Sendable {
         let access = origin?.access ?? .unrestricted
         do throws(GraphError) {
             try checkRules(segments, connection, access)
-            if let privilege { try access.require(privilege, at: .route) }
+            let entry = absent.flatMap { databases.catalog[named: $0.lowercased()] }
+            let within =
+                entry.map { databases.access(of: access, in: $0.id, named: $0.name) } ?? database.access(of: access)
+            if let privilege { try within.require(privilege, at: .route) }
         } catch {
             let path = "/" + segments.joined(separator: "/")
             audit?.record(.refusal, access.user, connection.clientAddress, error, "\(head.method.rawValue) \(path)")
@@ -64,14 +68,14 @@ struct RequestAccess: Sendable {
         return origin
     }
 
-    /// What the sender of an earlier request on the connection may do now; nil where only ``check(_:_:_:in:needs:)`` can
+    /// What the sender of an earlier request on the connection may do now; nil where only ``check(_:_:_:in:absent:needs:)`` can
     /// tell. Unless it expires, it holds for as long as no user changes.
     func present(_ origin: QueryOrigin?, _ connection: HTTPConnection) -> (access: Access, expires: Bool)? {
         guard let authenticator else { return (.unrestricted, false) }
         guard let known = connection.memory as? Known, known.origin === origin,
             let access = try? authenticator.access(of: known.login)
         else { return nil }
-        return (access, known.login.token != nil)
+        return (access, known.login.token != nil || access.isRestricted)
     }
 
     /// Whether the privilege and the rules let a request in.

@@ -83,7 +83,7 @@ final class StatementBatch: Sendable {
     /// Runs the statements as the last ones of an open transaction.
     func commit(_ open: DetachedTransaction) async throws(GraphError) -> TransactionID? {
         try await open.commit(control) { [self] transaction throws(GraphError) in
-            try options.access.requireCommit(of: transaction)
+            try database.access(of: options.access).requireCommit(of: transaction)
             try run(in: transaction, isExplicit: true)
         }.transactionID
     }

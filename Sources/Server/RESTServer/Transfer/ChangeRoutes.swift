@@ -17,6 +17,8 @@ struct ChangeRoutes: Sendable {
 
     private func answer(_ call: Call) async throws(GraphError) -> Answer {
         let database = try call.database.get()
+        // No filter knows captured changes.
+        try database.access(of: call.options.access).require(.read, at: .route)
         let from = try call.target.parameter("from") ?? "current"
         let wait = try call.target.parameter("wait") ?? "true"
         guard let waits = Bool(wait) else {
@@ -66,7 +68,8 @@ struct ChangeRoutes: Sendable {
                 return (try lines.next(from: database.store(reaching: nil), transaction), lines)
             }
             guard let present = access.present(call.options.origin, call.connection),
-                access.allows(present.access, call.target.segments, call.connection, needs: .operate)
+                access.allows(present.access, call.target.segments, call.connection, needs: .operate),
+                database.access(of: present.access).allows(.read)
             else {
                 throw GraphError(.authorizationExpired, "this user may not read changes any more")
             }

@@ -45,6 +45,7 @@ extension Settings {
         agentCheckPort.key,
         backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,
         authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordLength.key, passwordCost.key,
+        privilegesAgeMaximum.key,
         secretFile.key,
         securityRules.key, auditLog.key, auditLogLength.key, auditLogCount.key,
     ]

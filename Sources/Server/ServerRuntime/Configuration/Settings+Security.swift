@@ -21,6 +21,10 @@ extension Settings {
         "martlet.security.password_cost", default: "\(PasswordHash.Cost.standard.rounds)", allowed: "10 to 17",
         "What it costs to compare a password, and so to guess it: each step doubles time and memory, 14 takes 16 MiB. Weaker hashes are replaced when their users log in",
         parse: Parse.integer(10...17))
+    static let privilegesAgeMaximum: Setting<Milliseconds> = Setting(
+        "martlet.security.privileges_max_age", default: "30s", allowed: "a duration; 0 is no limit",
+        "How long a member that hears no master still serves users with custom roles, whose privileges may have changed meanwhile",
+        parse: Parse.duration)
     public static let secretFile = OptionalSetting<String>(
         "martlet.security.secret_file", allowed: "a path; the same content on all processes of a cluster",
         "A secret of 32 characters or more with which members, coordinators and backups prove that they belong together. They speak TLS then, and need no certificates",

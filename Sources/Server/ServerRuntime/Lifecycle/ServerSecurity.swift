@@ -73,6 +73,9 @@ struct ServerSecurity: Sendable {
             improve: { login, hash in
                 // Another login does it if this one cannot.
                 Task { try? await databases.administering().replaceHash(of: login, by: hash) }
+            },
+            areCurrent: { [age = configuration.value(Settings.privilegesAgeMaximum)] in
+                age == 0 || databases.hasAccounts(notOlderThan: age)
             })
     }
 

@@ -76,6 +76,7 @@ export function create() {
       ...roles.map(role =>
         box(role, held.includes(role), `GRANT ROLE ${role} TO $name`, `REVOKE ROLE ${role} FROM $name`),
       ),
+      held.filter(role => !roles.includes(role)).join(", "),
       box("suspended", isSuspended, "ALTER USER $name SET STATUS SUSPENDED", "ALTER USER $name SET STATUS ACTIVE"),
       button("Delete", () => confirm(`Delete the user ${name}?`) && change("DROP USER $name", name), { class: "harm" }),
     ];
@@ -90,7 +91,7 @@ export function create() {
   async function showUsers() {
     const { rows } = await run("SHOW USERS YIELD user, roles, suspended");
     const focused = document.activeElement.ariaLabel;
-    const head = ["User", ...roles, "suspended", ""].map(title => make("th", { scope: "col" }, title));
+    const head = ["User", ...roles, "other roles", "suspended", ""].map(title => make("th", { scope: "col" }, title));
     put(list, make("table", {}, make("tr", {}, head), rows.map(row)));
     [...list.querySelectorAll("input")].find(box => box.ariaLabel === focused)?.focus();
     everybody.hidden = false;
