@@ -16,6 +16,7 @@ PATIENT = "EndToEndTests.*(BackupFailure|BranchedData|Container|CoordinatorWatch
 FEW_AT_ONCE = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "12"}
 # `soak` has the random runs at full length.
 SHORT = {"MARTLET_RUN_SECONDS": "10", "MARTLET_FUZZED_REQUESTS": "30000", "MARTLET_SCHEDULES": "5000"}
+MANY_PRIVILEGES: dict[str, str] = {"MARTLET_RESTRICTED_GRAPHS": "5000", "MARTLET_RESTRICTED_COPIES": "100"}
 
 
 def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Group:
@@ -51,7 +52,7 @@ def everything() -> list[Stage]:
     timed = [
         swift("end-to-end-timed", "--filter", "EndToEndTests", "--skip", PATIENT, "--no-parallel"),
         suite("faults", "ci"),
-        suite("overload", "-k", "not (test_large_store or test_keys_that_a_label or test_no_size)"),
+        suite("overload", "-k", "not (test_large_store or test_keys_that_a_label or test_no_size or test_privileges)"),
     ]
     untimed = [
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5"),
@@ -99,6 +100,7 @@ def soak() -> list[Stage]:
         suite("drivers", MARTLET_DRIVER="5"),
         suite("rest_clients", "openapi"),
         suite("access", "-k", "test_described"),
+        swift("restricted", "--filter", "Restricted", variables=MANY_PRIVILEGES),
         Group("thread-sanitizer", sanitize.split(), sanitizer),
         *(swift(name, "--filter", name, variables={"MARTLET_FUZZ_SECONDS": "300"}) for name in suites),
     ]

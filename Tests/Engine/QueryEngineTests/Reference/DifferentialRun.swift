@@ -3,6 +3,7 @@ import FileSystem
 import Cypher
 import GraphModel
 import QueryEngine
+import Security
 import Storage
 import TestSupport
 
@@ -20,12 +21,17 @@ struct DifferentialRun {
     private let before: ReferenceGraph
     private let namesBefore: ElementNames
     private let store: Graph
+    /// A restricted user, who must get the answers of the visible part of the graph.
+    private let client: QueryOrigin?
     private let engines: [(name: String, engine: QueryEngine, prefix: String)]
     private let parameters: [String: Value] = [
         "one": .integer(1), "text": .string("a"), "numbers": .list([.integer(1), .null, .integer(2)]),
     ]
 
-    init(seed: UInt64, _ generator: inout QueryGenerator) throws {
+    init(
+        seed: UInt64, _ generator: inout QueryGenerator, privileges: RandomPrivileges? = nil,
+        omitting check: AccessCheck? = nil
+    ) throws {
         self.seed = seed
         let first = generator.graph()
         store = try Graph()
@@ -42,7 +48,9 @@ struct DifferentialRun {
         try first.create(in: transaction)
         try store.committer.commitAndWait(transaction)
         if generator.chance(70) { try store.store.checkpoint() }
-        before = generator.chance(50) ? try Self.change(first, in: store, &generator) : first
+        let whole = generator.chance(50) ? try Self.change(first, in: store, &generator) : first
+        before = privileges?.visiblePart(of: whole) ?? whole
+        client = try privileges?.client(of: store, omitting: check)
         if seed % 3 == 0 { try store.store.checkpoint() }
         namesBefore = ElementNames(before, before: before)
         let plain = Self.engine(batchRowCount: 1024, usesIndexes: false, mergesRows: false, nil)
@@ -137,6 +145,10 @@ struct DifferentialRun {
             if case .refused(let error) = found, error.message.contains("no more than two optional relationships") {
                 return .notComparable
             }
+            // A node cannot be deleted while it has a hidden relationship.
+            if client != nil, case .failed(let error as GraphError) = found, error.code == .constraintViolation {
+                return .notComparable
+            }
             guard let difference = difference(expected, found, style, text) else { continue }
             guard let first = self.style(of: query, expected, shuffles: 2) else { return .notComparable }
             if first.isLoose { style = first }
@@ -219,7 +231,7 @@ struct DifferentialRun {
             // With every third graph, operators spill after a few rows.
             let spill = seed % 3 == 1 ? try SpillDirectory.inMemory(forcedByteCount: 200) : nil
             let control = ExecutionControl(
-                statementInstant: nil, surroundings: helpers, memory: QueryMemory(spill: spill))
+                statementInstant: nil, origin: client, surroundings: helpers, memory: QueryMemory(spill: spill))
             let answer = try Graph.run(prepared, transaction, parameters, control)
             let after = writes ? ReferenceGraph(reading: transaction) : nil
             if writes { _ = try transaction.finish() }
