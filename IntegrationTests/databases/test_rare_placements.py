@@ -1,5 +1,6 @@
 """Databases with a topology under other settings, and when their members are lost. These run in `make soak`."""
 
+import contextlib
 import signal
 
 import neo4j
@@ -86,29 +87,29 @@ def test_a_secondary_gives_the_seed_when_the_only_primary_is_lost(tmp_path):
         assert run(driver, COUNT, "sales") == [100]
 
 
-@pytest.mark.parametrize("options", ["", "OPTIONS {seedURI: 'file:///seed'}"])
-def test_a_creation_waits_for_no_member_that_has_just_died(tmp_path, options):
-    settings = {"server.directories.import": tmp_path}
-    with Members(PROGRAM, str(tmp_path), settings) as members, driver_of(members[0], scheme="bolt") as driver:
-        words = ["--full", "--from", f"single://127.0.0.1:{members[0].backup}", "--to", tmp_path / "seed"]
+@contextlib.contextmanager
+def just_after_a_death(directory):
+    """Members with a seed and a database at the first one, and the member that has died."""
+    with Members(PROGRAM, str(directory), {"server.directories.import": directory}) as members:
+        words = ["--full", "--from", f"single://127.0.0.1:{members[0].backup}", "--to", directory / "seed"]
         assert martlet("backup", *words).returncode == 0
-        run(driver, "CREATE DATABASE first TOPOLOGY 1 PRIMARY")
+        members[0].connect().rows("CREATE DATABASE first TOPOLOGY 1 PRIMARY")
         # It has no mastership, so the next command comes before anybody misses it.
         lost = next(one for one in members[1:] if one.settings["ha.server_id"] not in masters(members[0]).values())
         lost.end(signal.SIGKILL)
+        yield members, lost
+
+
+@pytest.mark.parametrize("options", ["", "OPTIONS {seedURI: 'file:///seed'}"])
+def test_a_creation_waits_for_no_member_that_has_just_died(tmp_path, options):
+    with just_after_a_death(tmp_path) as (members, lost), driver_of(members[0], scheme="bolt") as driver:
         run(driver, f"CREATE DATABASE sales TOPOLOGY 2 PRIMARIES {options}")
         assert lost.settings["ha.server_id"] not in holders(driver, "sales")
         run(driver, FILL, "sales")
 
 
 def test_a_creation_without_members_ends_and_names_them(tmp_path):
-    settings = {"server.directories.import": tmp_path}
-    with Members(PROGRAM, str(tmp_path), settings) as members, driver_of(members[0], scheme="bolt") as driver:
-        words = ["--full", "--from", f"single://127.0.0.1:{members[0].backup}", "--to", tmp_path / "seed"]
-        assert martlet("backup", *words).returncode == 0
-        run(driver, "CREATE DATABASE first TOPOLOGY 1 PRIMARY")
-        lost = next(one for one in members[1:] if one.settings["ha.server_id"] not in masters(members[0]).values())
-        lost.end(signal.SIGKILL)
+    with just_after_a_death(tmp_path) as (members, lost), driver_of(members[0], scheme="bolt") as driver:
         creation = "CREATE DATABASE sales TOPOLOGY 2 PRIMARIES 1 SECONDARY OPTIONS {seedURI: 'file:///seed'}"
         # The first member has a database, so the other two become the primaries. The seed goes to the one that is left.
         (left,) = (one for one in members[1:] if one is not lost)
