@@ -79,13 +79,14 @@ def messages(data):
 
 
 class BoltClient:
-    def __init__(self, host, port):
+    def __init__(self, host, port, login=None):
         self.socket = socket.create_connection((host, port))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.socket.sendall(bytes.fromhex("6060b017 00000404 00000000 00000000 00000000"))
         if self.socket.recv(4) != b"\0\0\4\4":
             raise BoltError(f"{host}:{port} does not speak Bolt 4.4")
-        self.rows(self.exchange(message(HELLO, {"user_agent": "questions/1", "scheme": "none"}), 1))
+        token = {"scheme": "basic", "principal": login[0], "credentials": login[1]} if login else {"scheme": "none"}
+        self.rows(self.exchange(message(HELLO, {"user_agent": "questions/1"} | token), 1))
 
     def exchange(self, request, answers):
         """The bytes of all answers. They are complete when the last message is the summary of the last request; its rows are
