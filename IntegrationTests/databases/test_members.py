@@ -121,6 +121,19 @@ def test_restarts_and_a_new_disk_keep_all_databases():
         assert [kept(member) for member in members] == [NAMES] * 3
 
 
+def test_a_member_joins_before_its_start_has_returned(tmp_path):
+    library = tmp_path / "slowwake.so"
+    source = os.path.join(os.path.dirname(__file__), "slowwake.c")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+    with Members(PROGRAM, str(tmp_path)) as members:
+        fill(members)
+        slave = members.slave()
+        slave.end()
+        slave.environment = os.environ | {"LD_PRELOAD": str(library)}
+        slave.start().ready()
+        assert kept(slave) == NAMES
+
+
 def test_a_database_that_fails_at_one_member_stops_no_other():
     with temporary(Members) as members:
         fill(members)

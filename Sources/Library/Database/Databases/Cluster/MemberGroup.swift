@@ -91,8 +91,9 @@ package final class MemberGroup: Sendable {
 
     /// Joins the cluster with the default database. The others can start from then on.
     package func start(httpAddress: String, backupAddress: String) throws(GraphError) {
-        try home.start(httpAddress: httpAddress, backupAddress: backupAddress)
+        // First, because the keeper starts the others as soon as the default database has joined.
         addresses.withLock { $0 = (httpAddress, backupAddress) }
+        try home.start(httpAddress: httpAddress, backupAddress: backupAddress)
     }
 
     /// Opens the store of a database, if there is one. Frames for it wait until ``start(_:)``.
