@@ -52,6 +52,7 @@ final class GraphFilter {
         repeat {
             let start = ids.count
             hasMore = transaction.unfiltered { scan(room, &ids) }
+            invariant(ids.count - start <= max(0, room), "a scan has found more than its limit")
             ids.keep(from: start) { visibility.shows($0, isNode: areNodes) }
             room -= ids.count - start
         } while hasMore && room > 0
@@ -176,6 +177,10 @@ final class GraphFilter {
 
         func dropRest(_ neighbours: inout ContiguousArray<UInt64>, _ relationships: inout ContiguousArray<UInt64>) {
             invariant(neighbourStart + readCount == neighbours.count, "an expansion has neighbours of no node")
+            invariant(keptCount <= readCount, "compaction has written ahead of what it has read")
+            invariant(
+                relationships.count == relationshipStart || relationships.count == relationshipStart + readCount,
+                "an expansion has a relationship for each neighbour, or none")
             neighbours.removeLast(readCount - keptCount)
             if relationships.count > relationshipStart { relationships.removeLast(readCount - keptCount) }
         }

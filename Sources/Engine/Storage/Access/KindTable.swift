@@ -98,6 +98,8 @@ struct KindTable {
     /// The kind of the entities that also have a label or type. Add them in the order of ``namedTokens``.
     mutating func kind(_ kind: Int, with token: TokenID) -> Int {
         if let known = extensions[Extension(kind: kind, token: token)] { return known }
+        invariant(kinds[kind].tokens.allSatisfy { $0 < token }, "tokens ascend, so one set of them has one kind")
+        invariant(namedTokens.contains(token), "only the tokens that rules name make a kind")
         kinds.append(makeKind(kinds[kind].tokens + [token]))
         extensions[Extension(kind: kind, token: token)] = kinds.count - 1
         return kinds.count - 1
