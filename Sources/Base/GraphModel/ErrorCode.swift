@@ -123,6 +123,15 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     /// What the client logged on with holds no more: the account or its password has changed.
     public static let authorizationExpired = ErrorCode(
         "Neo.ClientError.Security.AuthorizationExpired", httpStatus: 401, legacyException: "SecurityException")
+    /// Drivers ask their application for a new token.
+    public static let tokenExpired: ErrorCode = ErrorCode(
+        "Neo.ClientError.Security.TokenExpired", httpStatus: 401, legacyException: "SecurityException")
+    /// The directory or the identity provider has not said who the client is.
+    public static let authProviderFailed: ErrorCode = ErrorCode(
+        "Neo.TransientError.Security.AuthProviderFailed", httpStatus: 503, legacyException: "SecurityException")
+    public static let roleTransactionLimit: ErrorCode = ErrorCode(
+        "Neo.TransientError.Transaction.MaximumTransactionLimitReached", httpStatus: 429,
+        legacyException: "OverloadedException")
     public static let credentialsExpired = ErrorCode(
         "Neo.ClientError.Security.CredentialsExpired", httpStatus: 403, legacyException: "SecurityException")
     public static let forbidden = ErrorCode(

@@ -12,8 +12,25 @@ package struct Access: Sendable, Equatable {
         case user(Role?, mustChangePassword: Bool)
     }
 
+    /// On the heap, because every request copies its ``Access`` several times.
+    private final class Particulars: Sendable, Equatable {
+        let voucher: Voucher?
+        let impersonator: Access?
+        let limits: RoleLimits?
+
+        init(voucher: Voucher? = nil, impersonator: Access? = nil, limits: RoleLimits? = nil) {
+            self.voucher = voucher
+            self.impersonator = impersonator
+            self.limits = limits
+        }
+
+        static func == (left: Particulars, right: Particulars) -> Bool {
+            left.voucher == right.voucher && left.impersonator == right.impersonator && left.limits == right.limits
+        }
+    }
+
     private let standing: Standing
-    /// The name of the account; empty for a sender without one.
+    /// The name of the user; empty for a sender who is none.
     package let user: String
     /// See ``Account/home``.
     package private(set) var home: String?
@@ -21,6 +38,8 @@ package struct Access: Sendable, Equatable {
     private var grants: [[Grant]] = []
     /// See ``within(_:isHome:)``.
     private var resolved: Rights?
+    /// nil for most users.
+    private var particulars: Particulars?
     /// A check that tests leave out.
     private var omitted: AccessCheck?
 
@@ -44,6 +63,70 @@ package struct Access: Sendable, Equatable {
         home = account.home
         guard !account.isSuspended, !account.customRoles.isEmpty || roles.isPublicChanged else { return }
         grants = (account.roleNames + [CustomRoles.publicName]).compactMap { roles[$0] }
+    }
+
+    /// What a user without an account may do.
+    init(of name: String, _ voucher: Voucher, _ roles: CustomRoles) {
+        let names = roles.existing(among: voucher.roleNames)
+        let builtIn = names.compactMap(Role.init(name:))
+        self.init(.user(builtIn.max(), mustChangePassword: false), user: name)
+        particulars = Particulars(voucher: voucher)
+        guard builtIn.count < names.count || roles.isPublicChanged else { return }
+        grants = (names + [CustomRoles.publicName]).compactMap { roles[$0] }
+    }
+
+    /// Without `PUBLIC`.
+    package func roleNames(in accounts: Accounts) -> [String] {
+        if let voucher = particulars?.voucher { return accounts.roles.existing(among: voucher.roleNames) }
+        return accounts[user]?.roleNames ?? []
+    }
+
+    /// Whether a directory or an identity provider knows the user.
+    package var isExternal: Bool { particulars?.voucher != nil }
+
+    // MARK: Limits
+
+    package var limits: RoleLimits? { particulars?.limits }
+
+    /// The same with those of a server's limits that hold for the user.
+    package func limited(by all: RoleLimits, in accounts: Accounts) -> Access {
+        guard !all.byRole.isEmpty, let limits = all.holding(for: roleNames(in: accounts)) else { return self }
+        var access = self
+        access.particulars = Particulars(
+            voucher: particulars?.voucher, impersonator: particulars?.impersonator, limits: limits)
+        return access
+    }
+
+    // MARK: Impersonation
+
+    /// Who has logged on, if that is another user.
+    package var impersonator: String? { particulars?.impersonator?.user }
+
+    /// What the user may do in the name of an account: what its owner may, and no more.
+    ///
+    /// - Throws: `.forbidden`. Only who has the privilege learns whether the account exists.
+    package func impersonating(_ name: String, in accounts: Accounts) throws(GraphError) -> Access {
+        try require(.manageUsers, or: [.impersonation(name)], at: .otherUser)
+        guard var account = accounts[name], !account.isSuspended else {
+            throw GraphError(
+                .forbidden,
+                "'\(name.prefix(Account.nameByteCountMaximum))' cannot be impersonated: there is no such active user in SHOW USERS"
+            )
+        }
+        // The owner may never log on.
+        account.mustChangePassword = false
+        var access = Access(of: account, accounts.roles).omitting(omitted)
+        access.particulars = Particulars(impersonator: self)
+        return access
+    }
+
+    /// For commands that change users, roles or databases.
+    package func requireOwnName() throws(GraphError) {
+        guard let impersonator else { return }
+        throw GraphError(
+            .forbidden,
+            "user '\(impersonator)' cannot change users, roles or databases while impersonating '\(user)': use another session"
+        )
     }
 
     // MARK: Restricted users
@@ -105,6 +188,12 @@ package struct Access: Sendable, Equatable {
     /// What the same user may do now, for work that commits more than once. A store without accounts has no say.
     package func renewed(from accounts: Accounts) -> Access {
         guard case .user = standing, !accounts.isEmpty else { return self }
+        if let impersonator = particulars?.impersonator {
+            return (try? impersonator.renewed(from: accounts).impersonating(user, in: accounts)) ?? .nobody
+        }
+        if let voucher = particulars?.voucher {
+            return (accounts.access(of: Login(name: user, voucher: voucher)) ?? .nobody).omitting(omitted)
+        }
         return (accounts[user].map { Access(of: $0, accounts.roles) } ?? .nobody).omitting(omitted)
     }
 

@@ -108,26 +108,3 @@ package struct AccessToken: Sendable, Equatable {
         self.expiresAt = expiresAt
     }
 }
-
-/// Who has logged on, as a connection remembers it. What it is worth is asked anew for each request:
-/// ``Accounts/access(of:)``.
-package struct Login: Sendable, Equatable {
-    package let name: String
-    package let passwordID: UInt64
-
-    /// The token that the client has shown, if it gave no password. The login ends with it.
-    package let token: AccessToken?
-
-    /// One that another member has checked.
-    package init(name: String, passwordID: UInt64, token: AccessToken?) {
-        self.name = name
-        self.passwordID = passwordID
-        self.token = token
-    }
-
-    package init(_ account: Account, token: AccessToken? = nil) {
-        self.token = token
-        name = account.name
-        passwordID = account.passwordID
-    }
-}

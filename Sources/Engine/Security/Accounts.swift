@@ -24,7 +24,11 @@ package struct Accounts: Sendable, Equatable {
 
     /// What someone who has logged on may do now. Nil when he has to log on again: the account is gone or suspended, or
     /// has another password.
+    ///
+    /// The name of an account belongs to its owner alone. Whoever can choose a name at a provider must not get that account's
+    /// transactions, tokens or password.
     package func access(of login: Login) -> Access? {
+        if let voucher = login.voucher { return isActive(login) ? Access(of: login.name, voucher, roles) : nil }
         guard let account = byName[login.name], account.passwordID == login.passwordID, !account.isSuspended else {
             return nil
         }
@@ -32,7 +36,10 @@ package struct Accounts: Sendable, Equatable {
     }
 
     /// Whether the account of someone who has logged on is still there and not suspended, whatever its password is now.
-    package func isActive(_ login: Login) -> Bool { byName[login.name].map { !$0.isSuspended } ?? false }
+    package func isActive(_ login: Login) -> Bool {
+        guard let account = byName[login.name] else { return login.voucher != nil }
+        return login.voucher == nil && !account.isSuspended
+    }
 
     // MARK: Changes by commands
 

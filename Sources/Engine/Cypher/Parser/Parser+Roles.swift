@@ -91,7 +91,7 @@ extension Parser {
             position += count
             return meant
         }
-        let unsupportedWords = ["IMMUTABLE", "BOOSTED", "IMPERSONATE", "ALIAS", "COMPOSITE", "AUTH"]
+        let unsupportedWords = ["IMMUTABLE", "BOOSTED", "ALIAS", "COMPOSITE", "AUTH"]
         throw words.first(where: unsupportedWords.contains).map(unsupported)
             ?? expected("ROLE, or a privilege such as MATCH")
     }

@@ -65,6 +65,7 @@ extension Action {
         case .executeAdminProcedures: "EXECUTE ADMIN PROCEDURES"
         case .executeFunction: "EXECUTE FUNCTION"
         case .allOfSystem: "ALL DBMS PRIVILEGES"
+        case .impersonate: "IMPERSONATE"
         case .load: "LOAD"
         }
     }

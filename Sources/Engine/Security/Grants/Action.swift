@@ -17,6 +17,7 @@ package enum Action: UInt8, CaseIterable, Sendable {
     case showPrivilege, assignPrivilege, removePrivilege, privilegeManagement
     case showServer, serverManagement, showSetting
     case executeProcedure, executeAdminProcedures, executeFunction, allOfSystem
+    case impersonate
 
     case load = 128
 
@@ -41,7 +42,7 @@ package enum Action: UInt8, CaseIterable, Sendable {
 
     package var takesRule: Bool { [.traverse, .read, .match].contains(self) }
     package var takesLabels: Bool { self == .setLabel || self == .removeLabel }
-    package var takesUsers: Bool { Self.transactionManagement.includes(self) }
+    package var takesUsers: Bool { Self.transactionManagement.includes(self) || self == .impersonate }
 
     /// Whether it is for names that fit a ``Glob``.
     package var takesPatterns: Bool { [.executeProcedure, .executeFunction, .showSetting].contains(self) }
@@ -76,7 +77,7 @@ package enum Action: UInt8, CaseIterable, Sendable {
         case .allOfSystem:
             [
                 .roleManagement, .userManagement, .databaseManagement, .privilegeManagement, .serverManagement,
-                .showSetting, .executeProcedure, .executeAdminProcedures, .executeFunction,
+                .showSetting, .executeProcedure, .executeAdminProcedures, .executeFunction, .impersonate,
             ]
         default: []
         }

@@ -25,6 +25,12 @@ package struct CustomRoles: Sendable, Equatable {
         stored[name] ?? (name == Self.publicName ? Self.usualPublicGrants : Role(name: name)?.grants)
     }
 
+    /// The built-in roles among these names from the lowest on, and then the others that exist, without `PUBLIC`.
+    func existing(among names: Set<String>) -> [String] {
+        let builtIn = Role.allCases.map(\.name).filter(names.contains)
+        return builtIn + names.filter { stored[$0] != nil && $0 != Self.publicName }.sorted()
+    }
+
     /// Does what the log says. nil removes the role.
     package mutating func set(_ name: String, _ grants: [Grant]?) { stored[name] = grants }
 

@@ -70,6 +70,8 @@ package final class Rights: Sendable, Equatable {
         case .someOf(let action): allowsSome(action) ? nil : action.words
         case .procedure(let name): allows(.executeProcedure, for: name) ? nil : "EXECUTE PROCEDURE \(name)"
         case .function(let name): allows(.executeFunction, for: name) ? nil : "EXECUTE FUNCTION \(name)"
+        case .impersonation(let name):
+            allows(.impersonate, for: name) ? nil : "IMPERSONATE (\(name.prefix(Account.nameByteCountMaximum)))"
         case .part(let privilege): lack(ofAnyPartOf: privilege)
         case .whole(let privilege): lack(ofWhole: privilege)
         }
@@ -111,6 +113,8 @@ package enum Need: Sendable, Hashable {
     /// To execute it.
     case procedure(String)
     case function(String)
+    /// To act as this user.
+    case impersonation(String)
     /// Any part of it, for work that reads the filtered graph and whose changes are checked one by one.
     case part(Privilege)
     /// All of it, for work that knows no filter.
