@@ -237,15 +237,26 @@ extension Database {
         return isBeyond || isBeyondToo ? nil : deadline
     }
 
+    /// - Parameter none: the amount that means no limit.
+    private static func tighter<Amount: Comparable>(_ one: Amount, _ other: Amount?, none: Amount) -> Amount {
+        guard let other, other != none else { return one }
+        return one == none ? other : min(one, other)
+    }
+
+    /// The memory for what a front end keeps of a query; 0 is no limit.
+    package func queryByteCountMaximum(of control: ExecutionControl) -> Int {
+        Self.tighter(sharedOptions.all.queryByteCountMaximum, control.origin?.access.limits?.queryByteCount, none: 0)
+    }
+
     private func makeControl(_ request: RequestOptions, foundCountMaximum: Int) -> ExecutionControl {
         let options = sharedOptions
-        let own = options.all.queryTimeout
-        // 0 means no limit.
-        let asked = request.timeout ?? 0
-        let limit = own.rawValue == 0 || asked.rawValue == 0 ? max(own, asked) : min(own, asked)
+        let limits = request.origin?.access.limits
+        let limit = Self.tighter(
+            Self.tighter(options.all.queryTimeout, request.timeout, none: 0), limits?.queryTimeout, none: 0)
         return ExecutionControl(
             deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
-            byteCountMaximum: options.all.queryByteCountMaximum, statementInstant: nil,
+            byteCountMaximum: Self.tighter(options.all.queryByteCountMaximum, limits?.queryByteCount, none: 0),
+            statementInstant: nil,
             foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.all.passwords,
             form: request.form, surroundings: self, memory: QueryMemory(budget: context.memory, spill: context.spill))
     }
@@ -258,6 +269,8 @@ extension Database {
         do throws(GraphError) {
             let access = control.access
             try access.require(query.privilege, or: query.needs, at: .statement)
+            if query.changesSystem { try access.requireOwnName() }
+            access.limit(transaction)
             // Locks, replays and events between the statements see the whole store.
             defer { transaction.restrict(to: nil) }
             try requireGraph(for: query, from: control.origin)
@@ -296,6 +309,11 @@ extension Database {
     }
 
     private func note(_ query: PreparedQuery, _ control: ExecutionControl, _ error: GraphError?) {
+        // Any other run that fails may have sent rows.
+        let isFailedTry = error != nil && (control.isBrief || control.hasFoundMore)
+        if !isFailedTry, !query.changesAdministration {
+            sharedOptions.all.noteDataStatement?(query, name, control.origin, error)
+        }
         // What failed for a moment, or in a brief try, runs again.
         guard !control.isBrief, query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false)
         else { return }

@@ -38,6 +38,9 @@ public final class Database: Sendable {
         /// Told of each statement that changes users or the schema, when it has run, and of each that its sender may not
         /// run. Texts hold no passwords.
         package var noteStatement: (@Sendable (_ text: String, QueryOrigin?, GraphError?) -> Void)?
+        /// Is told of every other statement, each time that it has run.
+        package var noteDataStatement:
+            (@Sendable (PreparedQuery, _ database: String, QueryOrigin?, GraphError?) -> Void)?
         /// Whether `apoc.periodic.*` commits its batches even within the explicit transaction of a client.
         package var commitsBatchesSeparately = false
         /// The directory below which LOAD CSV reads files; nil lets it read none.

@@ -9,6 +9,11 @@ extension Database.RequestOptions {
 
 // A restricted user's access must be that within the transaction's database.
 extension Access {
+    /// Keeps the changes of a transaction within what the user's roles allow.
+    func limit(_ transaction: Transaction) {
+        if let byteCount = limits?.transactionByteCount { transaction.roleByteCountMaximum = byteCount }
+    }
+
     /// Looks at what a transaction has done, whatever way it took there. Nothing of it is committed when this throws.
     func requireChanges(of transaction: Transaction) throws(GraphError) {
         if transaction.hasWrites, !isRestricted { try require(.write, at: .changes) }

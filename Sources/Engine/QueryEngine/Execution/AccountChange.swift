@@ -154,6 +154,9 @@ private final class AccountChangeOperator: Operator {
 
     private func changeOwnPassword(from old: String, to new: String) throws(GraphError) {
         let name = frame.control.access.user
+        if frame.control.access.isExternal {
+            throw GraphError(.argumentError, "user '\(name)' has no password here: change it where it is kept")
+        }
         guard let account = frame.transaction.accounts[name] else {
             throw GraphError(.argumentError, "nobody is logged in whose password could be changed: use ALTER USER")
         }

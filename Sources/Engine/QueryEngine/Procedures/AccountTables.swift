@@ -26,7 +26,12 @@ enum AccountTables {
 
     /// No row where nobody has logged on.
     static func currentUser(_ frame: Frame) throws(GraphError) -> [[Value]] {
-        try accounts(frame)[frame.control.access.user].map { [row($0)] } ?? []
+        let access = frame.control.access
+        let accounts = try accounts(frame)
+        guard access.isExternal else { return accounts[access.user].map { [row($0)] } ?? [] }
+        return [
+            [.string(access.user), .strings(access.roleNames(in: accounts)), .boolean(false), .boolean(false), .null]
+        ]
     }
 
     private static func row(_ account: Account) -> [Value] {
@@ -91,6 +96,9 @@ enum AccountTables {
         for name in names.isEmpty ? [access.user] : try names.map(text) {
             if name != access.user {
                 try access.require(.manageUsers, or: [.action(.showPrivilege), .action(.showUser)], at: .otherUser)
+            }
+            if name == access.user, access.isExternal {
+                held.formUnion(access.roleNames(in: accounts) + [CustomRoles.publicName])
             }
             if let account = accounts[name] { held.formUnion(account.roleNames + [CustomRoles.publicName]) }
         }

@@ -15,7 +15,9 @@ extension Procedure {
             "Who has logged in."
         ) { frame, _ throws(GraphError) in
             let name = frame.control.origin?.user ?? ""
-            let roles = try AccountTables.accounts(frame)[name]?.roleNames ?? []
+            let access = frame.control.access
+            let accounts = try AccountTables.accounts(frame)
+            let roles = access.isExternal ? access.roleNames(in: accounts) : accounts[name]?.roleNames ?? []
             return [[.string(name), .strings(roles), .strings([])]]
         },
         Procedure(

@@ -42,6 +42,8 @@ public final class Transaction {
     /// Set while a statement runs on a thread that must not be held up. The write set may grow to this size, and where ids
     /// or locks are not to be had at once, the statement throws.
     package var briefByteCountMaximum: Int?
+    /// What the roles of its user allow the write set.
+    package var roleByteCountMaximum: Int = .max
     /// Ends the planning of the running statement.
     package var cancellation: (any CancellationToken)?
     /// The store. After waiting for a lock, the transaction looks there for changes of others.
@@ -276,11 +278,13 @@ public final class Transaction {
     func count(byteCount commandByteCount: Int) throws(GraphError) {
         guard let writes else { return }
         let byteCount = writes.byteCount + commandByteCount
-        let limit = min(options.writeSetByteCountMaximum, briefByteCountMaximum ?? .max)
+        let limit = min(options.writeSetByteCountMaximum, roleByteCountMaximum, briefByteCountMaximum ?? .max)
         guard byteCount <= limit, commandByteCount < LogEntryHeader.maximumByteCount else {
+            let setting =
+                limit == roleByteCountMaximum ? "the transaction_limit of a role" : "martlet.transaction.limit"
             let error = GraphError(
                 .transactionTooLarge,
-                "the changes of this transaction take more than \(min(limit, LogEntryHeader.maximumByteCount)) bytes (martlet.transaction.limit): split the work into several transactions"
+                "the changes of this transaction take more than \(min(limit, LogEntryHeader.maximumByteCount)) bytes (\(setting)): split the work into several transactions"
             )
             markForRollback(error)
             throw error

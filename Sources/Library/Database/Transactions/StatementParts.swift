@@ -32,6 +32,7 @@ final class StatementParts: PartialCommits {
         let committed = try database.writeHere(.standingIn { workers.whileBlocked($0) }, requestID: nil, isolation) {
             transaction throws(GraphError) in
             transaction.locks?.cancellation = control
+            control.access.limit(transaction)
             defer { transaction.restrict(to: nil) }
             try body(transaction)
             // The user may have lost a role, or been suspended, since the statement began.
