@@ -31,7 +31,7 @@ package struct AdminClient: Sendable {
         }
         if addresses.isEmpty { throw GraphError(.configuration, "the address is empty: expected host:port or a URL") }
         if addresses.contains(where: { $0.hasPrefix("https://") }) {
-            tls = try TLSClient(authorityPath: caPath, identity: nil)
+            tls = try TLSClient(authorityPath: caPath, identity: .ofCommands)
         }
     }
 

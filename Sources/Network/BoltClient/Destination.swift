@@ -26,9 +26,9 @@ package enum Destination: Sendable {
         }
         var security: TLSClient?
         if scheme.hasSuffix("+ssc"), authorityPath == nil {
-            security = try .unverified()
+            security = try .unverified(identity: .ofCommands)
         } else if scheme.hasSuffix("+s") || authorityPath != nil || requiresTLS {
-            security = try TLSClient(authorityPath: authorityPath, identity: nil)
+            security = try TLSClient(authorityPath: authorityPath, identity: .ofCommands)
         }
         self = .server(server, security, isRouted: scheme.hasPrefix("neo4j"))
     }

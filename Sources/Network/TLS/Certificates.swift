@@ -45,6 +45,15 @@ package final class Certificates: Sendable {
         return X509_cmp_time(X509_get0_notAfter(pointers[0]), &then) > 0
     }
 
+    /// When the first of them ends, in seconds since 1970.
+    package var earliestEnd: Int64 {
+        let ends = pointers.map { certificate -> Int64 in
+            var end = tm()
+            return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) == 1 ? Int64(timegm(&end)) : 0
+        }
+        return ends.min() ?? 0
+    }
+
     /// Makes a self-signed certificate for a server.
     ///
     /// - Parameters:

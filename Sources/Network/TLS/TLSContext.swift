@@ -36,6 +36,9 @@ package final class TLSContext: Sendable {
     nonisolated(unsafe) private let secret: UnsafeMutablePointer<UInt8>?
     let wantsClientCertificates: Bool
     let verifiesServers: Bool
+    /// See ``Certificates/earliestEnd``; nil where it has none of the kind.
+    package let identityEnd: Int64?
+    package let authorityEnd: Int64?
 
     /// - Parameters:
     ///   - protocols: the protocols of a server, with their names in ALPN, its favourite first. Clients that offer none
@@ -50,6 +53,8 @@ package final class TLSContext: Sendable {
         pointer = context
         self.protocols = Self.encode(protocols)
         secret = nil
+        identityEnd = identity?.certificates.earliestEnd
+        authorityEnd = if case .authorities(let authorities) = trust { authorities.earliestEnd } else { nil }
         if case .anybody = trust { verifiesServers = false } else { verifiesServers = true }
         if case .authorities = trust { wantsClientCertificates = true } else { wantsClientCertificates = false }
 
@@ -87,6 +92,8 @@ package final class TLSContext: Sendable {
         guard let context = SSL_CTX_new(TLS_method()) else { throw .recorded(.unusable) }
         pointer = context
         protocols = nil
+        identityEnd = nil
+        authorityEnd = nil
         verifiesServers = true
         wantsClientCertificates = false
         let digest = UnsafeMutablePointer<UInt8>.allocate(capacity: Int(MARTLET_SECRET_BYTE_COUNT))

@@ -13,6 +13,13 @@ public struct TLSIdentity: Sendable {
         self.certificatePath = certificatePath
         self.keyPath = keyPath
     }
+
+    /// What the commands show to a server that asks its clients for certificates. One file may hold both parts.
+    package static var ofCommands: TLSIdentity? {
+        let environment = processEnvironment()
+        guard let path = environment["MARTLET_CLIENT_CERTIFICATE"], !path.isEmpty else { return nil }
+        return TLSIdentity(certificatePath: path, keyPath: environment["MARTLET_CLIENT_KEY"] ?? path)
+    }
 }
 
 /// Called when the files for TLS have changed. The argument is nil when new connections use them from now on. Otherwise
@@ -22,6 +29,19 @@ public typealias TLSRenewalHandler = @Sendable (GraphError?) -> Void
 
 /// When a connection begins, the files are checked for changes, but not more often than this.
 private let lookInterval: Milliseconds = 10_000
+
+/// When the certificates end that a new connection would use, in seconds since 1970. Of several, the first counts.
+package struct CertificateEnds: Sendable {
+    package let own: Int64?
+    /// nil also for the authorities of the system.
+    package let authority: Int64?
+
+    fileprivate init(_ renewed: RenewedContext) {
+        let context = renewed.current
+        own = context.identityEnd
+        authority = context.authorityEnd
+    }
+}
 
 /// TLS for the connections that this process opens.
 public struct TLSClient: Sendable {
@@ -41,9 +61,12 @@ public struct TLSClient: Sendable {
 
     fileprivate init(_ context: RenewedContext) { self.context = context }
 
+    package var certificateEnds: CertificateEnds { CertificateEnds(context) }
+
     /// Encrypts, and accepts any certificate.
-    package static func unverified() throws(GraphError) -> TLSClient {
-        TLSClient(try RenewedContext(.init(acceptsAnyServer: true), lookInterval: lookInterval) { _ in })
+    package static func unverified(identity: TLSIdentity?) throws(GraphError) -> TLSClient {
+        TLSClient(
+            try RenewedContext(.init(identity: identity, acceptsAnyServer: true), lookInterval: lookInterval) { _ in })
     }
 
     /// Adds TLS in front of the handlers that the channel has. The server must have a certificate for this host, which
@@ -62,9 +85,7 @@ public struct TLSServer: Sendable {
     ///
     /// - Throws: `.configuration` with the name of the file.
     public init(identity: TLSIdentity, onRenewal: @escaping TLSRenewalHandler = { _ in }) throws(GraphError) {
-        context = try RenewedContext(
-            .init(identity: identity, isServer: true, protocols: ["http/1.1"]), lookInterval: lookInterval,
-            onRenewal: onRenewal)
+        try self.init(identity: identity, clientAuthorityPath: nil, onRenewal: onRenewal)
     }
 
     /// For clients that must show a certificate.
@@ -79,7 +100,20 @@ public struct TLSServer: Sendable {
             onRenewal: onRenewal)
     }
 
+    /// For HTTPS and Bolt.
+    ///
+    /// - Parameter clientAuthorityPath: nil where clients show no certificate.
+    package init(identity: TLSIdentity, clientAuthorityPath: String?, onRenewal: @escaping TLSRenewalHandler)
+        throws(GraphError)
+    {
+        context = try RenewedContext(
+            .init(authorityPath: clientAuthorityPath, identity: identity, isServer: true, protocols: ["http/1.1"]),
+            lookInterval: lookInterval, onRenewal: onRenewal)
+    }
+
     fileprivate init(_ context: RenewedContext) { self.context = context }
+
+    package var certificateEnds: CertificateEnds { CertificateEnds(context) }
 
     /// Adds TLS in front of the handlers that the channel has.
     public func secure(_ channel: any Channel) throws {
