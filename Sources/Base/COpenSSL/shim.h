@@ -7,10 +7,13 @@
 #endif
 
 #include <openssl/bio.h>
+#include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <openssl/param_build.h>
 #include <openssl/pem.h>
+#include <openssl/rsa.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <string.h>
@@ -113,6 +116,40 @@ static inline int martlet_is_end_of_pem(unsigned long error) {
 }
 
 static inline EVP_PKEY *martlet_make_p256_key(void) { return EVP_EC_gen("P-256"); }
+
+// Public keys from their numbers; NULL where these are no key. OpenSSL's builder borrows what it is given across calls.
+
+static inline EVP_PKEY *martlet_make_public_key(const char *kind, OSSL_PARAM_BLD *builder) {
+    EVP_PKEY *key = NULL;
+    OSSL_PARAM *fields = OSSL_PARAM_BLD_to_param(builder);
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_from_name(NULL, kind, NULL);
+    if (fields && context && EVP_PKEY_fromdata_init(context) == 1) EVP_PKEY_fromdata(context, &key, EVP_PKEY_PUBLIC_KEY, fields);
+    EVP_PKEY_CTX_free(context);
+    OSSL_PARAM_free(fields);
+    return key;
+}
+
+static inline EVP_PKEY *martlet_make_rsa_key(
+    const unsigned char *modulus, int modulus_length, const unsigned char *exponent, int exponent_length) {
+    BIGNUM *n = BN_bin2bn(modulus, modulus_length, NULL);
+    BIGNUM *e = BN_bin2bn(exponent, exponent_length, NULL);
+    OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
+    int is_built = n && e && builder && OSSL_PARAM_BLD_push_BN(builder, "n", n) && OSSL_PARAM_BLD_push_BN(builder, "e", e);
+    EVP_PKEY *key = is_built ? martlet_make_public_key("RSA", builder) : NULL;
+    OSSL_PARAM_BLD_free(builder);
+    BN_free(n);
+    BN_free(e);
+    return key;
+}
+
+static inline EVP_PKEY *martlet_make_ec_key(const char *curve, const unsigned char *point, size_t point_length) {
+    OSSL_PARAM_BLD *builder = OSSL_PARAM_BLD_new();
+    int is_built = builder && OSSL_PARAM_BLD_push_utf8_string(builder, "group", curve, 0)
+        && OSSL_PARAM_BLD_push_octet_string(builder, "pub", point, point_length);
+    EVP_PKEY *key = is_built ? martlet_make_public_key("EC", builder) : NULL;
+    OSSL_PARAM_BLD_free(builder);
+    return key;
+}
 
 static inline long martlet_memory_bytes(BIO *memory, char **bytes) { return BIO_get_mem_data(memory, bytes); }
 

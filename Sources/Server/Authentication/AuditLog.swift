@@ -16,17 +16,26 @@ package final class AuditLog: Sendable {
         case refusal
         /// Somebody has changed users, the schema or the cluster, or could not.
         case change
+        /// A statement or a route has read or written data, or could not.
+        case data
         /// The server has started, with these settings.
         case start
     }
 
+    /// Which uses of data are recorded.
+    package enum DataLevel: String, Sendable {
+        case off, writes, all
+    }
+
     private struct Queue {
         var lines: [[UInt8]] = []
+        var byteCount: Int = 0
         /// Lines that came when too many waited.
         var lostCount = 0
         var isClosed = false
     }
 
+    package let dataLevel: DataLevel
     private let path: String
     private let fileSystem: any FileSystem
     private let byteCountMaximum: UInt64
@@ -35,18 +44,22 @@ package final class AuditLog: Sendable {
     private let queue = Monitor(Queue())
     private let thread = Mutex<DedicatedThread?>(nil)
 
-    /// Lines that may wait for the disk. What comes beyond that is counted, and the number written.
-    private static let waitingCountMaximum = 10_000
+    /// What may wait for the disk. Lines that come beyond that are counted, and the number written.
+    private static let waitingByteCountMaximum: Int = 16 << 20
+    /// Uses of data leave the rest to logins, refusals and changes.
+    private static let waitingDataByteCountMaximum: Int = 12 << 20
+    private static let dataDetailByteCountMaximum: Int = 16 << 10
 
     /// - Parameters:
     ///   - byteCountMaximum: the length of a file at which the next one begins.
     ///   - fileCount: older files that are kept.
     ///   - onFailure: called once for each time that the file can no longer be written.
     package init(
-        path: String, byteCountMaximum: UInt64 = 20 << 20, fileCount: Int = 7,
+        path: String, byteCountMaximum: UInt64 = 20 << 20, fileCount: Int = 7, dataLevel: DataLevel = .off,
         fileSystem: any FileSystem = POSIXFileSystem(), onFailure: @escaping @Sendable (FileError) -> Void
     ) {
         self.path = path
+        self.dataLevel = dataLevel
         self.byteCountMaximum = byteCountMaximum
         self.fileCount = fileCount
         self.fileSystem = fileSystem
@@ -70,27 +83,41 @@ package final class AuditLog: Sendable {
     ///   - error: why it came to nothing; nil when it did not.
     ///   - detail: what it was about. Never holds a password.
     package func record(
-        _ event: Event, _ user: String, _ address: String, _ error: GraphError?, _ detail: String
+        _ event: Event, _ user: String, _ address: String, _ error: GraphError?, _ detail: String,
+        impersonator: String? = nil, database: String? = nil
     ) {
         var json = JSONWriter(.compact, capacity: 256)
         json.beginObject()
         json.field("time", timestampText(wallClockMilliseconds()))
         json.field("event", event.rawValue)
         json.field("user", user)
+        if let impersonator { json.field("impersonator", impersonator) }
         json.field("address", address)
+        if let database { json.field("database", database) }
         json.field("outcome", error?.code.name ?? "success")
-        json.field("detail", detail)
+        json.field("detail", event == .data ? Self.shortened(detail) : detail)
         json.endObject()
         let line = json.bytes + [UInt8(ascii: "\n")]
         let isFirst = queue.withLock { queue -> Bool in
-            guard queue.lines.count < Self.waitingCountMaximum else {
+            guard queue.byteCount < (event == .data ? Self.waitingDataByteCountMaximum : Self.waitingByteCountMaximum)
+            else {
                 queue.lostCount += 1
                 return false
             }
             queue.lines.append(line)
+            queue.byteCount += line.count
             return queue.lines.count == 1
         }
         if isFirst { queue.signal() }
+    }
+
+    package func recordsData(thatIsWritten isWritten: Bool) -> Bool {
+        dataLevel == .all || dataLevel == .writes && isWritten
+    }
+
+    private static func shortened(_ detail: String) -> String {
+        guard detail.utf8.count > dataDetailByteCountMaximum else { return detail }
+        return String(decoding: detail.utf8.prefix(dataDetailByteCountMaximum), as: UTF8.self) + "…"
     }
 
     // MARK: The thread
@@ -99,7 +126,7 @@ package final class AuditLog: Sendable {
         var hasFailed = false
         while let lines = queue.wait({ queue -> [UInt8]?? in
             guard !queue.lines.isEmpty else { return queue.isClosed ? .some(nil) : nil }
-            defer { (queue.lines, queue.lostCount) = ([], 0) }
+            defer { queue = Queue(isClosed: queue.isClosed) }
             var lines = queue.lines.flatMap(\.self)
             if queue.lostCount > 0 { lines += Array("{\"event\":\"lost\",\"lines\":\(queue.lostCount)}\n".utf8) }
             return .some(lines)

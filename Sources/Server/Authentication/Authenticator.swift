@@ -13,31 +13,25 @@ package enum Credentials: Sendable, Equatable {
 }
 
 /// Finds out who a client is. Credentials that were right a while ago are known at once, until the account changes.
-/// All others cost a hash.
+/// All others cost a hash, the check of a signature, or a question to the directory.
 package final class Authenticator: Sendable {
     /// Gets a stronger hash of a password that somebody has just given. It is for the caller to store it.
     package typealias Improve = @Sendable (_ login: Login, PasswordHash) -> Void
-
-    private struct State {
-        /// Who belongs to credentials, by their digest.
-        var known: [[UInt8]: Login] = [:]
-        /// Those who wait for the same comparison.
-        var waiting: [[UInt8]: [CheckedContinuation<Result<Login, GraphError>, Never>]] = [:]
-        var limiter: LoginLimiter
-    }
 
     private let accounts: @Sendable () throws(GraphError) -> Accounts
     private let areAccountsCurrent: @Sendable () -> Bool
     private let passwords: PasswordThread
     private let improve: Improve
     private let omitted: AccessCheck?
-    private let state: BriefMutex<State>
-    /// Goes into digests, so that memory holds nothing that could be compared with a list of passwords.
-    private let key = Crypto.randomBytes(32)
+    private let logins: PasswordLogins
+    package let providers: Providers
+    private let limits: RoleLimits
+    package let quota: TransactionQuota = TransactionQuota()
     /// Compared with the passwords of names that nobody has: they take as long as others.
     private let decoy: PasswordHash
 
-    private static let knownCountMaximum = 10_000
+    /// For how long a transaction goes on after its voucher has expired. Tokens last minutes, and some transactions longer.
+    private static let graceMilliseconds: Int64 = 3_600_000
 
     /// - Parameters:
     ///   - accounts: the users of this moment; throws while there is no store to ask.
@@ -46,7 +40,7 @@ package final class Authenticator: Sendable {
     package init(
         _ passwords: PasswordThread, limiter: LoginLimiter = LoginLimiter(),
         accounts: @escaping @Sendable () throws(GraphError) -> Accounts,
-        omitting omitted: AccessCheck? = nil,
+        providers: Providers = Providers(), limits: RoleLimits = RoleLimits(), omitting omitted: AccessCheck? = nil,
         improve: @escaping Improve = { _, _ in }, areCurrent: @escaping @Sendable () -> Bool = { true }
     ) {
         self.passwords = passwords
@@ -54,7 +48,9 @@ package final class Authenticator: Sendable {
         areAccountsCurrent = areCurrent
         self.improve = improve
         self.omitted = omitted
-        state = BriefMutex(State(limiter: limiter))
+        self.providers = providers
+        self.limits = limits
+        logins = PasswordLogins(on: passwords.threads, limiter)
         decoy = PasswordHash(
             passwords.cost, salt: Crypto.randomBytes(PasswordHash.saltByteCount),
             key: Crypto.randomBytes(PasswordHash.keyByteCount))
@@ -62,17 +58,44 @@ package final class Authenticator: Sendable {
 
     /// What somebody who has logged on may do now; nil when he has to log on again.
     ///
-    /// - Throws: `.unavailable` while that is not known.
-    package func access(of login: Login) throws(GraphError) -> Access? {
+    /// - Parameters:
+    ///   - impersonated: the user in whose name the client acts.
+    ///   - isUnderWay: whether the request belongs to work that began while the login held.
+    /// - Throws: `.unavailable` while that is not known; `.tokenExpired`; `.forbidden` for an impersonation.
+    package func access(of login: Login, as impersonated: String? = nil, isUnderWay: Bool = false) throws(GraphError)
+        -> Access?
+    {
         let accounts = try accounts()
         if let token = login.token {
             guard token.expiresAt > wallClockMilliseconds(), accounts[login.name]?.tokens.contains(token) ?? false
             else { return nil }
         }
+        if let voucher = login.voucher,
+            voucher.expiresAt <= wallClockMilliseconds() - (isUnderWay ? Self.graceMilliseconds : 0)
+        {
+            if voucher.source == .identityProvider { throw .expiredToken }
+            return nil
+        }
         guard let access = accounts.access(of: login) else { return nil }
+        return try serving(access.omitting(omitted), as: impersonated, accounts)
+    }
+
+    /// What a client may do in the name of another user. Throws as ``access(of:as:isUnderWay:)`` does.
+    package func access(of client: Access, as impersonated: String) throws(GraphError) -> Access {
+        try serving(client, as: impersonated, try accounts())
+    }
+
+    private func serving(_ client: Access, as impersonated: String?, _ accounts: Accounts) throws(GraphError) -> Access
+    {
+        var access = client
+        if let impersonated { access = try client.impersonating(impersonated, in: accounts) }
         // Administrators are needed to mend the cluster.
-        if access.isRestricted, !areAccountsCurrent(), !access.isAdministrator { throw Self.outOfTouch }
-        return access.omitting(omitted)
+        if client.isRestricted || access.isRestricted, !areAccountsCurrent(),
+            !client.isAdministrator || !access.isAdministrator
+        {
+            throw Self.outOfTouch
+        }
+        return access.limited(by: limits, in: accounts)
     }
 
     private static let outOfTouch: GraphError = GraphError(
@@ -84,74 +107,53 @@ package final class Authenticator: Sendable {
     /// password, which the request itself may have changed.
     package func isActive(_ login: Login) throws(GraphError) -> Bool { try accounts().isActive(login) }
 
-    /// Who the client is, as far as that can be told without a hash; nil otherwise. Takes microseconds.
+    /// Who the client is, as far as that can be told without a hash and without asking a provider; nil otherwise. Takes less
+    /// than a millisecond.
     ///
     /// - Parameter address: the client's, without a port.
-    /// - Throws: `.unauthorized`; `.authenticationRateLimit` for who has given too many wrong passwords.
+    /// - Throws: `.unauthorized`, `.tokenExpired`; `.authenticationRateLimit` for who has given too many wrong passwords.
     package func logOnAtOnce(_ credentials: Credentials, from address: String) throws(GraphError) -> Login? {
+        let accounts = try accounts()
         switch credentials {
-        case .token(let text): return try login(token: text)
+        case .token(let text):
+            guard isOfIdentityProvider(text) else { return try login(token: text) }
+            return try providers.identityProviders.loginAtOnce(SignedToken(text))
         case .password(let name, let password):
-            let accounts = try accounts()
-            let digest = digest(name, password)
-            let now = Instant(nanoseconds: monotonicNanoseconds())
-            let (isLocked, known) = state.withLock {
-                ($0.limiter.isLocked(name, from: address, now: now), $0.known[digest])
+            if let directory = try directory(for: name, accounts) {
+                return try directory.logOnAtOnce(name, password, from: address)
             }
-            if isLocked { throw Self.tooManyFailures }
-            guard let known, accounts.access(of: known) != nil else { return nil }
-            state.withLock { $0.limiter.reset(name, from: address) }
-            return known
+            return try logins.remembered(name, password, from: address) { accounts.access(of: $0) != nil }
         }
     }
 
-    /// Who the client is. Throws as ``logOnAtOnce(_:from:)`` does, and `.overloaded` when too many passwords wait.
+    /// Who the client is. Throws as ``logOnAtOnce(_:from:)`` does, `.overloaded` when too many passwords wait, and
+    /// `.authProviderFailed`.
     package func logOn(_ credentials: Credentials, from address: String) async throws(GraphError) -> Login {
         if let login = try logOnAtOnce(credentials, from: address) { return login }
-        guard case .password(let name, let password) = credentials else { throw Access.unauthorized }
-        let digest = digest(name, password)
-        let result = await withCheckedContinuation {
-            (continuation: CheckedContinuation<Result<Login, GraphError>, Never>) in
-            let isFirst = state.withLock { state in
-                state.waiting[digest, default: []].append(continuation)
-                guard state.waiting[digest]?.count == 1 else { return false }
-                state.limiter.begin(name, from: address, now: Instant(nanoseconds: monotonicNanoseconds()))
-                return true
+        switch credentials {
+        case .token(let text): return try await providers.identityProviders.login(SignedToken(text))
+        case .password(let name, let password):
+            if let directory = try directory(for: name, try accounts()) {
+                return try await directory.logOn(name, password, from: address)
             }
-            guard isFirst else { return }
-            let isAccepted = passwords.start { [self] in
-                let result = Result { () throws(GraphError) -> Login in try compare(name, password) }
-                finish(digest, result, name, address)
+            return try await logins.compare(name, password, from: address) { [self] () throws(GraphError) in
+                try compare(name, password)
             }
-            if !isAccepted { finish(digest, .failure(PasswordThread.overloaded), name, address) }
         }
-        return try result.get()
     }
 
-    private static let tooManyFailures = GraphError(
-        .authenticationRateLimit,
-        "The client has provided incorrect authentication details too many times in a row.")
-
-    private func digest(_ name: String, _ password: String) -> [UInt8] {
-        Crypto.sha256(key + Array(name.utf8) + [0] + Array(password.utf8))
+    /// nil for the name of an account. So its password never leaves this server, and its owner never waits for the directory.
+    private func directory(for name: String, _ accounts: Accounts) throws(GraphError) -> Directory? {
+        if let directory = providers.directory, accounts[name] ?? accounts[name.lowercased()] == nil {
+            return directory
+        }
+        guard providers.hasNative else { throw Access.unauthorized }
+        return nil
     }
 
-    private func finish(
-        _ digest: [UInt8], _ result: Result<Login, GraphError>, _ name: String, _ address: String
-    ) {
-        let waiting = state.withLock { state in
-            switch result {
-            case .success(let login):
-                state.limiter.succeed(name, from: address)
-                if state.known.count >= Self.knownCountMaximum { state.known = [:] }
-                state.known[digest] = login
-            case .failure(let error):
-                // Nobody has looked at the password.
-                if error.code != .unauthorized { state.limiter.withdraw(name, from: address) }
-            }
-            return state.waiting.removeValue(forKey: digest) ?? []
-        }
-        for continuation in waiting { continuation.resume(returning: result) }
+    /// The tokens of accounts have no dot.
+    package func isOfIdentityProvider(_ token: String) -> Bool {
+        !providers.identityProviders.isEmpty && token.utf8.contains(UInt8(ascii: "."))
     }
 
     /// Runs on the thread for passwords.
@@ -178,7 +180,8 @@ package final class Authenticator: Sendable {
     }
 
     private func login(token: String) throws(GraphError) -> Login {
-        guard let bytes = Base64.decode(token), let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
+        guard providers.hasNative, let bytes = Base64.decode(token),
+            let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
             let account = try accounts()[String(decoding: bytes[..<colon], as: UTF8.self)], !account.isSuspended
         else { throw Access.unauthorized }
         let digest = Crypto.sha256(Array(bytes[(colon + 1)...]))

@@ -2,60 +2,24 @@ internal import Cryptography
 internal import FileSystem
 package import GraphModel
 package import Security
-internal import Synchronization
 
 /// Makes and compares hashes of passwords on a thread of its own. It lets everything else go first, so that many logins
 /// delay neither queries nor heartbeats.
 package final class PasswordThread: PasswordHasher {
-    private struct Queue {
-        var jobs: [@Sendable () -> Void] = []
-        var isClosed = false
-    }
-
     /// The cost of new hashes.
     package let cost: PasswordHash.Cost
     package let characterCountMinimum: Int
-    private let queue = Monitor(Queue())
-    private let thread = Mutex<DedicatedThread?>(nil)
-
-    /// Jobs that may wait. What comes beyond that is refused as overload.
-    static let waitingCountMaximum = 1000
+    let threads: JobThreads = JobThreads(name: "martlet-login", count: 1, niceness: 10)
 
     package init(
         cost: PasswordHash.Cost = .standard, characterCountMinimum: Int = Account.passwordCharacterCountMinimum
     ) {
         self.cost = cost
         self.characterCountMinimum = characterCountMinimum
-        let queue = queue
-        let started = DedicatedThread(name: "martlet-login", niceness: 10) {
-            while let job = queue.wait({ queue -> (@Sendable () -> Void)?? in
-                if !queue.jobs.isEmpty { return .some(queue.jobs.removeFirst()) }
-                return queue.isClosed ? .some(nil) : nil
-            }) ?? nil {
-                job()
-            }
-        }
-        thread.withLock { $0 = started }
     }
 
     /// Ends the thread once everything that waits is done.
-    package func close() {
-        queue.withLock { $0.isClosed = true }
-        queue.signal()
-        let running = thread.withLock { $0.take() }
-        running?.join()
-    }
-
-    /// Runs a job on the thread. False when too many wait already, or the thread has ended: it never runs then.
-    func start(_ job: @escaping @Sendable () -> Void) -> Bool {
-        let isAccepted = queue.withLock { queue -> Bool in
-            guard !queue.isClosed, queue.jobs.count < Self.waitingCountMaximum else { return false }
-            queue.jobs.append(job)
-            return true
-        }
-        if isAccepted { queue.signal() }
-        return isAccepted
-    }
+    package func close() { threads.close() }
 
     static let overloaded = GraphError(
         .overloaded, "too many passwords wait to be compared, or the server is stopping: try again later")
@@ -65,7 +29,7 @@ package final class PasswordThread: PasswordHasher {
         _ body: @escaping @Sendable () throws(GraphError) -> R
     ) throws(GraphError) -> R {
         let outcome = Monitor<Result<R, GraphError>?>(nil)
-        let isAccepted = start {
+        let isAccepted = threads.start {
             let result = Result { () throws(GraphError) -> R in try body() }
             outcome.withLock { $0 = result }
             outcome.signal()
