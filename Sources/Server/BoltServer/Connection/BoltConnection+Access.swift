@@ -1,4 +1,5 @@
 internal import Authentication
+internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
 internal import NIOCore
@@ -12,6 +13,10 @@ struct Identity {
     /// The name that the client has logged on with.
     var user = ""
     var access = Access.nobody
+    /// The user in whose name its latest transaction runs.
+    var impersonated: String?
+    /// Kept for a user of the directory, which is asked again when the login has expired.
+    var credentials: Authentication.Credentials?
 }
 
 extension BoltConnection {
@@ -28,12 +33,13 @@ extension BoltConnection {
         do throws(GraphError) {
             let shown = try credentials.shown()
             if let login = try authenticator.logOnAtOnce(shown, from: address) {
-                try welcome(login, authenticator, with: greeting)
+                try welcome(login, shown, authenticator, with: greeting)
                 return .done
             }
             Task(executorPreference: executor) { [self] in
                 do throws(GraphError) {
-                    try welcome(try await authenticator.logOn(shown, from: address), authenticator, with: greeting)
+                    try welcome(
+                        try await authenticator.logOn(shown, from: address), shown, authenticator, with: greeting)
                     ended(.done)
                 } catch {
                     ended(refuse(credentials, error))
@@ -46,11 +52,12 @@ extension BoltConnection {
     }
 
     private func welcome(
-        _ login: Login, _ authenticator: Authenticator, with greeting: Greeting?
+        _ login: Login, _ shown: Authentication.Credentials, _ authenticator: Authenticator, with greeting: Greeting?
     ) throws(GraphError) {
-        guard let access = try authenticator.access(of: login) else { throw Access.unauthorized }
+        guard let access = try authenticator.access(of: login, isUnderWay: true) else { throw Access.unauthorized }
         backend.audit?.record(.login, login.name, channel.remoteAddress?.ipAddress ?? "", nil, "Bolt")
-        welcome(Identity(login: login, user: login.name, access: access), with: greeting)
+        let kept = login.voucher?.source == .directory ? shown : nil
+        welcome(Identity(login: login, user: login.name, access: access, credentials: kept), with: greeting)
     }
 
     private func refuse(_ credentials: Credentials, _ error: GraphError) -> BoltSession.Ending {
@@ -60,17 +67,72 @@ extension BoltConnection {
 
     // MARK: Requests
 
-    /// Throws unless the client's login still holds. What the client may do with it is decided for each statement.
+    /// Asks the directory again if the action begins work, and the login has expired. Returns whether it does so: the action is
+    /// then carried out afterwards. Drivers would repeat only some kinds of transactions after a refusal.
+    func renewsLogin(before action: BoltSession.Action) -> Bool {
+        guard let credentials = identity.credentials, action.beginning != nil,
+            let authenticator = backend.authenticator,
+            identity.login?.voucher?.expiresAt ?? .max <= wallClockMilliseconds()
+        else { return false }
+        let address = channel.remoteAddress?.ipAddress ?? ""
+        Task(executorPreference: executor) { [self] in
+            do throws(GraphError) {
+                identity.login = try await authenticator.logOn(credentials, from: address)
+            } catch {
+                backend.audit?.record(.login, identity.user, address, error, "Bolt, once more")
+                guard error.code == .unauthorized else { return ended(.failed(error)) }
+                // Further tries with an old password would lock the user out.
+                identity.credentials = nil
+                return ended(.failed(Self.loginHasEnded))
+            }
+            if isClosing { return }
+            // They have the former login.
+            closeLinks()
+            if let ending = performWithLogin(action) { ended(ending) }
+        }
+        return true
+    }
+
+    /// Throws unless the client's login still holds, and its roles have room for a transaction that begins. What the client may
+    /// do is decided for each statement.
     func requireAccess(for action: BoltSession.Action) throws(GraphError) {
-        guard let authenticator = backend.authenticator, action.needsLogin else { return }
+        let beginning = action.beginning
+        guard let authenticator = backend.authenticator else {
+            guard let name = beginning?.impersonated else { return }
+            throw GraphError(.forbidden, "\"\(name)\" cannot be impersonated: nobody logs in here")
+        }
+        guard action.needsLogin else { return }
         guard let login = identity.login else { throw Access.unauthorized }
         if identity.access.omits(action.endsAnswer ? .rows : .message) { return }
         if action.endsAnswer {
             guard try authenticator.isActive(login) else { throw Self.loginHasEnded }
             return
         }
-        guard let access = try authenticator.access(of: login) else { throw Self.loginHasEnded }
+        if let beginning, beginning.impersonated != identity.impersonated {
+            identity.impersonated = beginning.impersonated
+        }
+        // By the member that passes the client on, or for a renewal.
+        let wasTimeChecked = relay.hopCount > 0 || identity.credentials != nil
+        let access = try present(login, authenticator, isUnderWay: beginning == nil || wasTimeChecked)
         if access != identity.access { identity.access = access }
+        guard beginning?.isTransaction == true, access.limits != nil else { return }
+        permit = nil
+        permit = try authenticator.quota.admit(access)
+    }
+
+    private func present(_ login: Login, _ authenticator: Authenticator, isUnderWay: Bool) throws(GraphError) -> Access
+    {
+        do throws(GraphError) {
+            guard let access = try authenticator.access(of: login, as: identity.impersonated, isUnderWay: isUnderWay)
+            else { throw Self.loginHasEnded }
+            return access
+        } catch {
+            if error.code == .forbidden {
+                backend.audit?.record(
+                    .refusal, login.name, channel.remoteAddress?.ipAddress ?? "", error, error.message)
+            }
+            throw error
+        }
     }
 
     private static let loginHasEnded = GraphError(
@@ -93,6 +155,16 @@ extension BoltSession.Action {
         switch self {
         case .succeed, .ignore, .fail, .interrupt, .close, .greet, .logOn, .reset, .rollBack: false
         case .route, .begin, .run, .pull, .discard, .commit: true
+        }
+    }
+
+    /// nil for an action that belongs to work that has begun, or to none.
+    fileprivate var beginning: (impersonated: String?, isTransaction: Bool)? {
+        switch self {
+        case .route(let request): (request.impersonated, false)
+        case .begin(let request): (request.impersonated, true)
+        case .run(let query, queryID: nil): (query.transaction.impersonated, true)
+        default: nil
         }
     }
 

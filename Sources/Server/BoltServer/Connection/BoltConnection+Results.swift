@@ -124,7 +124,7 @@ extension BoltConnection {
         let pipe = RecordPipe(
             control, backend.waiting, whileBlocked: { [database] in database.whileBlocked($0) },
             tellNews: { [weak self, eventLoop] in eventLoop.execute { [weak self] in self?.proceed() } })
-        let (form, byteCountMaximum) = (form, database.options.queryByteCountMaximum)
+        let (form, byteCountMaximum) = (form, database.queryByteCountMaximum(of: control))
         lastStep = Task(executorPreference: executor) {
             do throws(GraphError) {
                 let result = try await run(pipe) {

@@ -197,7 +197,7 @@ extension BoltConnection {
         case .writes(let detached):
             // One statement runs at a time: the rest of what the others give is kept meanwhile.
             for case (_, .running(let pipe)) in results {
-                pipe.gather(byteCountMaximum: database.options.queryByteCountMaximum)
+                pipe.gather(byteCountMaximum: database.queryByteCountMaximum(of: pipe.control))
             }
             let previous = lastStep
             self.transaction?.hasRun = true

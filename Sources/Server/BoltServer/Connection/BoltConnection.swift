@@ -1,3 +1,4 @@
+internal import Authentication
 internal import BoltProtocol
 internal import Database
 internal import FileSystem
@@ -66,6 +67,8 @@ final class BoltConnection: @unchecked Sendable {
     var lastStep: Task<Void, Never>?
     /// Who the client is. What he may do is looked up again for each request.
     var identity = Identity() { didSet { ownOrigin = nil } }
+    /// Held from the beginning of a transaction until the client is idle, where its roles count transactions.
+    var permit: TransactionQuota.Permit?
     /// Who asks, as long as its transactions say nothing of themselves and name the same database.
     private var ownOrigin: QueryOrigin?
     /// When the latest statement came, on the monotonic clock.
@@ -140,6 +143,7 @@ final class BoltConnection: @unchecked Sendable {
         isClosing = true
         keepAliveTimer?.cancel()
         keepAliveTimer = nil
+        permit = nil
         closeLinks()
         endEverything()
     }
@@ -225,6 +229,7 @@ final class BoltConnection: @unchecked Sendable {
         swap(&actions, &spareActions)
         if case .start(let pipe, nil, _)? = awaited, hasPipelinedDemand { pipe.demand() }
         if session?.isBusy ?? false { keepAlive() }
+        if permit != nil, isIdle { permit = nil }
         // An idle client must not keep the memory and the files of a database that is dropped.
         if database !== backend.defaultDatabase, isIdle { settings = TransactionSettings(backend.defaultDatabase) }
     }
@@ -241,6 +246,10 @@ final class BoltConnection: @unchecked Sendable {
 
     /// How the action ended; nil for one that is told of later, or needs no end.
     private func perform(_ action: BoltSession.Action) -> BoltSession.Ending? {
+        renewsLogin(before: action) ? nil : performWithLogin(action)
+    }
+
+    func performWithLogin(_ action: BoltSession.Action) -> BoltSession.Ending? {
         do throws(GraphError) { try requireAccess(for: action) } catch { return .failed(error) }
         var ending: BoltSession.Ending?
         if let link = relay.active, passOn(action, over: link, &ending) { return ending }
@@ -282,7 +291,7 @@ final class BoltConnection: @unchecked Sendable {
         }
         let origin = QueryOrigin(
             connection: name,
-            clientAddress: clientAddress, user: identity.user,
+            clientAddress: clientAddress, user: identity.impersonated ?? identity.user,
             database: database, metadata: request.metadata, access: identity.access,
             serverAddress: channel.localAddress?.hostAndPort ?? "")
         if request.metadata == nil { ownOrigin = origin }

@@ -46,6 +46,7 @@ package struct BoltFailure: Sendable, Equatable {
         .forbidden: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
         .unauthorized: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
         .authorizationExpired: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
+        .tokenExpired: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
         .credentialsExpired: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
         .authenticationRateLimit: Entry("42NFF", "\(invalidSyntax) - permission/access denied"),
         .typeError: Entry("22G03", "data exception - invalid value type"),

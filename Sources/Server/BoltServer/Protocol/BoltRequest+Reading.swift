@@ -6,8 +6,7 @@ package import NIOCore
 extension BoltRequest {
     /// Reads one message.
     ///
-    /// - Throws: `.invalidRequest` for what is no message of this version, `.invalidBookmark`, `.forbidden`,
-    ///   `.memoryBudget`.
+    /// - Throws: `.invalidRequest` for what is no message of this version, `.invalidBookmark`, `.memoryBudget`.
     package init(
         _ message: ByteBuffer, _ version: BoltVersion, usesUTC: Bool, in budget: MemoryBudget? = nil
     ) throws(GraphError) {
@@ -154,19 +153,12 @@ extension TransactionRequest {
         }
         metadata = try fields.map("tx_metadata")
         notifications = try NotificationFilter(fields)
-        try refuseImpersonation(fields)
+        impersonated = try fields.checkedString("imp_user")
     }
 }
 
 /// The empty string means the default database, as null does.
 private func databaseName(_ name: String?) -> String? { name == "" ? nil : name }
-
-/// Everybody works with the rights of the account that has logged on.
-private func refuseImpersonation(_ fields: MapValue) throws(GraphError) {
-    if let user = try fields.checkedString("imp_user") {
-        throw GraphError(.forbidden, "there is no impersonation here: log in as user \"\(user)\"")
-    }
-}
 
 extension Demand {
     init(_ fields: MapValue) throws(GraphError) {
@@ -193,7 +185,7 @@ extension RouteRequest {
         } else {
             let extra = try fields.map(2)
             database = databaseName(try extra.checkedString("db"))
-            try refuseImpersonation(extra)
+            impersonated = try extra.checkedString("imp_user")
         }
     }
 }

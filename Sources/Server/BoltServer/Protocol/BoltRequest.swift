@@ -70,6 +70,8 @@ package struct Greeting: Sendable {
 /// What a transaction is to be, be it a statement's own.
 package struct TransactionRequest: Sendable {
     package var database: String?
+    /// The user in whose name it runs.
+    var impersonated: String?
     package var isReadOnly = false
     /// Covers all of the client's bookmarks.
     package var bookmark: Bookmark = Bookmark()
@@ -121,6 +123,8 @@ package struct RouteRequest: Sendable {
     /// From the routing context, as in `neo4j://host?zone=west`.
     package var zone: String?
     package var database: String?
+    /// The user whose home database is meant.
+    var impersonated: String?
     /// The address that the client has reached this server by.
     package var address: String?
     package var bookmark: Bookmark = Bookmark()

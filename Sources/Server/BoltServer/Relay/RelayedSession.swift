@@ -25,6 +25,12 @@ extension RelayedSession {
         writer.write(string: userAgent)
         writer.write(optional: login) { writer, login in
             writer.write(string: login.name)
+            writer.write(optional: login.voucher) { writer, voucher in
+                writer.write(voucher.source == .directory)
+                writer.write(strings: voucher.roleNames.sorted())
+                writer.write(voucher.expiresAt)
+            }
+            guard login.voucher == nil else { return }
             writer.write(login.passwordID)
             writer.write(optional: login.token) { writer, token in
                 writer.write(UInt32(token.digest.count))
@@ -33,10 +39,7 @@ extension RelayedSession {
             }
         }
         writer.write(optional: notifications.minimumSeverity) { $0.write(string: $1) }
-        writer.write(optional: notifications.disabledCategories) { writer, categories in
-            writer.write(UInt32(categories.count))
-            for category in categories { writer.write(string: category) }
-        }
+        writer.write(optional: notifications.disabledCategories) { $0.write(strings: $1) }
         return writer.bytes
     }
 
@@ -54,6 +57,11 @@ extension RelayedSession {
 
     private static func login(_ reader: inout ByteReader) throws(MalformedBytes) -> Login {
         let name = try reader.readString()
+        if try reader.readBool() {
+            let source: Voucher.Source = try reader.readBool() ? .directory : .identityProvider
+            let roleNames = Set(try strings(&reader))
+            return Login(name: name, voucher: Voucher(source, roleNames: roleNames, expiresAt: try reader.read()))
+        }
         let passwordID: UInt64 = try reader.read()
         guard try reader.readBool() else { return Login(name: name, passwordID: passwordID, token: nil) }
         let digest = Array(try reader.readRaw(try reader.readCount(minimumByteCountOfElement: 1)))
@@ -69,6 +77,11 @@ extension RelayedSession {
 }
 
 extension ByteWriter {
+    fileprivate mutating func write(strings: [String]) {
+        write(UInt32(strings.count))
+        for string in strings { write(string: string) }
+    }
+
     fileprivate mutating func write<Content>(optional content: Content?, _ body: (inout ByteWriter, Content) -> Void) {
         write(content != nil)
         if let content { body(&self, content) }
