@@ -122,6 +122,14 @@ groups:
           summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of its files and connections are open"
           description: "When none is free, connections are refused. Raise LimitNOFILE, or look for clients that do not close theirs."
 
+      - alert: MartletCertificateEnds
+        expr: martlet_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: a certificate for {{ $labels.use }} ({{ $labels.kind }}) ends within two weeks"
+          description: "Connections fail from then on. Replace its files. A certificate that the server has made is renewed by a restart."
+
       - alert: MartletLittleMemory
         expr: martlet_available_memory_bytes / martlet_memory_bytes < 0.05
         for: 1m

@@ -105,6 +105,14 @@ tests:
           - { labels: '{alertname="MartletFewDescriptors"}', value: 1 }
           - { labels: '{alertname="MartletLittleMemory"}', value: 1 }
 
+  - name: one of two certificates ends soon
+    interval: 5s
+    input_series:
+      - { series: 'martlet_certificate_expiry_timestamp_seconds{instance="a", use="clients", kind="own"}', values: 1000000x100 }
+      - { series: 'martlet_certificate_expiry_timestamp_seconds{instance="a", use="cluster", kind="own"}', values: 2000000x100 }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertname="MartletCertificateEnds", alertstate="firing"})', eval_time: 2m, exp_samples: [{ value: 1 }] }
+
   - name: a nightly backup is missed
     interval: 5s
     input_series:

@@ -1,3 +1,4 @@
+internal import Authentication
 internal import Database
 internal import FileSystem
 internal import GraphModel
@@ -21,10 +22,12 @@ extension RESTService {
         if isWork { underWay.begin() }
         // Not before the client has taken the answer: a stop would cut it off.
         defer { if isWork { underWay.end() } }
-        let (found, caller) = await identify(head, admitted, connection)
+        let (found, origin) = await identify(head, admitted, connection, isSecure: isSecure)
+        defer { origin.permit?.release() }
         var incoming = Incoming(body: RequestBody(in: self.database.context.memory))
-        if case .success(let found) = found, found.takesBody { incoming = try await read(head, connection) }
-        let origin = Origin(connection: connection, isSecure: isSecure, caller: caller)
+        if case .success(let found) = found, found.takesBody {
+            incoming = try await read(head, connection, maximum: bodyByteCountMaximum(found))
+        }
         let result = await answer(head, found, incoming, origin)
         audit(head, found, origin, result)
         let database = (try? found.get().database.get()) ?? database
@@ -43,6 +46,8 @@ extension RESTService {
             if answer.transactionID != nil && !answer.isRepetition { metrics.committedWrites.add() }
             if let logged { options.logRequest?(logged.line(status: answer.status.code, connection)) }
         }
+        // The client may send its next request at once, and on another connection.
+        if case .bytes = answer.body { origin.permit?.release() }
         try await write(await Compression.packed(answer, for: head), from: database, connection)
     }
 
@@ -52,7 +57,9 @@ extension RESTService {
         /// Whether this server ends the client's TLS.
         let isSecure: Bool
         /// Who sent it; nil while authentication is off.
-        let caller: QueryOrigin?
+        var caller: QueryOrigin?
+        /// Set where the caller's roles count transactions.
+        var permit: TransactionQuota.Permit?
     }
 
     // MARK: Routing
@@ -90,34 +97,57 @@ extension RESTService {
 
     /// Finds out who sends a request. Who may not send it gets neither an answer nor to send its body.
     private func identify(
-        _ head: HTTPRequest, _ found: Result<Found, GraphError>, _ connection: HTTPConnection
-    ) async -> (Result<Found, GraphError>, QueryOrigin?) {
+        _ head: HTTPRequest, _ found: Result<Found, GraphError>, _ connection: HTTPConnection, isSecure: Bool
+    ) async -> (Result<Found, GraphError>, Origin) {
+        var origin = Origin(connection: connection, isSecure: isSecure)
         let place = try? found.get()
         // Rules also close paths at which there is nothing.
-        guard let segments = place?.target.segments ?? (try? Target(head.path))?.segments else { return (found, nil) }
+        guard let segments = place?.target.segments ?? (try? Target(head.path))?.segments else {
+            return (found, origin)
+        }
         do throws(GraphError) {
+            if options.requiresHTTPS, !isSecure { try requireHarmlessInPlainText(place, from: connection) }
             let open = try? place?.database.get()
-            let caller = try await access.check(
+            origin.caller = try await access.check(
                 head, segments, connection, in: open ?? database, absent: open == nil ? place?.parameters.first : nil,
                 needs: place?.route?.privilege)
-            return (found, caller)
+            if let caller = origin.caller, caller.access.limits != nil, let place,
+                table.resources[place.resource].beginsWork
+            {
+                origin.permit = try options.authenticator?.quota.admit(caller.access)
+            }
+            return (found, origin)
         } catch {
-            return (.failure(error), nil)
+            return (.failure(error), origin)
         }
     }
 
-    /// Notes who has changed the schema or the cluster. Statements are noted by the database.
+    private static let loopback: [AddressRange] = ["127.0.0.1", "::1"].compactMap(AddressRange.init)
+
+    /// Lets health checks pass, and programs on this machine.
+    private func requireHarmlessInPlainText(_ place: Found?, from connection: HTTPConnection) throws(GraphError) {
+        if place?.route?.privilege == .anybody, place?.takesBody == false { return }
+        if Self.loopback.contains(where: { $0.contains(connection.clientAddress) }) { return }
+        throw GraphError(.forbidden, "this server takes such requests only over HTTPS: use its port \(securePort)")
+    }
+
+    /// Notes who has changed the schema or the cluster, and who has used data. Statements are noted by the database.
     private func audit(
         _ head: HTTPRequest, _ found: Result<Found, GraphError>, _ origin: Origin, _ result: Result<Answer, GraphError>
     ) {
         guard let audit = options.audit, case .success(let place) = found, let route = place.route,
-            route.privilege >= .changeSchema, head.method != .get, head.method != .head
+            route.privilege >= .read || table.resources[place.resource].pattern == BatchRoutes.path
+        else { return }
+        let isChange = route.privilege >= .changeSchema && head.method != .get && head.method != .head
+        let isWritten = (.write ... .createNames).contains(route.privilege) || (try? result.get())?.transactionID != nil
+        guard isChange || !table.resources[place.resource].isStatus && audit.recordsData(thatIsWritten: isWritten)
         else { return }
         let error: GraphError? = if case .failure(let error) = result { error } else { nil }
-        let path = head.path.prefix { $0 != "?" }
+        // The rest of a path may have values, as the parameters of a statement do.
+        let path = isChange ? String(head.path.prefix { $0 != "?" }) : table.resources[place.resource].pattern
         audit.record(
-            .change, origin.caller?.user ?? "", origin.connection.clientAddress, error,
-            "\(head.method.rawValue) \(path)")
+            isChange ? .change : .data, origin.caller?.user ?? "", origin.connection.clientAddress, error,
+            "\(head.method.rawValue) \(path)", database: isChange ? nil : try? place.database.get().name)
     }
 
     /// Whether a stop has to wait for a request; status is told to the end, and nobody waits for it. Work that comes
@@ -157,7 +187,7 @@ extension RESTService {
             }
             if let error = incoming.error { throw error }
             let unpacked = try await Compression.unpacked(
-                incoming.body, head.headerFields, maximum: options.bodyByteCountMaximum)
+                incoming.body, head.headerFields, maximum: bodyByteCountMaximum(found))
             let body = unpacked.bytes
             if !body.isEmpty && !resource.takesAnyBody && !isTyped(.contentType) {
                 try ContentNegotiation.requireJSON(head.headerFields)
@@ -167,7 +197,8 @@ extension RESTService {
             let call = Call(
                 head: head, target: found.target, parameters: found.parameters, body: body, memory: unpacked.memory,
                 base: try base(head, origin), isStreamed: negotiated.isStreamed, options: request,
-                connection: origin.connection, database: found.database, relay: relay(for: origin))
+                connection: origin.connection, database: found.database, relay: relay(for: origin),
+                permit: origin.permit)
             if resource.namesDatabase, !resource.isStatus, !resource.runsStatements,
                 let answer = try await call.relayed(toDatabase: found.parameters[0])
             {
@@ -182,6 +213,10 @@ extension RESTService {
             if let first = error.committedTransaction { return .success(.repetition(of: first, error.message)) }
             return .failure(error)
         }
+    }
+
+    private func bodyByteCountMaximum(_ found: Found) -> Int {
+        min(options.bodyByteCountMaximum, table.resources[found.resource].bodyByteCountMaximum)
     }
 
     private func relay(for origin: Origin) -> RequestRelay? {
@@ -223,7 +258,7 @@ extension RESTService {
         }
         var answer = Answer.error(error, request: request, isLegacy: path.hasPrefix("/db/data"))
         if error.code.httpStatus == 401 {
-            answer.headers.append(HTTPField(name: .authenticate, value: "Basic realm=\"Neo4j\""))
+            answer.headers.append(HTTPField(name: .authenticate, value: access.challenge(for: head)))
         }
         if error.code == .methodNotAllowed, case .success(let found) = found {
             answer.headers.append(HTTPField(name: .allow, value: table.resources[found.resource].allowed))
@@ -238,8 +273,9 @@ extension RESTService {
         var error: GraphError?
     }
 
-    private func read(_ head: HTTPRequest, _ connection: HTTPConnection) async throws(ConnectionEnds) -> Incoming {
-        let maximum = options.bodyByteCountMaximum
+    private func read(_ head: HTTPRequest, _ connection: HTTPConnection, maximum: Int) async throws(ConnectionEnds)
+        -> Incoming
+    {
         let empty = RequestBody(in: database.context.memory)
         var tooLarge: Incoming {
             Incoming(body: empty, error: GraphError(.bodyTooLarge, "the body is longer than \(maximum) bytes"))

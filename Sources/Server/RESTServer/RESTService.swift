@@ -53,6 +53,10 @@ public final class RESTService: Sendable {
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
+        /// Whether other machines get only health checks over plain HTTP.
+        package var requiresHTTPS: Bool = false
+        /// For `/metrics`, by what the certificates are used for; called on event loops.
+        package var certificateEnds: @Sendable () -> [String: CertificateEnds] = { [:] }
         package var routes: [CustomRoute] = []
         /// For each port; 0 is no limit.
         package var connectionCountMaximum = 0
@@ -154,7 +158,7 @@ public final class RESTService: Sendable {
             OpenTransactions.Limits(
                 timeout: options.transactionTimeout, countMaximum: options.openTransactionCountMaximum))
         TransactionRoutes(open: openTransactions).add(to: &table)
-        QueryRoutes(open: openTransactions, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
+        QueryRoutes(open: openTransactions, access: access, hasNeo4jStatuses: options.queryAPIHasNeo4jStatuses).add(
             to: &table)
         ExportRoutes().add(to: &table)
         ChangeRoutes(access: access, isDraining: isDraining).add(to: &table)
@@ -165,7 +169,7 @@ public final class RESTService: Sendable {
         ).add(to: &table)
         let page = MetricsPage(
             database: database, openTransactions: openTransactions, isDraining: isDraining,
-            resourceUsage: options.resourceUsage)
+            resourceUsage: options.resourceUsage, certificateEnds: options.certificateEnds)
         let requests = MetricsBox()
         let metricsPage = Handler.own { _ in
             Answer(.ok, .prometheus, .bytes(Array(page.text(requests.metrics).utf8)))
@@ -177,6 +181,7 @@ public final class RESTService: Sendable {
         CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
         ModeRoutes(database: database).add(to: &table)
         UserRoutes(database: database).add(to: &table)
+        LoginRoutes(providers: options.authenticator?.providers ?? Providers()).add(to: &table)
         activity = ActivityRecorder(
             database: database, file: options.activityFile, logger: logger, metrics: { requests.metrics })
         ConsoleRoutes(

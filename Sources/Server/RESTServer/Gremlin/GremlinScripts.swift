@@ -76,7 +76,7 @@ struct GremlinScripts: Sendable {
         _ control: ExecutionControl, in transaction: Transaction
     ) throws(GraphError) -> [UInt8] {
         try database.attending(control) { () throws(GraphError) in
-            let maximum = database.options.queryByteCountMaximum
+            let maximum = database.queryByteCountMaximum(of: control)
             var output = GremlinAnswer(
                 writer: RepresentationWriter(call.layout, base: call.base, transaction: transaction),
                 byteCountMaximum: maximum)

@@ -1,3 +1,4 @@
+internal import Authentication
 internal import Database
 internal import GraphModel
 internal import HTTPServer
@@ -28,6 +29,8 @@ struct Call: Sendable {
     let database: Result<Database, GraphError>
     /// nil where the request cannot be passed on.
     var relay: RequestRelay?
+    /// Set where the client's roles count transactions.
+    var permit: TransactionQuota.Permit?
 
     /// Whether it is a job of a batch: others may still come in the same transaction.
     var isJob: Bool { control != nil }

@@ -51,7 +51,7 @@ extension ErrorCode {
 
 extension ErrorCode {
     /// Whether it is about who the client is and what he may do.
-    var isOfSecurity: Bool { name.hasPrefix("Neo.ClientError.Security.") }
+    var isOfSecurity: Bool { name.contains("Error.Security.") || self == .roleTransactionLimit }
 }
 
 extension GraphError {

@@ -1,3 +1,4 @@
+internal import Authentication
 internal import Database
 internal import FileSystem
 internal import GraphModel
@@ -16,9 +17,11 @@ final class RepeatedLookups: HTTPShortcut {
     /// What the client may do while the users are these.
     private var granted: (access: Access, accounts: Accounts)?
 
-    /// nil where each request has to be logged.
+    /// nil where each request has to be logged or counted.
     init?(after call: Call, _ service: RESTService) {
-        guard service.options.logRequest == nil else { return nil }
+        guard service.options.logRequest == nil, service.options.audit?.dataLevel != .all,
+            call.options.access.limits == nil
+        else { return nil }
         self.service = service
         self.call = call
         acceptsCompression = Compression.isAccepted(call.head.headerFields)

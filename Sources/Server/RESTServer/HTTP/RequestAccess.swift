@@ -75,7 +75,32 @@ struct RequestAccess: Sendable {
         guard let known = connection.memory as? Known, known.origin === origin,
             let access = try? authenticator.access(of: known.login)
         else { return nil }
-        return (access, known.login.token != nil || access.isRestricted)
+        return (access, known.login.token != nil || access.isExternal || access.isRestricted || access.limits != nil)
+    }
+
+    /// The same sender in the name of another user. Throws `.forbidden`, and `.invalidRequest` while authentication is off.
+    func origin(_ origin: QueryOrigin?, impersonating name: String) throws(GraphError) -> QueryOrigin {
+        guard let authenticator, let origin else {
+            throw GraphError(.invalidRequest, "\"impersonatedUser\" must be left out: nobody logs in here")
+        }
+        do throws(GraphError) {
+            return QueryOrigin(
+                connection: origin.connection, clientAddress: origin.clientAddress, user: name,
+                database: origin.database,
+                metadata: origin.metadata, access: try authenticator.access(of: origin.access, as: name),
+                serverAddress: origin.serverAddress)
+        } catch {
+            audit?.record(.refusal, origin.user, origin.clientAddress, error, error.message)
+            throw error
+        }
+    }
+
+    /// The value of `WWW-Authenticate`. A browser that is told `Basic` asks for a password, which the user of a token lacks.
+    func challenge(for head: HTTPRequest) -> String {
+        guard case .token(let token)? = head.headerFields[.authorization].flatMap({ try? Self.credentials($0) }),
+            authenticator?.isOfIdentityProvider(token) == true
+        else { return "Basic realm=\"Neo4j\"" }
+        return "Bearer realm=\"Neo4j\", error=\"invalid_token\""
     }
 
     /// Whether the privilege and the rules let a request in.
@@ -138,7 +163,7 @@ struct RequestAccess: Sendable {
             audit?.record(.login, credentials.name, connection.clientAddress, error, "HTTP")
             throw error
         }
-        guard let access = try authenticator.access(of: login) else { throw Access.unauthorized }
+        guard let access = try authenticator.access(of: login, isUnderWay: true) else { throw Access.unauthorized }
         audit?.record(.login, login.name, connection.clientAddress, nil, "HTTP")
         let origin = Self.origin(access, connection, databaseName)
         connection.memory = Known(authorization, login, origin)

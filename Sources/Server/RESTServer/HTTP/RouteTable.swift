@@ -23,6 +23,8 @@ struct Resource: Sendable {
     /// Whether its address ends with a slash; who asks without one is sent there, since clients put other addresses
     /// together from the one that answered.
     var isDirectory = false
+    /// For one that takes less than the server does.
+    var bodyByteCountMaximum: Int = .max
 
     /// Whether its first parameter is the name of a database. All other resources belong to the default one.
     var namesDatabase: Bool { pattern.utf8.starts(with: "/db/{name}/".utf8) }
@@ -31,6 +33,9 @@ struct Resource: Sendable {
     var runsStatements: Bool {
         pattern.utf8.starts(with: "/db/{name}/tx".utf8) || pattern.utf8.starts(with: "/db/{name}/query/".utf8)
     }
+
+    /// Whether a request is work of its own, and not a question about the server or a step of an open transaction.
+    var beginsWork: Bool { !isStatus && !pattern.contains("/tx/{id}") && !pattern.contains("/transaction/{id}") }
 
     /// As in ``pattern``, with the slash at the end where there is one.
     var address: String { isDirectory ? pattern + "/" : pattern }
@@ -62,7 +67,7 @@ struct RouteTable: Sendable {
     mutating func add(
         _ pattern: String, isStatus: Bool = false, takesAnyBody: Bool = false, givesAnyType: Bool = false,
         hasTypedJSON: Bool = false,
-        isDirectory: Bool = false,
+        isDirectory: Bool = false, bodyByteCountMaximum: Int = .max,
         _ handlers: [Resource.Route]
     ) {
         var current = 0
@@ -87,7 +92,7 @@ struct RouteTable: Sendable {
                 pattern: pattern, handlers: handlers, isStatus: isStatus, takesAnyBody: takesAnyBody,
                 givesAnyType: givesAnyType,
                 hasTypedJSON: hasTypedJSON,
-                isDirectory: isDirectory))
+                isDirectory: isDirectory, bodyByteCountMaximum: bodyByteCountMaximum))
     }
 
     /// The index of the resource and the values of its parameters; nil when there is none.

@@ -4,6 +4,7 @@ internal import GraphModel
 internal import HTTPServer
 internal import QueryEngine
 internal import Storage
+internal import Transport
 
 /// `/metrics` in the text format that Prometheus reads.
 struct MetricsPage: Sendable {
@@ -11,6 +12,7 @@ struct MetricsPage: Sendable {
     let openTransactions: OpenTransactions
     let isDraining: @Sendable () -> Bool
     let resourceUsage: @Sendable () -> ResourceUsage?
+    let certificateEnds: @Sendable () -> [String: CertificateEnds]
 
     func text(_ requests: RequestMetrics) -> String {
         var page = Page()
@@ -20,8 +22,20 @@ struct MetricsPage: Sendable {
         metricsByDatabase(&page)
         requestMetrics(requests, &page)
         boltMetrics(database.context.bolt, &page)
+        certificateMetrics(&page)
         if let usage = resourceUsage() { processMetrics(usage, &page) }
         return page.text
+    }
+
+    private func certificateMetrics(_ page: inout Page) {
+        let name = "martlet_certificate_expiry_timestamp_seconds"
+        page.head(
+            name, "gauge", "When a certificate in use ends, since 1970; of a chain or several authorities, the first")
+        for (use, ends) in certificateEnds().sorted(by: { $0.key < $1.key }) {
+            for case (let kind, let end?) in [("own", ends.own), ("authority", ends.authority)] {
+                page.line(name, "use=\"\(use)\",kind=\"\(kind)\"", UInt64(clamping: end))
+            }
+        }
     }
 
     /// Those that Prometheus' own libraries have, too, have their names.

@@ -24,6 +24,10 @@ enum APIOperations {
     ]
 
     private static let users: [String: APIOperation] = [
+        "GET /login": APIOperation("The identity providers with which the web page logs in", .json("Object")),
+        "POST /login/{provider}": APIOperation(
+            "Gets the token for the `code`, `code_verifier` and `redirect_uri` of a login", body: "Object",
+            .json("Object")),
         "GET /user/{name}": APIOperation("The client's own user", .json("Object")),
         "POST /user/{name}/password": APIOperation(
             "Changes the client's own password to that in `password`", body: "Object", .empty(200)),

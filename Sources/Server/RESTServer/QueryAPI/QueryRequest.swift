@@ -13,7 +13,9 @@ struct QueryRequest {
     /// Whether a transaction that this request begins may run `IN TRANSACTIONS`, as one of a single request may.
     private(set) var isImplicit = false
 
-    init(_ call: Call, to database: Database) async throws(GraphError) {
+    /// - Parameter opened: nil unless the request goes on with a transaction; then the user whom that impersonates, if any.
+    init(_ call: Call, to database: Database, _ access: RequestAccess, opened: String??) async throws(GraphError) {
+        var impersonated = opened ?? nil
         let body = try await call.parsedMap()
         var (text, parameters, includesCounters) = ("", [String: Value](), false)
         options = call.options
@@ -34,18 +36,25 @@ struct QueryRequest {
                 options.timeout = Milliseconds(UInt64(min(seconds, 1 << 32)) * 1000)
             case ("txType", _) where ["IMPLICIT", "EXPLICIT"].contains(value.scalarText.uppercased()):
                 isImplicit = value.scalarText.uppercased() == "IMPLICIT"
+            case ("impersonatedUser", .string(let name)):
+                guard opened == nil || name.text == impersonated else {
+                    throw GraphError(
+                        .invalidRequest, "\"impersonatedUser\" cannot change within a transaction: begin another one")
+                }
+                impersonated = name.text
             default:
                 if let wanted = Self.expectations[key] {
                     throw GraphError(.invalidRequest, "\"\(key)\" must be \(wanted)")
                 }
             }
         }
+        if let impersonated { options.origin = try access.origin(options.origin, impersonating: impersonated) }
         if !text.isEmpty { statements = [StatementInput(text, parameters, includesStatistics: includesCounters)] }
     }
 
     private static let expectations = [
         "statement": "a string", "parameters": "an object", "includeCounters": "true or false",
         "bookmarks": "a list of strings", "accessMode": "READ or WRITE", "maxExecutionTime": "a number of seconds",
-        "txType": "IMPLICIT or EXPLICIT", "impersonatedUser": "left out: log in as that user",
+        "txType": "IMPLICIT or EXPLICIT", "impersonatedUser": "a string",
     ]
 }

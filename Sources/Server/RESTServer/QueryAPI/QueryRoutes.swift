@@ -9,6 +9,7 @@ internal import Synchronization
 /// Neo4j's Query API: one statement for each request, alone or in a transaction that spans requests.
 struct QueryRoutes: Sendable {
     let open: OpenTransactions
+    let access: RequestAccess
     /// Whether errors get the few statuses that Neo4j has for them.
     let hasNeo4jStatuses: Bool
 
@@ -61,9 +62,8 @@ struct QueryRoutes: Sendable {
     private func run(_ action: Action, _ call: Call, in named: Database, _ held: inout Held?)
         async throws(GraphError) -> Answer
     {
-        let (request, format) = (
-            try await QueryRequest(call, to: named), QueryFormat(call.head.headerFields[.accept])
-        )
+        let request = try await QueryRequest(call, to: named, access, opened: held.map { open.impersonated(in: $0.id) })
+        let format = QueryFormat(call.head.headerFields[.accept])
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
         }
@@ -75,7 +75,8 @@ struct QueryRoutes: Sendable {
         }
         if action == .begin {
             held = try await open.begin(
-                request.options, in: named, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit)
+                request.options, in: named, isReadOnly: request.isReadOnly, isImplicit: request.isImplicit,
+                permit: call.permit?.handOver())
         }
         var directed = DirectedRequest(to: named, named: call.parameters[0], request.options, request.bookmark)
         if let id = held?.id {

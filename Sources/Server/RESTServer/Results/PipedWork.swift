@@ -37,16 +37,18 @@ struct PipedWork: Sendable {
     }
 
     private func answerAsJob(_ call: Call, _ transaction: Transaction) throws(GraphError) -> Answer {
-        let control = database.traversalControl(call.control ?? database.makeControl(call.options))
-        let output = Output.kept(byteCountMaximum: database.options.queryByteCountMaximum)
-        return Answer(.ok, call.contentType, .buffers(try prepare(call)(transaction, control, output)))
+        let control = call.control ?? database.makeControl(call.options)
+        let output = Output.kept(byteCountMaximum: database.queryByteCountMaximum(of: control))
+        return Answer(
+            .ok, call.contentType, .buffers(try prepare(call)(transaction, database.traversalControl(control), output)))
     }
 }
 
 extension Database {
     /// The limits of a query for a traversal.
     func traversalControl(_ control: ExecutionControl) -> TraversalControl {
-        TraversalControl(byteCountMaximum: options.queryByteCountMaximum, in: context.memory) { () throws(GraphError) in
+        TraversalControl(byteCountMaximum: queryByteCountMaximum(of: control), in: context.memory) {
+            () throws(GraphError) in
             try control.check()
         }
     }

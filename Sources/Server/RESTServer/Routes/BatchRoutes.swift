@@ -12,7 +12,9 @@ struct BatchRoutes: Sendable {
     let table: RouteTable
     let access: RequestAccess
 
-    func add(to table: inout RouteTable) { table.add("/db/data/batch", [(.post, .ownPassword, .own(run))]) }
+    static let path: String = "/db/data/batch"
+
+    func add(to table: inout RouteTable) { table.add(Self.path, [(.post, .ownPassword, .own(run))]) }
 
     private func run(_ call: Call) async throws(GraphError) -> Answer {
         guard case .list(let jobs)? = try await call.parsed().input else {
@@ -28,7 +30,7 @@ struct BatchRoutes: Sendable {
         let control = database.makeControl(call.options)
         let batch = try Batch(
             jobs.elements, call, table, access, control,
-            byteCountMaximum: database.options.queryByteCountMaximum)
+            byteCountMaximum: database.queryByteCountMaximum(of: control))
         // A batch whose client has gone would only be in the way of others.
         let client = call.connection.client
         client.onLeaving { control.cancel() }

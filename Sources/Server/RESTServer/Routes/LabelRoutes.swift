@@ -103,7 +103,7 @@ struct LabelRoutes: Sendable {
         let statement = ComposedStatement.findNodes(label: call.parameters[0], key: pairs.first?.0)
         let control = call.control ?? database.makeControl(call.options)
         return try database.attending(control) { () throws(GraphError) in
-            let list = NodeList(call, byteCountMaximum: database.options.queryByteCountMaximum)
+            let list = NodeList(call, byteCountMaximum: database.queryByteCountMaximum(of: control))
             return call.json(.ok, try database.run(statement, parameters, control, list, in: transaction).bytes)
         }
     }

@@ -114,7 +114,13 @@ struct TransactionRoutes: Sendable {
     }
 
     private func use(_ request: Request) throws(GraphError) -> Held {
-        (request.id ?? 0, try open.use(request.id, in: request.directed.database, by: request.call.options.access))
+        if let id = request.id, open.impersonated(in: id) != nil {
+            throw GraphError(
+                .transactionNotFound, "this transaction impersonates a user: go on with it in the Query API")
+        }
+        return (
+            request.id ?? 0, try open.use(request.id, in: request.directed.database, by: request.call.options.access)
+        )
     }
 
     // MARK: Answers
@@ -169,7 +175,8 @@ struct TransactionRoutes: Sendable {
             var directed = request.directed
             if case .begin = action {
                 held = try await open.begin(
-                    directed.options, in: directed.database, isReadOnly: request.later?.isReadOnly ?? false)
+                    directed.options, in: directed.database, isReadOnly: request.later?.isReadOnly ?? false,
+                    permit: request.call.permit?.handOver())
             }
             if let id = held?.id {
                 held = (id, try open.follow(id, statements, &directed))

@@ -1,3 +1,4 @@
+package import Authentication
 package import Database
 internal import FileSystem
 package import GraphModel
@@ -28,6 +29,9 @@ package final class OpenTransactions: Sendable {
         var destination: Database?
         /// The user who has begun it; empty while authentication is off.
         let user: String
+        /// The user in whose name it runs, if that is another one.
+        let impersonated: String?
+        let permit: TransactionQuota.Permit?
         /// Whether its client opened it for reading.
         let isReadOnly: Bool
         /// Whether its statements may commit batches of their own.
@@ -99,9 +103,11 @@ package final class OpenTransactions: Sendable {
     /// - Parameters:
     ///   - isReadOnly: for ``isReadOnly(_:)``.
     ///   - isImplicit: for ``isImplicit(_:)``.
+    ///   - permit: is held until the transaction has ended.
     /// - Throws: `.overloaded` when too many are open, `.unavailable` after ``close()``, and what beginning throws.
     package func begin(
-        _ request: Database.RequestOptions, in database: Database, isReadOnly: Bool = false, isImplicit: Bool = false
+        _ request: Database.RequestOptions, in database: Database, isReadOnly: Bool = false, isImplicit: Bool = false,
+        permit: TransactionQuota.Permit? = nil
     ) async throws(GraphError) -> (id: UInt64, transaction: DetachedTransaction) {
         try state.withLock { state throws(GraphError) in
             if state.isClosed { throw GraphError(.unavailable, "this server is stopping: it begins no transactions") }
@@ -115,12 +121,15 @@ package final class OpenTransactions: Sendable {
             try await database.waitUntilReady(for: request)
             let transaction = try database.beginInteractive(request)
             let member = database.context.databases.clusterKeeper?.memberID
+            let impersonator = request.access.impersonator
             let id = state.withLock { state in
                 state.reservedCount -= 1
                 var id: UInt64
                 repeat { id = Self.drawID(at: member) } while state.entries[id] != nil
                 state.entries[id] = Entry(
-                    transaction: transaction, database: database.id, user: request.access.user, isReadOnly: isReadOnly,
+                    transaction: transaction, database: database.id, user: impersonator ?? request.access.user,
+                    impersonated: impersonator == nil ? nil : request.access.user, permit: permit,
+                    isReadOnly: isReadOnly,
                     isImplicit: isImplicit,
                     deadline: .max,
                     isInUse: true)
@@ -187,6 +196,9 @@ package final class OpenTransactions: Sendable {
 
     /// Whether the client of one that is open lets its statements commit batches of their own.
     func isImplicit(_ id: UInt64) -> Bool { state.withLock { $0.entries[id]?.isImplicit ?? false } }
+
+    /// The user in whose name one that is open runs, if that is not the one who began it.
+    func impersonated(in id: UInt64) -> String? { state.withLock { $0.entries[id]?.impersonated } }
 
     /// Ends the use of one that stays open. The milliseconds that are left for the next request.
     package func giveBack(_ id: UInt64) -> Milliseconds {

@@ -113,7 +113,7 @@ final class StatementBatch: Sendable {
         }
         finished.withLock { $0 = [] }
         return try database.attending(control) { () throws(GraphError) in
-            let maximum = database.options.queryByteCountMaximum
+            let maximum = database.queryByteCountMaximum(of: control)
             var statement = Statement(statements[0].text, parameters: statements[0].parameters)
             statement.request = options
             let result = makeResult(statements[0], maximum > 0 ? maximum : .max)
@@ -132,7 +132,7 @@ final class StatementBatch: Sendable {
         transaction.locks?.cancellation = control
         defer { earlierRules.withLock { $0 = transaction.rulesBeforeNewConstraint } }
         try database.attending(control) { () throws(GraphError) in
-            let maximum = database.options.queryByteCountMaximum
+            let maximum = database.queryByteCountMaximum(of: control)
             var left = maximum > 0 ? maximum : .max
             let plans = plans.withLock { $0 }
             for (number, input) in statements.enumerated() {
