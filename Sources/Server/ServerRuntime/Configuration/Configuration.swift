@@ -19,6 +19,8 @@ public struct Configuration: Sendable {
     var entries: [String: Entry] = [:]
     /// The last value of each key that is no setting of Martlet, by its name in Neo4j 5.
     private(set) var neo4jEntries: [String: Entry] = [:]
+    /// These end the start only if their provider is used. Files from Neo4j may have them for one that is not.
+    private(set) var refusedProviderKeys: [String: GraphError] = [:]
     let image: ContainerImage?
     /// Why no server may open the store; tools may.
     var refusalToStart: String?
@@ -60,6 +62,7 @@ public struct Configuration: Sendable {
 
         if let image { applyDefaults(of: image) }
         try applyRestrictions()
+        try checkProviders()
         try initialPassword?.requireAcceptable(characterCountMinimum: value(Settings.passwordLength))
         keepStoreCopies()
         warnOfKeysWithoutEffect()
@@ -184,14 +187,19 @@ public struct Configuration: Sendable {
     }
 
     private mutating func read(_ bytes: [UInt8], _ file: String) throws(GraphError) {
-        for (index, rawLine) in TextEncoding.lines(of: bytes).enumerated() {
+        var lines = Array(TextEncoding.lines(of: bytes).enumerated())[...]
+        while let (index, rawLine) = lines.popFirst() {
             let line = rawLine.trimmingSpaces
             if line.isEmpty || line.hasPrefix("#") || line.hasPrefix("!") { continue }
             guard let separator = line.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
                 throw GraphError(.configuration, "\(file) line \(index + 1): \"\(line)\" is not key=value")
             }
             let key = String(line[..<separator].trimmingSpaces)
-            let value = String(line[line.index(after: separator)...].trimmingSpaces)
+            var value = String(line[line.index(after: separator)...].trimmingSpaces)
+            // Neo4j's files have these on several lines. Any other value may end with a backslash.
+            while key.hasSuffix(".group_to_role_mapping"), value.hasSuffix("\\"), let next = lines.popFirst() {
+                value = String(value.dropLast()) + String(next.element.trimmingSpaces)
+            }
             // As Java's own files of this kind were. The file may hold this character itself.
             if value.contains("\u{FFFD}"), String(validating: bytes, as: UTF8.self) == nil {
                 throw GraphError(
@@ -228,7 +236,7 @@ public struct Configuration: Sendable {
         if let image, key.hasPrefix("server.directories."), !text.isEmpty, !text.hasPrefix("/") {
             text = image.home + "/" + text
         }
-        let setting = Settings.all.first { $0.name == key }
+        let setting = Settings.key(named: key)
         if setting == nil { neo4jEntries[key] = Entry(text: text, source: source) }
 
         switch ManualKeys.meaning(key, text) ?? Neo4j5Keys.meaning(key, text) {
@@ -253,9 +261,13 @@ public struct Configuration: Sendable {
     private mutating func set(_ setting: SettingKey, to text: String, _ source: String) throws(GraphError) {
         guard setting.accepts(text) else {
             let shown = setting.isSecret ? "…" : text
-            throw GraphError(
+            let refusal = GraphError(
                 .configuration, "\(source): \(setting.name)=\(shown) is not valid; allowed: \(setting.allowed)")
+            guard Self.provider(of: setting.name) != nil else { throw refusal }
+            refusedProviderKeys[setting.name] = refusal
+            return
         }
+        refusedProviderKeys[setting.name] = nil
         entries[setting.name] = Entry(text: text, source: source)
         if setting.name == Settings.tuningFile.name { try readTuning(text, source) }
     }
@@ -315,9 +327,17 @@ public struct Configuration: Sendable {
     /// A path that starts at ``baseDirectory``, unless it is absolute.
     func absolute(_ path: String) -> String { path.hasPrefix("/") ? path : baseDirectory + "/" + path }
 
+    /// All settings, and then those of families that have a value.
+    private var keys: [SettingKey] { Settings.all + entries.keys.sorted().compactMap(Settings.keyOfFamily) }
+
+    /// The names that stand in the keys of some families.
+    func members(of families: [SettingKey]) -> Set<String> {
+        Set(entries.keys.flatMap { key in families.compactMap { $0.member(in: key) } })
+    }
+
     /// Every key with its effective value and where it came from, one a line. Of secrets only the latter.
     public var dump: String {
-        Settings.all.map { setting in
+        keys.map { setting in
             let entry = entries[setting.name]
             let text = setting.isSecret && entry != nil ? "…" : entry?.text ?? setting.defaultText ?? ""
             return "\(setting.name)=\(text)  # \(entry?.source ?? "default")"
@@ -326,7 +346,7 @@ public struct Configuration: Sendable {
 
     /// The same for whoever asks the server; no value where there is none, or where it is a secret.
     var descriptions: [SettingDescription] {
-        Settings.all.map { setting in
+        keys.map { setting in
             let value = setting.isSecret ? nil : entries[setting.name]?.text ?? setting.defaultText
             var description = SettingDescription(
                 name: setting.name, meaning: setting.meaning, value: value, defaultValue: setting.defaultText,
@@ -339,7 +359,7 @@ public struct Configuration: Sendable {
     /// The table of keys for the documentation.
     public static var documentation: String {
         var lines = ["| key | default | allowed | meaning |", "| --- | --- | --- | --- |"]
-        for setting in Settings.all {
+        for setting in Settings.all + Settings.families {
             lines.append(
                 "| `\(setting.name)` | \(setting.defaultText.map { "`\($0)`" } ?? "–") | \(setting.allowed) | \(setting.meaning) |"
             )

@@ -10,14 +10,16 @@ struct Neo4jRestrictions {
     private static let httpModules = "server.http_enabled_modules"
     private static let readsFiles = "dbms.security.allow_csv_import_from_file_urls"
     private static let procedures = "dbms.security.procedures.allowlist"
-    private static let providers = ["dbms.security.authentication_providers", "dbms.security.authorization_providers"]
+    private static let authorizers = "dbms.security.authorization_providers"
+    private static let requiresAccount = "dbms.security.require_local_user"
     private static let readOnlyShell = "remote_shell_read_only"
     private static let tlsPolicies = ["dbms.ssl.policy.bolt", "dbms.ssl.policy.https"]
 
     /// Whether a key is judged here.
     static func covers(_ key: String) -> Bool {
         let names = [readOnlyDatabases, writableDatabases, httpEnabled, httpModules, readsFiles, procedures]
-        return (names + providers + [readOnlyShell] + tlsPolicies.map { $0 + ".client_auth" }).contains(key)
+        return (names + [authorizers, requiresAccount, readOnlyShell] + tlsPolicies.map { $0 + ".client_auth" })
+            .contains(key)
     }
 
     private(set) var configuration: Configuration
@@ -28,7 +30,7 @@ struct Neo4jRestrictions {
         applyReadOnlyDatabases()
         if try flag(Self.readsFiles) == false { self.configuration.entries[Settings.importDirectory.name] = nil }
         try requireHTTP()
-        try requireOwnLogins()
+        try requireKnownLogins()
         try requireAllProcedures()
         if try flag(Self.readOnlyShell) == true, !self.configuration.value(Settings.readOnly) {
             try refuse(
@@ -76,15 +78,24 @@ struct Neo4jRestrictions {
         }
     }
 
-    private func requireOwnLogins() throws(GraphError) {
-        for key in Self.providers where names(key).contains(where: { $0 != "native" }) {
-            try refuse(key, "Martlet has only users of its own. Set \(Settings.authEnabled.name)=true, and create them")
+    private func requireKnownLogins() throws(GraphError) {
+        let providers = Set(configuration.value(Settings.providers).map { $0.lowercased() })
+        if !names(Self.authorizers).isEmpty, Set(names(Self.authorizers)) != providers {
+            try refuse(
+                Self.authorizers,
+                "a user's roles come from who has checked the login. Name the same as in \(Settings.providers.name)")
+        }
+        if providers != ["native"], try flag(Self.requiresAccount) == true {
+            try refuse(
+                Self.requiresAccount,
+                "users of other providers have no account. Give roles only to the groups that may come")
         }
         for policy in Self.tlsPolicies where names(policy + ".client_auth") == ["require"] {
-            guard try flag(policy + ".enabled") == true else { continue }
+            guard try flag(policy + ".enabled") == true, configuration.value(Settings.clientAuthority) == nil else {
+                continue
+            }
             try refuse(
-                policy + ".client_auth",
-                "clients are not asked for certificates. Set \(Settings.authEnabled.name)=true, or let a proxy ask")
+                policy + ".client_auth", "name the authorities of the clients in \(Settings.clientAuthority.name)")
         }
     }
 

@@ -37,6 +37,7 @@ extension RESTService.Options {
         transactionTimeout = configuration.value(Settings.transactionTimeout)
         generatesWADL = configuration.value(Settings.wadl)
         queryAPIHasNeo4jStatuses = configuration.value(Settings.queryAPIStatuses) == .neo4j
+        requiresHTTPS = configuration.requiresHTTPS
         if let value = configuration.value(Settings.allowedOrigins) { allowedOrigins = value }
         if let allowed = configuration.value(Settings.documentSources), !allowed.isEmpty {
             let documents = ScriptDocuments(allowed: allowed)

@@ -25,6 +25,11 @@ public struct Setting<Value: Sendable>: Sendable {
             name: name, defaultText: defaultText, allowed: allowed, meaning: meaning, isSecret: false,
             accepts: { parse($0) != nil })
     }
+
+    /// One of a family, see ``SettingKey/named(_:)``.
+    func named(_ member: String) -> Setting {
+        Setting(key.named(member).name, default: key.defaultText ?? "", allowed: key.allowed, key.meaning, parse: parse)
+    }
 }
 
 /// One configuration key that may be absent.
@@ -42,6 +47,11 @@ public struct OptionalSetting<Value: Sendable>: Sendable {
         key = SettingKey(
             name: name, defaultText: nil, allowed: allowed, meaning: meaning, isSecret: isSecret,
             accepts: { parse($0) != nil })
+    }
+
+    /// One of a family, see ``SettingKey/named(_:)``.
+    func named(_ member: String) -> OptionalSetting {
+        OptionalSetting(key.named(member).name, allowed: key.allowed, key.meaning, isSecret: key.isSecret, parse: parse)
     }
 }
 
@@ -61,6 +71,25 @@ public struct SettingKey: Sendable {
     public var environmentName: String {
         "MARTLET_" + String(name.map { $0 == "." ? "_" : $0 }).uppercased()
     }
+
+    // MARK: Families
+
+    /// The key with a name in place of a part such as `<provider>`.
+    func named(_ member: String) -> SettingKey {
+        SettingKey(
+            name: beginning + member + end, defaultText: defaultText, allowed: allowed, meaning: meaning,
+            isSecret: isSecret,
+            accepts: accepts)
+    }
+
+    /// What a key has in place of that part; nil if it is not of this family.
+    func member(in key: String) -> String? {
+        guard key.hasPrefix(beginning), key.hasSuffix(end), key.count > beginning.count + end.count else { return nil }
+        return String(key.dropFirst(beginning.count).dropLast(end.count))
+    }
+
+    private var beginning: String { String(name.prefix { $0 != "<" }) }
+    private var end: String { String(name.drop { $0 != ">" }.dropFirst()) }
 }
 
 /// Parsers that several settings share.

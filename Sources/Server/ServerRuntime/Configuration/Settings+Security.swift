@@ -1,3 +1,4 @@
+internal import Authentication
 public import GraphModel
 package import Security
 
@@ -55,4 +56,55 @@ extension Settings {
     public static let auditLogCount = Setting<Int>(
         "martlet.security.audit_log.keep", default: "7", allowed: "0 to 1000",
         "Rotated audit logs that are kept", parse: Parse.integer(0...1000))
+    static let auditedData: Setting<AuditLog.DataLevel> = Setting(
+        "martlet.security.audit_log.data", default: "off", allowed: "off, writes or all",
+        "Which statements and requests on data the audit log has too, without their parameters",
+        parse: { AuditLog.DataLevel(rawValue: $0.lowercased()) })
+    static let requiresHTTPS: Setting<Bool> = Setting(
+        "martlet.security.require_https", default: "false", allowed: "true or false",
+        "Whether plain HTTP serves other machines only with health checks and the files of the web page",
+        parse: Parse.boolean)
+    static let clientAuthority: OptionalSetting<String> = OptionalSetting(
+        "martlet.security.client_ca_file", allowed: "a path",
+        "Authorities in PEM, from one of which every client of HTTPS and Bolt must show a certificate. It implies martlet.security.require_https, and TLS for Bolt",
+        parse: Parse.text)
+    static let providers: Setting<[String]> = Setting(
+        "dbms.security.authentication_providers", default: "native",
+        allowed: "native, ldap and oidc-NAME, separated by commas",
+        "Who knows the users: this database, a directory, identity providers. The name of an account here is never asked for elsewhere",
+        parse: { text in
+            let names = Parse.names(text)?.map { $0.hasPrefix("oidc-") ? $0 : $0.lowercased() } ?? []
+            let areKnown = names.allSatisfy { $0 == "native" || $0 == "ldap" || $0.hasPrefix("oidc-") }
+            return areKnown ? (names.isEmpty ? ["native"] : names) : nil
+        })
+}
+
+/// The limits of a role.
+enum RoleSettings {
+    static let all: [SettingKey] = [queryTimeout.key, queryMemory.key, transactionLimit.key, transactionCount.key]
+
+    static let queryTimeout: OptionalSetting<Milliseconds> = OptionalSetting(
+        "martlet.security.role.<role>.query_timeout", allowed: "a duration above 0",
+        "Longest time that a query of the role's users may run", parse: Parse.positiveDuration)
+    static let queryMemory: OptionalSetting<Int> = OptionalSetting(
+        "martlet.security.role.<role>.query_memory", allowed: "bytes above 0, or with k, M, G",
+        "As martlet.query.memory, for the role's users", parse: positiveByteCount)
+    static let transactionLimit: OptionalSetting<Int> = OptionalSetting(
+        "martlet.security.role.<role>.transaction_limit", allowed: "bytes above 0, or with k, M, G",
+        "As martlet.transaction.limit, for the statements of the role's users", parse: positiveByteCount)
+    static let transactionCount: OptionalSetting<Int> = OptionalSetting(
+        "martlet.security.role.<role>.max_transactions", allowed: "1 to 1000000",
+        "Transactions that the role's users together may have at once on this server",
+        parse: Parse.integer(1...1_000_000))
+
+    private static func positiveByteCount(_ text: String) -> Int? {
+        Parse.byteCount(text).flatMap { $0 > 0 ? Int(clamping: $0) : nil }
+    }
+}
+
+extension Parse {
+    /// Also in Neo4j's forms, such as `1m30s`.
+    static func positiveDuration(_ text: String) -> Milliseconds? {
+        (duration(text) ?? Neo4jValue.duration(text).flatMap(duration)).flatMap { $0.rawValue > 0 ? $0 : nil }
+    }
 }

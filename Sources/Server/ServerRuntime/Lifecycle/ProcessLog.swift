@@ -52,10 +52,10 @@ extension Configuration {
 
     /// The keys that have another value than in an earlier configuration, with the new one. Of secrets only the key.
     package func changes(since earlier: Configuration) -> [(key: String, text: String)] {
-        var changes: [(key: String, text: String)] = []
-        for (now, before) in zip(descriptions, earlier.descriptions) where now.value != before.value {
-            changes.append((now.name, now.value ?? ""))
-        }
-        return changes
+        let now = Dictionary(uniqueKeysWithValues: descriptions.map { ($0.name, $0.value ?? "") })
+        let before = Dictionary(uniqueKeysWithValues: earlier.descriptions.map { ($0.name, $0.value ?? "") })
+        // A key of a family is listed only where it has a value.
+        let names = descriptions.map(\.name) + before.keys.filter { now[$0] == nil }.sorted()
+        return names.filter { now[$0] ?? "" != before[$0] ?? "" }.map { ($0, now[$0] ?? "") }
     }
 }

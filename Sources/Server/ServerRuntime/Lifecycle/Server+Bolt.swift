@@ -59,6 +59,15 @@ extension Server {
         options.connectionCountMaximum = ownLimit > 0 ? ownLimit : configuration.value(Settings.connectionLimit)
         options.receiveTimeout = configuration.value(Settings.boltReceiveTimeout)
         options.tlsLevel = configuration.value(Settings.boltTLSLevel)
+        if configuration.value(Settings.clientAuthority) != nil {
+            guard options.tlsLevel == .required || !configuration.isSet(Settings.boltTLSLevel) else {
+                throw GraphError(
+                    .configuration,
+                    "\(Settings.boltTLSLevel.name)=\(options.tlsLevel.rawValue) would be a way around \(Settings.clientAuthority.name): set it to REQUIRED"
+                )
+            }
+            options.tlsLevel = .required
+        }
         guard security == nil else { return options }
         if options.tlsLevel == .required {
             throw GraphError(

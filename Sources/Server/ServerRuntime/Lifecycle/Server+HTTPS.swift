@@ -10,15 +10,25 @@ extension Server {
     ///
     /// Returns what clients are shown, for other protocols; nil without HTTPS.
     func listenSecurely(_ http: RESTService) async throws(GraphError) -> TLSServer? {
-        guard configuration.value(Settings.secureEnabled) else { return nil }
+        guard configuration.value(Settings.secureEnabled) else {
+            guard configuration.requiresHTTPS else { return nil }
+            throw GraphError(
+                .configuration,
+                "\(Settings.secureEnabled.name)=false: \(Settings.requiresHTTPS.name) and \(Settings.clientAuthority.name) need HTTPS"
+            )
+        }
         let isAskedFor =
-            configuration.value(Settings.securePort) != nil || configuration.value(Settings.certificate) != nil
+            configuration.requiresHTTPS || configuration.value(Settings.securePort) != nil
+            || configuration.value(Settings.certificate) != nil
             || configuration.value(Settings.certificateKey) != nil
         // What has to change when the next step fails.
         var key = Settings.certificate.name
         do throws(GraphError) {
             let identity = try secureIdentity()
-            let security = try TLSServer(identity: identity, onRenewal: logger.renewals("clients"))
+            let clientAuthorityPath = configuration.path(Settings.clientAuthority)
+            if clientAuthorityPath != nil { key += ", \(Settings.clientAuthority.name)" }
+            let security = try TLSServer(
+                identity: identity, clientAuthorityPath: clientAuthorityPath, onRenewal: logger.renewals("clients"))
             key = Settings.securePort.name
             let port = try await http.startSecure(on: portForHTTPS, security)
             let host = configuration.value(Settings.webAddress)
@@ -99,4 +109,9 @@ extension Server {
         if !["0.0.0.0", "::"].contains(host) { names.append(host) }
         return names
     }
+}
+
+extension Configuration {
+    /// Plain HTTP would be a way around the certificates of clients.
+    var requiresHTTPS: Bool { value(Settings.requiresHTTPS) || value(Settings.clientAuthority) != nil }
 }

@@ -164,7 +164,8 @@ public final class Server: Sendable {
             warnWhenOpen(host)
             logger.info("HTTP listens", metadata: ["address": "\(host):\(port)"])
             let certificate = try await listenSecurely(http)
-            if certificate != nil {
+            if let certificate {
+                open.security.certificates.add("clients") { certificate.certificateEnds }
                 let address = configuration.announced(HostPort(host: host, port: http.securePort))
                 database.change { $0.operations.httpsAddress = address.description }
             }
@@ -195,6 +196,7 @@ public final class Server: Sendable {
         options.changeCoordinator = assembly.changeCoordinator
         options.relays = assembly.relays
         options.audit = security.audit
+        options.certificateEnds = { [certificates = security.certificates] in certificates.ends }
         options.resourceUsage = { resources.usage }
         if let requestLog { options.logRequest = { requestLog.write($0) } }
         options.logsAgents = configuration.value(Settings.requestLogFormat) == .combined
@@ -212,7 +214,8 @@ public final class Server: Sendable {
     /// Notes a change in the audit log.
     func recordChange(_ what: String, by client: QueryOrigin?) {
         parts.withLock { $0?.security.audit }?.record(
-            .change, client?.user ?? "", client?.clientAddress ?? "", nil, what)
+            .change, client?.user ?? "", client?.clientAddress ?? "", nil, what,
+            impersonator: client?.access.impersonator)
     }
 
     /// Goes on in a new file if somebody has renamed the present one.

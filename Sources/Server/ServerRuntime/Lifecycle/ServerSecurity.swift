@@ -11,6 +11,8 @@ struct ServerSecurity: Sendable {
     let passwords: PasswordThread
     let audit: AuditLog?
     let rules: [AccessRule]
+    let certificates: CertificateWatch
+    private let providers: Providers
     private let configuration: Configuration
 
     /// Throws `.configuration` for rules that ask for a role where nobody logs on.
@@ -24,13 +26,17 @@ struct ServerSecurity: Sendable {
                 "\(Settings.securityRules.name) asks for a role: only users have one; set \(Settings.authEnabled.name)=true"
             )
         }
+        try configuration.requireLoginsForProviders()
+        certificates = CertificateWatch(configuration)
+        providers = try Providers(configuration, logger)
+        let dataLevel = configuration.value(Settings.auditedData)
         let path =
             configuration.path(Settings.auditLog)
-            ?? (asksForLogin ? configuration.path(Settings.location) + ".audit.jsonl" : nil)
+            ?? (asksForLogin || dataLevel != .off ? configuration.path(Settings.location) + ".audit.jsonl" : nil)
         audit = path.map { path in
             AuditLog(
                 path: path, byteCountMaximum: configuration.value(Settings.auditLogLength),
-                fileCount: configuration.value(Settings.auditLogCount),
+                fileCount: configuration.value(Settings.auditLogCount), dataLevel: dataLevel,
                 onFailure: { logger.error("\(Settings.auditLog.name): nothing is recorded: \($0)") })
         }
         passwords = PasswordThread(
@@ -44,8 +50,27 @@ struct ServerSecurity: Sendable {
         guard let audit else { return }
         options.noteStatement = { text, origin, error in
             let event: AuditLog.Event = error?.code == .forbidden ? .refusal : .change
-            audit.record(event, origin?.user ?? "", origin.map(Self.host) ?? "", error, text)
+            audit.record(
+                event, origin?.user ?? "", origin.map(Self.host) ?? "", error, text,
+                impersonator: origin?.access.impersonator)
         }
+        guard audit.dataLevel != .off else { return }
+        options.noteDataStatement = { query, database, origin, error in
+            guard audit.recordsData(thatIsWritten: query.changesGraph) else { return }
+            audit.record(
+                .data, origin?.user ?? "", origin.map(Self.host) ?? "", error, Self.withoutPasswords(query.text),
+                impersonator: origin?.access.impersonator, database: database)
+        }
+    }
+
+    /// A statement on data may have a command with a password in a string, or set a property of that name.
+    private static func withoutPasswords(_ text: String) -> String {
+        let lowerCaseBit: UInt8 = 0x20
+        let word = Array("password".utf8)
+        guard text.utf8.map({ $0 | lowerCaseBit }).contains(word),
+            let quote = text.utf8.firstIndex(where: "'\"".utf8.contains)
+        else { return text }
+        return text[..<quote] + "…"
     }
 
     /// A client's address without its port, which only Bolt tells.
@@ -61,15 +86,14 @@ struct ServerSecurity: Sendable {
         let databases = database.context.databases
         return Authenticator(
             passwords,
-            limiter: LoginLimiter(
-                failureCountMaximum: configuration.value(Settings.failedLoginMaximum),
-                lockTime: configuration.value(Settings.loginLockTime)),
+            limiter: LoginLimiter(configuration),
             accounts: { () throws(GraphError) in
                 let accounts = try databases.accounts()
                 // Drivers retry this, and it does not count as a wrong password.
                 if accounts.isEmpty { throw GraphError(.unavailable, "the first user is being made: try again") }
                 return accounts
             },
+            providers: providers, limits: configuration.roleLimits,
             improve: { login, hash in
                 // Another login does it if this one cannot.
                 Task { try? await databases.administering().replaceHash(of: login, by: hash) }
@@ -91,11 +115,16 @@ struct ServerSecurity: Sendable {
 
     func recordStart() {
         let state = configuration.value(Settings.authEnabled) ? "clients log in" : "nobody is asked for a password"
-        audit?.record(.start, "", "", nil, "\(state); rules: \(rules.count)")
+        let names = configuration.value(Settings.providers)
+        audit?.record(
+            .start, "", "", nil,
+            "\(state); rules: \(rules.count)"
+                + (names == ["native"] ? "" : "; providers: \(names.joined(separator: ", "))"))
     }
 
     func close() {
         passwords.close()
+        providers.close()
         audit?.close()
     }
 }

@@ -1,0 +1,62 @@
+import GraphModel
+import ServerRuntime
+import Testing
+
+@Suite struct ProviderSettingsTests {
+    private static let oidc = "dbms.security.oidc.firm."
+    private static let chosen = "dbms.security.authentication_providers=native,oidc-firm"
+    private static let complete = [
+        chosen, oidc + "audience=us", oidc + "well_known_discovery_uri=https://firm.invalid/d",
+    ]
+
+    private func load(_ lines: [String]) throws -> Configuration {
+        let overrides = lines.map { line in
+            (key: String(line.prefix { $0 != "=" }), value: String(line.drop { $0 != "=" }.dropFirst()))
+        }
+        return try Configuration(file: nil, environment: [:], overrides: overrides)
+    }
+
+    @Test(arguments: [
+        ([chosen], "firm.audience is missing"),
+        ([chosen, oidc + "audience=us", oidc + "issuer=them"], "well_known_discovery_uri is missing"),
+        (complete + [oidc + "jwks_uri=http://firm.invalid/keys"], "https://"),
+        (complete + ["martlet.security.oidc.firm.algorithms=RS256,HS256"], "algorithms=RS256,HS256 is not valid"),
+        (complete + [oidc + "get_groups_from_user_info=true"], "allowed: false"),
+        (complete + [oidc + "params=client_id=us;client_secret=x"], "without a client_secret"),
+        (complete + ["dbms.security.authorization_providers=native"], "who has checked the login"),
+        (complete + ["dbms.security.require_local_user=true"], "have no account"),
+        (["dbms.security.authentication_providers=plugin-x"], "native, ldap and oidc-NAME"),
+        (
+            ["dbms.security.ldap.host=ldap://a/dc=org", "dbms.security.authentication_providers=LDAP"],
+            "ldaps://host:port"
+        ),
+        (["martlet.security.role.own.max_transactions=0"], "1 to 1000000"),
+    ])
+    func whatCannotBeObeyedEndsTheStart(lines: [String], reason: String) throws {
+        let error = try #require(throws: GraphError.self) { try load(lines) }
+        #expect(error.code == .configuration && error.message.contains(reason), "\(error.message)")
+    }
+
+    @Test(arguments: [
+        ([oidc + "audience=us"], "lacks oidc-firm"),
+        ([oidc + "auth_flow=implicit"], "lacks oidc-firm"),
+        (["dbms.security.ldap.host=ldaps://[::1]:636"], "lacks ldap"),
+        (["dbms.security.ldap.host=firm.invalid", "dbms.security.authentication_providers=ldap"], "in plain text"),
+    ])
+    func whatIsUselessOrRiskyIsNamed(lines: [String], reason: String) throws {
+        let warnings = try load(lines).warnings
+        #expect(warnings.count == 1 && warnings[0].contains(reason), "\(warnings)")
+    }
+
+    @Test func keysOfFamiliesAreListedAndTheirChangesSeen() throws {
+        let before = try load(Self.complete + ["martlet.security.role.a.b.query_timeout=1s"])
+        let after = try load(
+            Self.complete + ["martlet.security.oidc.firm.client_secret=planted", Self.oidc + "issuer=x"])
+        #expect(after.warnings.isEmpty)
+        #expect(after.dump.contains("firm.client_secret=…") && !after.dump.contains("planted"))
+        #expect(
+            after.changes(since: before).map(\.key) == [
+                Self.oidc + "issuer", "martlet.security.role.a.b.query_timeout",
+            ])
+    }
+}
