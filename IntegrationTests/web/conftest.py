@@ -18,6 +18,9 @@ MARKUP = "<img src=x onerror=document.title='broken'><b>Eve</b>"
 class Site:
     """One member: its address, and that of its page."""
 
+    # Further addresses that its page may go to.
+    others = ()
+
     def __init__(self, address):
         self.address = address
         self.page = address + "webadmin/"
@@ -120,4 +123,4 @@ def open_page(browser, request):
 
 
 def is_own(address, server):
-    return address.startswith((server.page[: -len("webadmin/")], "blob:", "data:"))
+    return address.startswith((server.page[: -len("webadmin/")], "blob:", "data:", *server.others))

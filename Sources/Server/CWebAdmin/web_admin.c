@@ -138,6 +138,9 @@ static const unsigned char libraries_d3_force_js[] = {
 static const unsigned char martlet_svg[] = {
 #embed "page/martlet.svg"
 };
+static const unsigned char login_js[] = {
+#embed "page/login.js"
+};
 static const unsigned char overview_assessment_js[] = {
 #embed "page/overview/assessment.js"
 };
@@ -271,6 +274,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("query/tabs.js", query_tabs_js),
     FILE_AT("query/welcome.js", query_welcome_js),
     FILE_AT("sample/graph.cypher", sample_graph_cypher),
+    FILE_AT("login.js", login_js),
     FILE_AT("server.js", server_js),
     FILE_AT("status.js", status_js),
     FILE_AT("style/base.css", style_base_css),

@@ -1,6 +1,7 @@
 // The frame of the page: the views, their addresses, and the state at the top right.
 import { databaseChoice, listDatabases } from "./databases.js";
 import { make, put } from "./dom.js";
+import { logIn } from "./login.js";
 import { brief } from "./overview/assessment.js";
 import { watchStatus } from "./status.js";
 
@@ -68,6 +69,8 @@ function decoded(part) {
     return part;
   }
 }
+
+await logIn(main);
 
 const state = document.getElementById("state");
 state.before(databaseChoice);

@@ -35,20 +35,27 @@ function exactly(key, value) {
   return this[key] instanceof Exact ? JSON.rawJSON(this[key].text) : value;
 }
 
+/** The token of a single sign-on, which goes with every request; `onRefusal` is called when the server no longer takes it. */
+export const signOn = { token: null, onRefusal: () => {} };
+
 /** Sends a request and gives back `{ status, type, text, headers }`, whatever the status is. */
 export async function send(path, { method = "GET", body, headers = {}, signal } = {}) {
   const options = { method, signal, headers: { Accept: "application/json", ...headers } };
+  const address = new URL(path.replace(/^\/+/, ""), root);
+  const hasToken = signOn.token && address.origin === root.origin && !options.headers.Authorization;
+  if (hasToken) options.headers.Authorization = `Bearer ${signOn.token}`;
   if (body !== undefined) {
     options.headers["Content-Type"] ??= "application/json";
     options.body = typeof body === "string" ? body : JSON.stringify(body, exactly);
   }
   let answer;
   try {
-    answer = await fetch(new URL(path.replace(/^\/+/, ""), root), options);
+    answer = await fetch(address, options);
   } catch (problem) {
     if (problem.name === "AbortError") throw problem;
     throw new Refusal("The server does not answer.", "NoAnswer", 0);
   }
+  if (hasToken && answer.status === 401) signOn.onRefusal();
   return { status: answer.status, ok: answer.ok, headers: answer.headers, text: await answer.text() };
 }
 
