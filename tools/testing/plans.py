@@ -66,7 +66,7 @@ def everything() -> list[Stage]:
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
         suite("databases", "-k", "not test_rare"),
-        *map(suite, ["shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
+        *map(suite, ["logins", "shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [
@@ -100,6 +100,7 @@ def soak() -> list[Stage]:
         suite("drivers", MARTLET_DRIVER="5"),
         suite("rest_clients", "openapi"),
         suite("access", "-k", "test_described"),
+        suite("access", "-k", "test_random_privileges", MARTLET_ROUNDS="500", MARTLET_SEED="100"),
         swift("restricted", "--filter", "Restricted", variables=MANY_PRIVILEGES),
         Group("thread-sanitizer", sanitize.split(), sanitizer),
         *(swift(name, "--filter", name, variables={"MARTLET_FUZZ_SECONDS": "300"}) for name in suites),
