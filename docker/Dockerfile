@@ -28,7 +28,8 @@ RUN tools/generate/licences --to /out/copyright
 FROM debian:bookworm-slim
 RUN apt-get update \
     && apt-get install -y --no-install-recommends \
-        ca-certificates libedit2 libjemalloc2 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata wget zlib1g \
+        ca-certificates libedit2 libjemalloc2 libldap-2.5-0 libssl3 libstdc++6 libstemmer0d libutf8proc2 libzstd1 tzdata \
+        wget zlib1g \
     && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --no-create-home --home-dir /data --shell /usr/sbin/nologin martlet
 # Compose files for Neo4j's image name its user.
