@@ -19,6 +19,7 @@ def provider():
 @pytest.fixture
 def server(tmp_path, provider):
     settings = provider.settings | {"martlet.security.oidc.firm.client_secret": "planted"}
+    settings["org.neo4j.server.rest.security_rules"] = "/db/manage/* nobody"
     with Instance(PROGRAM, str(tmp_path), settings, PASSWORD) as instance:
         yield instance
 

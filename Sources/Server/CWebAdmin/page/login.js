@@ -1,6 +1,7 @@
 // Single sign-on, by an authorization code with PKCE (RFC 7636). The token stays in this tab.
 import { button, make, put } from "./dom.js";
 import { ask, signOn } from "./server.js";
+import { watchStatus } from "./status.js";
 
 const keys = { token: "martlet.token", attempt: "martlet.login", password: "martlet.password" };
 
@@ -12,7 +13,7 @@ export async function logIn(main) {
     await finishAttempt();
     signOn.token = sessionStorage.getItem(keys.token);
     // A refusal says why: the token may be for another audience, or have expired.
-    if (signOn.token) await ask("db/manage/").catch(requireNoRefusal);
+    if (signOn.token) await ask("hastatus").catch(requireNoRefusal);
   } catch (problem) {
     sessionStorage.removeItem(keys.token);
     signOn.token = null;
@@ -20,7 +21,8 @@ export async function logIn(main) {
   }
   if (!signOn.token && !sessionStorage.getItem(keys.password)) await choose(main, offer);
   if (!signOn.token) return;
-  signOn.onRefusal = () => location.reload();
+  // Elsewhere this status may come from a rule that closes the path.
+  watchStatus((_, problem) => problem?.status === 401 && location.reload());
   document.querySelector("header").append(button("Log out", logOut, { class: "quiet" }));
 }
 
@@ -38,11 +40,11 @@ function choose(main, { providers, password }, message) {
   const note = make("p", { role: "alert", class: "note bad", hidden: !message }, message);
   const complain = problem => Object.assign(note, { hidden: false, textContent: problem.message });
   const views = document.getElementById("views");
-  views.hidden = true;
+  views.style.visibility = "hidden";
   return new Promise(resolve => {
     const usePassword = () => {
       sessionStorage.setItem(keys.password, "chosen");
-      views.hidden = false;
+      views.style.visibility = "";
       resolve();
     };
     const buttons = providers.map(provider =>

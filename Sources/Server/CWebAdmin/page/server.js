@@ -35,8 +35,8 @@ function exactly(key, value) {
   return this[key] instanceof Exact ? JSON.rawJSON(this[key].text) : value;
 }
 
-/** The token of a single sign-on, which goes with every request; `onRefusal` is called when the server no longer takes it. */
-export const signOn = { token: null, onRefusal: () => {} };
+/** The token of a single sign-on, which goes with every request. */
+export const signOn = { token: null };
 
 /** Sends a request and gives back `{ status, type, text, headers }`, whatever the status is. */
 export async function send(path, { method = "GET", body, headers = {}, signal } = {}) {
@@ -55,7 +55,6 @@ export async function send(path, { method = "GET", body, headers = {}, signal } 
     if (problem.name === "AbortError") throw problem;
     throw new Refusal("The server does not answer.", "NoAnswer", 0);
   }
-  if (hasToken && answer.status === 401) signOn.onRefusal();
   return { status: answer.status, ok: answer.ok, headers: answer.headers, text: await answer.text() };
 }
 
