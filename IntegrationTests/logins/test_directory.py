@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import neo4j
 import pytest
-from conftest import COUNT, WHO, Authority, audit_lines, code_of, driver_of, rows
+from conftest import COUNT, WHO, Authority, audit_lines, code_of, driver_of, refusal_to_start, rows
 from harness import basic, free_ports, until
 from slapd import BASE, SYSTEM, group_of
 
@@ -106,6 +106,14 @@ def test_tls_needs_the_right_certificate(start, directory, authority, tmp_path, 
         directory.start()
         assert status_of(server, "bo") == 503
     assert "its certificate must name 127.0.0.1" in server.log()
+
+
+def test_a_missing_authority_ends_the_start(tmp_path, directory):
+    settings = directory.settings() | {
+        "martlet.security.ldap.ca_file": "absent.pem",
+        "dbms.security.auth_enabled": "true",
+    }
+    assert "absent.pem" in refusal_to_start(tmp_path / "server", settings)
 
 
 def test_the_next_host_is_asked_when_one_refuses_or_is_silent(start, directory, authority):

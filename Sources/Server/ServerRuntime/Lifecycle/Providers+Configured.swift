@@ -13,6 +13,8 @@ extension Providers {
         let log: @Sendable (String) -> Void = { logger.warning("\($0)") }
         do throws(GraphError) {
             if configuration.usesDirectory {
+                // The library would read a wrong file only at the first login.
+                _ = try TLSClient(authorityPath: configuration.path(LDAPSettings.authority), identity: nil)
                 directory = try Directory(try Directory.Options(configuration), LoginLimiter(configuration), log: log)
             }
             for name in configuration.identityProviderNames {
