@@ -18,9 +18,6 @@ MARKUP = "<img src=x onerror=document.title='broken'><b>Eve</b>"
 class Site:
     """One member: its address, and that of its page."""
 
-    # Further addresses that its page may go to.
-    others = ()
-
     def __init__(self, address):
         self.address = address
         self.page = address + "webadmin/"
@@ -101,14 +98,14 @@ def open_page(browser, request):
     """Opens an address of a server's page. Whatever goes wrong in the page, or leaves this machine, fails the test."""
     contexts, problems = [], []
 
-    def open_page(server, address="", **options):
+    def open_page(server, address="", others=(), **options):
         context = browser.new_context(viewport={"width": 1280, "height": 800}, accept_downloads=True, **options)
         context.set_default_timeout(20_000)
         page = context.new_page()
         contexts.append((context, page))
         page.on("pageerror", lambda error: problems.append(f"{error}\n{error.stack}"))
         page.on("console", lambda message: problems.append(message.text) if message.type == "error" else None)
-        page.on("request", lambda made: problems.append(made.url) if not is_own(made.url, server) else None)
+        page.on("request", lambda made: problems.append(made.url) if not is_own(made.url, server, others) else None)
         page.goto(server.page + address)
         return page
 
@@ -122,5 +119,5 @@ def open_page(browser, request):
     assert [problem for problem in problems if "Failed to load resource" not in problem] == []
 
 
-def is_own(address, server):
-    return address.startswith((server.page[: -len("webadmin/")], "blob:", "data:", *server.others))
+def is_own(address, server, others):
+    return address.startswith((server.page[: -len("webadmin/")], "blob:", "data:", *others))

@@ -25,10 +25,8 @@ def server(tmp_path, provider):
 
 
 @pytest.fixture
-def site(server, provider):
-    site = Site(server.url + "/")
-    site.others = (provider.url,)
-    return site
+def site(server):
+    return Site(server.url + "/")
 
 
 def log_in(page, name):
@@ -37,8 +35,8 @@ def log_in(page, name):
     page.keyboard.press("Enter")
 
 
-def test_a_login_leads_back_to_where_it_began(server, site, open_page):
-    page = open_page(site, "#/query")
+def test_a_login_leads_back_to_where_it_began(server, site, provider, open_page):
+    page = open_page(site, "#/query", others=[provider.url])
     sent = []
     page.on("request", lambda request: sent.append(request.url))
     log_in(page, "grace")
