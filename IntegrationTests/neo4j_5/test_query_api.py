@@ -80,7 +80,8 @@ def test_a_transaction_spans_requests(post, ending):
 def test_errors(post):
     assert code(post("RETURN")) == (400, "SyntaxError")
     assert code(post("CREATE ()", accessMode="READ")) == (400, "AccessMode")
-    for body in ({"impersonatedUser": "x"}, {"kind": TYPED, "parameters": {"p": typed("Integer", "x")}}):
+    assert code(post("RETURN 1", impersonatedUser="absent")) == (403, "Forbidden")
+    for body in ({"impersonatedUser": 1}, {"kind": TYPED, "parameters": {"p": typed("Integer", "x")}}):
         assert code(post("RETURN 1", **body)) == (400, "Invalid")
     post("CREATE CONSTRAINT FOR (n:Once) REQUIRE n.v IS UNIQUE")
     assert code(post("CREATE (:Once {v: 1}), (:Once {v: 1})")) == (400, "ConstraintValidationFailed")
