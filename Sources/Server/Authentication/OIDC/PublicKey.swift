@@ -38,7 +38,8 @@ final class PublicKey: Sendable {
     private let kind: String
     /// The only algorithm that it is for, if the provider names one.
     private let algorithmName: String?
-    // Safety: only the initializer sets it up. OpenSSL lets several threads verify with one key.
+    // Safety: the fetching task sets it up, and hands it on under the lock of `Publications.state`. Event loops then only
+    // verify with it, each with a context of its own, which OpenSSL allows.
     nonisolated(unsafe) private let pointer: OpaquePointer
 
     private static let rsaBitCountMinimum: Int32 = 2048

@@ -58,7 +58,7 @@ struct LoginRoutes: Sendable {
             json.field("token", token)
             json.endObject()
         }
-        answer.headers.append(HTTPField(name: HTTPField.Name("Cache-Control"), value: "no-store"))
+        answer.headers.append(HTTPField(name: .cacheControl, value: "no-store"))
         return answer
     }
 }

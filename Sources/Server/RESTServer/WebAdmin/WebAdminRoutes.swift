@@ -77,7 +77,7 @@ struct WebAdminRoutes: Sendable {
 }
 
 extension HTTPField.Name {
-    fileprivate static let cacheControl = HTTPField.Name("Cache-Control")
+    static let cacheControl = HTTPField.Name("Cache-Control")
     fileprivate static let entityTag = HTTPField.Name("ETag")
     fileprivate static let ifNoneMatch = HTTPField.Name("If-None-Match")
 }

@@ -67,8 +67,8 @@ struct ServerSecurity: Sendable {
     private static func withoutPasswords(_ text: String) -> String {
         let lowerCaseBit: UInt8 = 0x20
         let word = Array("password".utf8)
-        guard text.utf8.map({ $0 | lowerCaseBit }).contains(word),
-            let quote = text.utf8.firstIndex(where: "'\"".utf8.contains)
+        guard let quote = text.utf8.firstIndex(where: "'\"".utf8.contains),
+            text.utf8.map({ $0 | lowerCaseBit }).contains(word)
         else { return text }
         return text[..<quote] + "…"
     }
