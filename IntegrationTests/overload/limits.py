@@ -39,6 +39,15 @@ def counted_stacks(process):
     return count * STACK_KIBIBYTES >> 10
 
 
+def nicenesses(process):
+    """Those that the threads of a process have."""
+    found = set()
+    for thread in os.listdir(f"/proc/{process.pid}/task"):
+        with contextlib.suppress(ProcessLookupError):
+            found.add(os.getpriority(os.PRIO_PROCESS, int(thread)))
+    return found
+
+
 class PeakWatch:
     """Samples the data segments of running servers. `peak` is the largest, without the stacks that they began with."""
 

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 import neo4j
 from clients import Bolt, once, rows
 from harness import PROGRAM, Members, until
-from limits import PeakWatch, launcher, promised_peak
+from limits import PeakWatch, launcher, nicenesses, promised_peak
 
 LIMIT = 500
 NAMES = [f"tenant{number}" for number in range(24)]
@@ -36,6 +36,9 @@ def test_busy_databases_stay_within_the_limit_of_each_member(tmp_path):
         assert written.count(None) < len(written) / 2
         for member in members:
             assert "no master heard" not in member.log().partition("tenant0: ")[2], "there was an election"
+            assert "has lost its lease" not in member.log()
+            # A thread of low priority would hold the others up, whenever it has the lock on the mappings.
+            assert len(nicenesses(member.process)) == 1
             for name in NAMES:
                 # A member has applied all that was before its own write.
                 rows(member, f"USE {name} CREATE ()")

@@ -15,6 +15,9 @@ package enum MemoryLimits {
     /// The limit of its private, writable mappings, touched or not: `ulimit -d`.
     static var dataSegment: Int { limit(of: RLIMIT_DATA) }
 
+    /// Whether a limit counts mappings, and not the pages in use.
+    static var countsMappings: Bool { min(dataSegment, limit(of: RLIMIT_AS)) < .max }
+
     private static func limit(of resource: __rlimit_resource) -> Int {
         var limit = rlimit()
         let isKnown = getrlimit(__rlimit_resource_t(resource.rawValue), &limit) == 0 && limit.rlim_cur > 0

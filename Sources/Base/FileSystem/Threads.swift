@@ -124,7 +124,8 @@ public final class DedicatedThread: Sendable {
     ///
     /// - Parameters:
     ///   - name: shown by `top -H` and debuggers; at most 15 bytes, the rest is cut off.
-    ///   - niceness: 0 to 19. When processors are busy, threads with a higher number get less time.
+    ///   - niceness: 0 to 19. When processors are busy, threads with a higher number get less time. It has
+    ///     no effect under `ulimit -d` or `-v`.
     public init(name: String, niceness: Int32 = 0, _ body: @escaping @Sendable () -> Void) {
         guard let started = Self.startWithStack(name, niceness, body) else {
             preconditionFailure("cannot start thread \(name)")
@@ -166,9 +167,7 @@ public final class DedicatedThread: Sendable {
                 _ = Glibc.write(comm, bytes, bytes.count)
                 Glibc.close(comm)
             }
-            // On Linux this changes the calling thread only. Where it is not allowed, the thread runs at normal
-            // priority.
-            if niceness > 0 { _ = setpriority(Int32(PRIO_PROCESS.rawValue), 0, niceness) }
+            ThreadPriority.lower(to: niceness)
             body()
         }
         let box = Unmanaged.passRetained(Box(named))
@@ -232,13 +231,6 @@ public final class ThreadLocal<Object: AnyObject>: Sendable {
             if let before { Unmanaged<AnyObject>.fromOpaque(before).release() }
         }
     }
-}
-
-/// Lowers the calling thread's priority for good, so that all others go first when processors are busy. For work in the
-/// background. Does nothing where the system does not allow it.
-public func lowerThreadPriority() {
-    // On Linux each thread has its own priority, and 0 means the calling thread.
-    _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
 }
 
 /// Lets the calling thread sleep. Only for threads that may block.

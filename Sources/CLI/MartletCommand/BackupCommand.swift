@@ -203,8 +203,8 @@ struct BackupCommand: ParsableCommand {
 
     /// Returns how many databases it has left out without being told to.
     private func backUp() throws -> Int {
-        // The threads that are made from here on are as low: a server on this machine goes first.
-        if !follow { lowerThreadPriority() }
+        // A server on this machine goes first.
+        if !follow { ThreadPriority.lowerForProcess() }
         let options = try toolOptions()
         if follow {
             try followLog(options)

@@ -144,6 +144,13 @@ public struct Configuration: Sendable {
         if initialPassword != nil, !value(Settings.authEnabled), let entry = entries[Settings.authEnabled.name] {
             warnings.append("\(entry.source): \(Settings.authEnabled.name)=false, so NEO4J_AUTH has no effect")
         }
+        if !ThreadPriority.canDiffer, value(Settings.queryNiceness) > 0,
+            let entry = entries[Settings.queryNiceness.name]
+        {
+            warnings.append(
+                "\(entry.source): \(Settings.queryNiceness.name) has no effect under ulimit -d or -v: use a container's memory limit"
+            )
+        }
         if !keysWithoutMeaning.isEmpty {
             let keys = keysWithoutMeaning.sorted().joined(separator: ", ")
             warnings.append("these keys have no meaning here, and nothing is lost without them: \(keys)")

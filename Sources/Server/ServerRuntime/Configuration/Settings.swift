@@ -169,7 +169,7 @@ public enum Settings {
         parse: Parse.integer(0...1024))
     public static let queryNiceness = Setting<Int>(
         "martlet.query.niceness", default: "8", allowed: "0 to 19",
-        "How much threads that run queries let heartbeats, status and the log go first when processors are short (nice)",
+        "How much threads that run queries let heartbeats, status and the log go first when processors are short (nice). No effect under `ulimit -d` or `-v`",
         parse: Parse.integer(0...19))
     public static let queryTimeout = Setting<Milliseconds>(
         "org.neo4j.server.webserver.limit.executiontime", default: "0", allowed: "a duration; 0 is no limit",
