@@ -60,10 +60,12 @@ public struct ResourceUsage: Sendable, Equatable {
     /// The lines of a file that have the form `Name: 123 kB`, in bytes.
     static func lines(_ path: String) -> [String: UInt64] {
         var found: [String: UInt64] = [:]
-        let text = String(decoding: (try? readStream(path)) ?? [], as: UTF8.self)
-        for line in text.split(separator: "\n") where line.hasSuffix(" kB") {
-            let words = line.split(whereSeparator: { ": \t".contains($0) })
-            if words.count == 3, let number = UInt64(words[1]) { found[String(words[0])] = number << 10 }
+        // By bytes, not by characters: the memory guard comes here a hundred times a second.
+        let bytes: [UInt8] = (try? readStream(path)) ?? []
+        for line in bytes.split(separator: UInt8(ascii: "\n")) where line.suffix(3).elementsEqual(" kB".utf8) {
+            let words = line.split { $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+            guard words.count == 3, let number = UInt64(String(decoding: words[1], as: UTF8.self)) else { continue }
+            found[String(decoding: words[0], as: UTF8.self)] = number << 10
         }
         return found
     }
