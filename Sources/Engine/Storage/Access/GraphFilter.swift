@@ -11,7 +11,7 @@ final class GraphFilter {
     let rights: Rights
     let visibility: Visibility
     /// Whether any node or relationship may be hidden, and not only properties.
-    let hidesElements: Bool
+    private let hidesElements: Bool
     // Safety: the transaction owns its filter.
     private unowned(unsafe) let transaction: Transaction
     private var derived: Derived = Derived()
@@ -38,6 +38,19 @@ final class GraphFilter {
 
     func hides(nodes: Bool) -> Bool { nodes ? visibility.hidesNodes : hidesElements }
 
+    /// Whether a relationship of these types may be hidden. No types stand for all.
+    ///
+    /// The answer can turn to false as the visibility learns more.
+    @inline(__always)
+    func hides(types: [TokenID]) -> Bool {
+        if needsRelationships(types) { return true }
+        // A survey does not know the transaction's own relationships.
+        return transaction.hasOwnAdjacency ? visibility.hidesNodes : visibility.mayHideNodes(ofTypes: types)
+    }
+
+    /// The same for one type, or with nil for all.
+    func hides(type: TokenID?) -> Bool { hides(types: type.map { [$0] } ?? []) }
+
     // MARK: Scans and counts
 
     /// Appends up to `limit` visible entities. Returns false at the end of the scan.
@@ -53,7 +66,10 @@ final class GraphFilter {
             let start = ids.count
             hasMore = transaction.unfiltered { scan(room, &ids) }
             invariant(ids.count - start <= max(0, room), "a scan has found more than its limit")
-            ids.keep(from: start) { visibility.shows($0, isNode: areNodes) }
+            visibility.expect(questionCount: ids.count - start)
+            if !areNodes || visibility.mayHide(anyOf: ids[start...]) {
+                ids.keep(from: start) { visibility.shows($0, isNode: areNodes) }
+            }
             room -= ids.count - start
         } while hasMore && room > 0
         return hasMore
@@ -63,6 +79,12 @@ final class GraphFilter {
     func count(_ token: TokenID?, ofNodes: Bool) -> Int {
         forgetOutdated()
         if let known = ofNodes ? derived.nodeCounts[token] : derived.relationshipCounts[token] { return known }
+        if !ofNodes {
+            let whole = token.map { transaction.estimatedCount(.relationshipType, $0) }
+            let wholeCount = whole ?? transaction.estimatedRelationshipCount
+            if hides(type: token) { visibility.expect(questionCount: wholeCount) }
+            if !hides(type: token) { return wholeCount }
+        }
         var count = 0
         if transaction.isReadOnly {
             var cursor: UInt64 = 0
@@ -119,6 +141,11 @@ final class GraphFilter {
         let firstCount = counts.count
         transaction.unfiltered { expand(&neighbours, &relationships, &counts) }
         let asksRelationships = needsRelationships(types)
+        visibility.expect(questionCount: nodes.count + neighbours.count - runs.neighbourStart)
+        guard
+            asksRelationships || visibility.mayHide(anyOf: nodes)
+                || visibility.mayHide(anyOf: neighbours[runs.neighbourStart...])
+        else { return }
         for (node, place) in zip(nodes, firstCount..<counts.count) {
             counts[place] = keep(counts[place], at: node, asksRelationships, &runs, &neighbours, &relationships)
         }
@@ -141,6 +168,7 @@ final class GraphFilter {
             }
         }
         let count = neighbours.count - runs.neighbourStart
+        visibility.expect(questionCount: 1 + count)
         _ = keep(count, at: node.rawValue, asksRelationships, &runs, &neighbours, &relationships)
         runs.dropRest(&neighbours, &relationships)
     }
@@ -222,9 +250,18 @@ final class GraphFilter {
         let visibility = visibility
         if visibility.mayHide(key, ofNodes: areNodes) {
             for row in ids.indices where !visibility.shows(key, of: ids[row], isNode: areNodes) { body(row) }
-        } else if hides(nodes: areNodes) {
-            for row in ids.indices where !visibility.shows(ids[row], isNode: areNodes) { body(row) }
+        } else {
+            forEachHidden(among: ids, areNodes: areNodes, body)
         }
+    }
+
+    /// Calls `body` with each row whose entity is hidden.
+    @inline(__always)
+    func forEachHidden(among ids: ContiguousArray<UInt64>, areNodes: Bool, _ body: (Int) -> Void) {
+        let visibility = visibility
+        visibility.expect(questionCount: ids.count)
+        guard areNodes ? visibility.mayHide(anyOf: ids[...]) : hidesElements else { return }
+        for row in ids.indices where !visibility.shows(ids[row], isNode: areNodes) { body(row) }
     }
 
     // MARK: Indexes

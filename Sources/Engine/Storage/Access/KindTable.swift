@@ -83,6 +83,13 @@ struct KindTable {
 
     var hasConditions: Bool { traversing.contains { $0.condition != nil } }
 
+    /// Every hidden entity has one of these labels or types. nil stands for any.
+    var tokensOfHidden: [TokenID?] {
+        let denied = Set(traversing.filter(\.isDenial).map(\.token))
+        let grantsAll = Self.areAllAllowed(by: traversing.filter { !$0.isDenial })
+        return grantsAll && !denied.contains(nil) ? Array(denied) : [nil]
+    }
+
     /// Whether a property may be hidden on an entity that is visible.
     func mayHide(_ key: TokenID) -> Bool { !Self.areAllAllowed(by: reading.lazy.filter { $0.key ?? key == key }) }
 

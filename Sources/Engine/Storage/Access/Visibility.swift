@@ -10,7 +10,10 @@ internal import Security
 ///
 /// It goes by the labels and values of the snapshot, not by the changes of a transaction. So nothing appears or vanishes under
 /// a statement that writes. What the snapshot lacks is the transaction's own, and visible.
+///
+/// A statement that asks about many nodes gets a ``NodeSurvey``, once its questions have cost about as much as that will.
 final class Visibility {
+    private let state: AppliedState
     private let view: StoreView
     private let base: Base
     private let at: UInt64
@@ -23,6 +26,9 @@ final class Visibility {
     private let labelSets: UnsafeMutableBufferPointer<KnownLabelSet>
     /// Up to the last type that a rule names.
     private let kindsOfTypes: ContiguousArray<Int>
+    private var survey: NodeSurvey = NodeSurvey()
+    /// How many more questions pay for the survey.
+    private var questionsUntilSurvey: Int = .max
     let hidesNodes: Bool
     /// Also some whose nodes are visible.
     let hidesRelationships: Bool
@@ -37,8 +43,13 @@ final class Visibility {
 
     /// A power of two.
     private static var labelSetCount: Int { 512 }
+    /// To survey one node takes about as long as so many questions.
+    private static let questionsPerCandidate: Int = 4
+    /// A survey cannot be cancelled. For so many nodes it takes about a tenth of a second.
+    private static let candidateCountMaximum: Int = 1 << 22
 
     init(_ rights: Rights, in state: AppliedState) {
+        self.state = state
         view = state.view
         base = state.view.base
         at = state.position.transactionID.rawValue
@@ -58,6 +69,13 @@ final class Visibility {
         self.kindsOfTypes = kindsOfTypes
         hidesNodes = nodes.hidesEntities
         hidesRelationships = relationships.hidesEntities
+        guard hidesNodes else { return }
+        let candidateCount = nodes.tokensOfHidden.reduce(0) { count, label in
+            count + (label.map(state.counts.nodes(label:)) ?? state.counts.nodes)
+        }
+        if candidateCount <= Self.candidateCountMaximum {
+            questionsUntilSurvey = Self.questionsPerCandidate * candidateCount
+        }
     }
 
     deinit { labelSets.deallocate() }
@@ -65,7 +83,7 @@ final class Visibility {
     // MARK: The whole graph
 
     /// Whether all nodes with the same labels are visible, or none.
-    var goesByLabelsAlone: Bool { !nodes.hasConditions }
+    var goesByLabelsAlone: Bool { !hidesNodes || !nodes.hasConditions }
 
     func mayHide(_ key: TokenID, ofNodes: Bool) -> Bool { ofNodes ? nodes.mayHide(key) : relationships.mayHide(key) }
 
@@ -77,11 +95,37 @@ final class Visibility {
             || !types.isEmpty && types.allSatisfy { relationships.visibility(of: kind(ofType: $0)) == .yes }
     }
 
+    // MARK: The survey
+
+    /// Says that so many questions about single nodes or relationships follow.
+    @inline(__always)
+    func expect(questionCount: Int) {
+        questionsUntilSurvey &-= questionCount
+        if questionsUntilSurvey < 0 { takeSurvey() }
+    }
+
+    @inline(never)
+    private func takeSurvey() {
+        invariant(!survey.isTaken, "a snapshot is surveyed twice")
+        survey = NodeSurvey(of: state, labels: nodes.tokensOfHidden) { !shows(node: $0) }
+        questionsUntilSurvey = .max
+    }
+
+    /// False only if no relationship of these types has a hidden node in the snapshot. No types stand for all.
+    @inline(__always)
+    func mayHideNodes(ofTypes types: [TokenID]) -> Bool { hidesNodes && survey.types.meets(TypeMask(types)) }
+
+    /// False only if all of these nodes are visible. It reads nothing of the store.
+    func mayHide(anyOf ids: ArraySlice<UInt64>) -> Bool {
+        let survey = survey
+        return hidesNodes && ids.contains { survey.mayHide(node: $0) }
+    }
+
     // MARK: Nodes
 
     @inline(__always)
     func shows(node id: UInt64) -> Bool {
-        if !hidesNodes { return true }
+        if !hidesNodes || !survey.mayHide(node: id) { return true }
         let isStored = id < nodeIDEnd && !(hasChangedNodes && view.mayHaveChanged(id))
         return isStored && labelSet(ofNode: id)?.isVisible == true || decides(node: id)
     }
@@ -99,7 +143,7 @@ final class Visibility {
 
     /// Starts loading what ``shows(node:)`` needs.
     @inline(__always)
-    func prefetch(node id: UInt64) { base.prefetchLabelSet(ofNode: id) }
+    func prefetch(node id: UInt64) { if survey.mayHide(node: id) { base.prefetchLabelSet(ofNode: id) } }
 
     /// nil for a node that the snapshot lacks.
     private func kind(ofNode id: UInt64) -> Int? {
@@ -136,8 +180,16 @@ final class Visibility {
     // MARK: Relationships
 
     func shows(relationship id: UInt64) -> Bool {
-        guard hidesNodes || hidesRelationships, let record = record(id) else { return true }
+        guard hidesNodes || hidesRelationships, !showsByType(id), let record = record(id) else { return true }
         return showsByItself(record) && showsNodes(of: record)
+    }
+
+    /// Whether the type alone tells that it is visible. That is much less to read than its nodes.
+    private func showsByType(_ id: UInt64) -> Bool {
+        guard survey.isTaken, let (segment, slot) = base.relationship(id), let type = segment.type(slot) else {
+            return false
+        }
+        return !survey.types.meets(TypeMask(type: type)) && relationships.visibility(of: kind(ofType: type)) == .yes
     }
 
     /// The same for one whose nodes are known to be visible.

@@ -12,6 +12,9 @@ struct TypeMask {
     @inline(__always)
     init(_ types: [TokenID]) { bits = types.isEmpty ? .max : types.reduce(0) { $0 | 1 &<< $1 } }
 
+    @inline(__always)
+    init(type: TokenID) { bits = 1 &<< type }
+
     private init(bits: UInt32) { self.bits = bits }
 
     var isEmpty: Bool { bits == 0 }

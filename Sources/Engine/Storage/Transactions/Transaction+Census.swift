@@ -52,7 +52,7 @@ extension Transaction {
                     type: token, cursor: &cursor, below: ids.upperBound, limit: .max, into: &census.others)
         }
         census.others.removeAll(keepingCapacity: true)
-        if let filter, filter.hides(nodes: areNodes), !areNodes || !filter.visibility.goesByLabelsAlone {
+        if let filter, areNodes ? !filter.visibility.goesByLabelsAlone : filter.hides(type: token) {
             census.kinds.removeAll()
             list(start..<end)
             cursor = end

@@ -194,11 +194,7 @@ extension Transaction {
         reads?.record(areNodes ? .labels : .relationship, nil, ids)
         vector.begin(.integer, count: ids.count)
         let words = vector.cells.words
-        defer {
-            if let filter, filter.hides(nodes: areNodes) {
-                for row in ids.indices where !filter.visibility.shows(ids[row], isNode: areNodes) { words[row] = -1 }
-            }
-        }
+        defer { filter?.forEachHidden(among: ids, areNodes: areNodes) { words[$0] = -1 } }
         if areNodes { return readLabelCodes(of: ids, into: words) }
         // A relationship keeps its type. So the base knows it, unless the relationship is newer.
         var known = (ids: 0..<0 as Range<UInt64>, code: -1 as Int64)

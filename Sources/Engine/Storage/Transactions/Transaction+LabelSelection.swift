@@ -41,9 +41,6 @@ extension Transaction {
             }
             forEachOwn(ownChanges(ofLabel: label), among: nodes, ask)
         }
-        guard let visibility = filter?.visibility, visibility.hidesNodes else { return }
-        for row in cells.rows where cells.words[row] != 0 && !visibility.shows(node: nodes[row]) {
-            cells.words[row] = 0
-        }
+        filter?.forEachHidden(among: nodes, areNodes: true) { cells.words[$0] = 0 }
     }
 }

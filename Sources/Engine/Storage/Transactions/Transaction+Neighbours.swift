@@ -6,7 +6,7 @@ extension Transaction {
     public func expand(
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>
     ) {
-        if let filter, filter.hidesElements { return filter.expand(node, direction, types: types, &neighbours) }
+        if let filter, filter.hides(types: types) { return filter.expand(node, direction, types: types, &neighbours) }
         reads?.recordExpansion(node, direction, types)
         if !hasOwnAdjacency {
             if direction != .both,
@@ -37,14 +37,14 @@ extension Transaction {
         _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID],
         neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
     ) {
-        if let filter, filter.hidesElements, !filter.needsRelationships(types) {
+        if let filter, filter.hides(types: types), !filter.needsRelationships(types) {
             var none: ContiguousArray<UInt64> = []
             return filter.expand(nodes, types: types, &neighbours, &none, &counts) { neighbours, _, counts in
                 expand(nodes, direction, types: types, neighbours: &neighbours, counts: &counts)
             }
         }
         reads?.recordExpansion(nodes, direction, types)
-        guard hasStoredAdjacency, direction != .both else {
+        guard hasStoredAdjacency(types), direction != .both else {
             for node in nodes {
                 let before = neighbours.count
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours)
@@ -84,7 +84,7 @@ extension Transaction {
         if let reads { from.withNodes { reads.recordExpansion($0, direction, types) } }
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard hasStoredAdjacency, direction != .both else {
+        guard hasStoredAdjacency(types), direction != .both else {
             from.forEach { node in
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours)
@@ -113,7 +113,7 @@ extension Transaction {
         if let reads { from.withNodes { reads.recordExpansion($0[places], direction, types) } }
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard hasStoredAdjacency, direction != .both else {
+        guard hasStoredAdjacency(types), direction != .both else {
             for place in places {
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(from[place]), direction, types: types, neighbours: &neighbours)
@@ -148,7 +148,7 @@ extension Transaction {
         if let reads { nodes.withNodes { reads.recordExpansion($0[places], direction, types) } }
         nodes.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
-        guard hasStoredAdjacency, direction != .both else {
+        guard hasStoredAdjacency(types), direction != .both else {
             for place in places {
                 neighbours.removeAll(keepingCapacity: true)
                 expand(NodeID(nodes[place]), direction, types: types, neighbours: &neighbours)

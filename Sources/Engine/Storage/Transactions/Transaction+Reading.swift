@@ -123,9 +123,9 @@ extension Transaction {
 
     // MARK: Expansion
 
-    /// Whether it sees the relationships of its snapshot, no more and no fewer.
+    /// Whether it sees the relationships of these types that its snapshot has, no more and no fewer.
     @inline(__always)
-    var hasStoredAdjacency: Bool { !hasOwnAdjacency && filter?.hidesElements != true }
+    func hasStoredAdjacency(_ types: [TokenID]) -> Bool { !hasOwnAdjacency && filter?.hides(types: types) != true }
 
     /// A node's relationships, if they lie side by side in the base and nothing has changed them.
     @inline(__always)
@@ -146,7 +146,7 @@ extension Transaction {
         neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>,
         counts: inout ContiguousArray<Int>
     ) {
-        if let filter, filter.hidesElements {
+        if let filter, filter.hides(types: types) {
             return filter.expand(nodes, types: types, &neighbours, &relationships, &counts) {
                 expand(nodes, direction, types: types, limit: limit, neighbours: &$0, relationships: &$1, counts: &$2)
             }
@@ -184,7 +184,7 @@ extension Transaction {
         _ node: NodeID, _ direction: Direction, types: [TokenID], neighbours: inout ContiguousArray<UInt64>,
         relationships: inout ContiguousArray<UInt64>
     ) {
-        if let filter, filter.hidesElements {
+        if let filter, filter.hides(types: types) {
             return filter.expand(node, direction, types: types, &neighbours, &relationships)
         }
         reads?.recordExpansion(node, direction, types)
@@ -227,7 +227,7 @@ extension Transaction {
     /// depends on the changes at the node, not on its degree. Only `.both` reads all neighbours, to find such
     /// relationships.
     public func degree(_ node: NodeID, _ direction: Direction, types: [TokenID]) -> Int {
-        if let filter, filter.hidesElements { return filter.degree(node, direction, types: types) }
+        if let filter, filter.hides(types: types) { return filter.degree(node, direction, types: types) }
         reads?.recordExpansion(node, direction, types)
         if let (_, entries) = storedRun(node.rawValue, direction, types) { return entries.count }
         let isChanged =
@@ -251,7 +251,7 @@ extension Transaction {
         func ask(_ row: Int) {
             cells.words[row] = nodes[row] == .max ? 0 : Int64(degree(NodeID(nodes[row]), direction, types: types))
         }
-        guard hasStoredAdjacency, direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
+        guard hasStoredAdjacency(types), direction != .both, types.count <= 1 else { return cells.rows.forEach(ask) }
         let changedCount = nodes.withUnsafeBufferPointer { nodes in
             view.degrees(
                 of: nodes, isIncoming: direction == .incoming, type: types.first, changed: changedTypes.among(types),

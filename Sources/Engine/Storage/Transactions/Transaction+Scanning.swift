@@ -76,7 +76,7 @@ extension Transaction {
     package func scanRelationships(
         type: TokenID?, cursor: inout UInt64, below bound: UInt64, limit: Int, into ids: inout ContiguousArray<UInt64>
     ) -> Bool {
-        if let filter, filter.hides(nodes: false) {
+        if let filter, filter.hides(type: type) {
             return filter.scan(areNodes: false, limit: limit, into: &ids) {
                 scanRelationships(type: type, cursor: &cursor, below: bound, limit: $0, into: &$1)
             }
