@@ -157,10 +157,11 @@ public final class PreparedQuery: Sendable {
             try? PreparedQuery(query, over: transaction, options, running, allowance)
         }
         if let variant { return variant }
-        // What holds for the whole graph need not hold for a part of it.
-        if control.filter != nil { return general }
-        guard let general, !plan.assumptions.allSatisfy({ $0.holds(in: transaction, statistics) }) else { return nil }
-        return general
+        guard let general else { return nil }
+        // A plan that is shown would tell what holds for the hidden part of the graph.
+        if control.filter != nil, isExplain || isProfile { return general }
+        transaction.restrict(to: control.filter)
+        return plan.assumptions.allSatisfy { $0.holds(in: transaction, statistics) } ? nil : general
     }
 
     /// Runs the query on the caller's thread, and hands out batches of rows in order.
@@ -228,19 +229,16 @@ public final class PreparedQuery: Sendable {
             in: frame.transaction, parameters: parameters, control: frame.control,
             depth: frame.innerStatements.depth + 1
         ) { batch, _ throws(GraphError) in try onBatch(batch) }
-        keep(execution, after: frame.control)
+        keep(execution)
         return statistics
     }
 
-    /// Operators remember what they have read of a snapshot. So those that read through a filter serve only one run.
-    private func reusesOperators(_ control: ExecutionControl) -> Bool { plan.isReusable && control.filter == nil }
-
     private func execution(for control: ExecutionControl) -> Execution {
-        (reusesOperators(control) ? idle.take() : nil) ?? Execution(plan, running)
+        (plan.isReusable ? idle.take(for: control.filter) : nil) ?? Execution(plan, running, filter: control.filter)
     }
 
-    private func keep(_ execution: Execution, after control: ExecutionControl) {
-        guard reusesOperators(control) else { return }
+    private func keep(_ execution: Execution) {
+        guard plan.isReusable else { return }
         execution.reset()
         idle.put(execution)
     }
@@ -276,7 +274,7 @@ public final class PreparedQuery: Sendable {
             error.endedStream = plan.isStreamed
             throw error
         }
-        keep(execution, after: control)
+        keep(execution)
         return statistics
     }
 }

@@ -1,5 +1,6 @@
 internal import FileSystem
 internal import GraphModel
+internal import Security
 internal import Storage
 internal import Synchronization
 
@@ -12,9 +13,12 @@ final class Execution {
     private let sink: ResultSink
     /// The input of the first operator: a single row without columns.
     private let source: Batch
+    /// Operators remember what they have read of a snapshot. So they serve only users who see the same part of it.
+    let filter: Rights?
 
-    init(_ plan: Plan, _ running: RunningQueries) {
+    init(_ plan: Plan, _ running: RunningQueries, filter: Rights?) {
         self.plan = plan
+        self.filter = filter
         frame = Frame(plan, running)
         sink = ResultSink(frame, plan.resultLayout)
         var head: Operator = sink
@@ -34,6 +38,7 @@ final class Execution {
         in transaction: Transaction, parameters: [String: Value], control: ExecutionControl, depth: Int = 0,
         commits: (any PartialCommits)? = nil, onBatch: (ResultBatch, Transaction) throws(GraphError) -> Void
     ) throws(GraphError) -> QueryStatistics {
+        invariant(control.filter == filter, "operators serve users who see different parts of the graph")
         try frame.begin(transaction, parameters, control, commits)
         frame.innerStatements.depth = depth
         try control.check()
@@ -91,20 +96,22 @@ final class IdleExecutions: Sendable {
 
     deinit { dropAll() }
 
-    func take() -> Execution? {
-        guard let execution = idle.withLock({ $0.list.popLast() }) else { return nil }
-        allowance.add(-1)
+    func take(for filter: Rights?) -> Execution? {
+        let execution = idle.withLock { idle in
+            idle.list.lastIndex { $0.filter == filter }.map { idle.list.remove(at: $0) }
+        }
+        if execution != nil { allowance.add(-1) }
         return execution
     }
 
+    /// Where the list is full, the oldest makes room: nobody may ask for its rights again.
     func put(_ execution: Execution) {
         if allowance.isUsedUp { return }
-        let isKept = idle.withLock { idle in
-            guard idle.list.count < Self.countMaximum else { return false }
+        let oldest = idle.withLock { idle in
             idle.list.append(execution)
-            return true
+            return idle.list.count > Self.countMaximum ? idle.list.removeFirst() : nil
         }
-        if isKept { allowance.add(1) }
+        if oldest == nil { allowance.add(1) }
     }
 
     var count: Int { idle.withLock { $0.list.count } }

@@ -25,7 +25,9 @@ struct Plan: Sendable {
                 guard let label = transaction.token(.label, label), let key = transaction.token(.propertyKey, key)
                 else { return false }
                 return transaction.indexHasAllNodes(label: label, key: key)
-            case .leadsOnlyTo(let label, let hop): return statistics.leads(hop, onlyTo: label, in: transaction)
+            case .leadsOnlyTo(let label, let hop):
+                // All users share the statistics. A visible node shows all its labels, so it holds for any part too.
+                return transaction.unfiltered { statistics.leads(hop, onlyTo: label, in: transaction) }
             }
         }
     }

@@ -23,7 +23,7 @@ package final class Rights: Sendable, Equatable {
     private static let namingActions: [Action] = [.createLabel, .createType, .createPropertyName]
     private static let schemaActions: [Action] = [.createIndex, .dropIndex, .createConstraint, .dropConstraint]
 
-    package static func == (left: Rights, right: Rights) -> Bool { left.grants == right.grants }
+    package static func == (left: Rights, right: Rights) -> Bool { left === right || left.grants == right.grants }
 
     // MARK: Actions
 

@@ -9,7 +9,8 @@ extension Transaction {
     /// be seen at once: when the index has changed since the snapshot, and in transactions that write. O(number of
     /// rules).
     public func identifies(_ key: TokenID, nodesWithLabels labels: [TokenID]) -> Bool {
-        guard isReadOnly, filter == nil else { return false }
+        guard isReadOnly else { return false }
+        if filter != nil { return showsEverywhere(key) && unfiltered { identifies(key, nodesWithLabels: labels) } }
         for index in view.schema.indexes {
             let rule = index.rule
             guard rule.kind == .uniqueness, rule.entity == .node, rule.keys == [key], rule.state == .online else {
@@ -35,9 +36,12 @@ extension Transaction {
 
     /// Whether an index of one property is known to have every node of its label. Never in a write transaction.
     package func indexHasAllNodes(label: TokenID, key: TokenID) -> Bool {
-        guard isReadOnly, filter == nil, let index = index(label: label, keys: [key]).flatMap(view.schema.index) else {
-            return false
-        }
-        return index.exactEntryCount(at: at) == nodeCount(label: label)
+        guard isReadOnly, showsEverywhere(key),
+            let index = index(label: label, keys: [key]).flatMap(view.schema.index)
+        else { return false }
+        return index.exactEntryCount(at: at) == unfiltered { nodeCount(label: label) }
     }
+
+    /// Whether every visible node shows a property that it has. What holds for it on all nodes then holds on those.
+    private func showsEverywhere(_ key: TokenID) -> Bool { filter?.visibility.mayHide(key, ofNodes: true) != true }
 }

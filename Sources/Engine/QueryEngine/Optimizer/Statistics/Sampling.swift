@@ -63,7 +63,7 @@ struct Sample {
         let control = ExecutionControl(
             deadlineNanoseconds: monotonicNanoseconds() + 100_000_000, byteCountMaximum: 8 << 20)
         var count = 0
-        let execution = Execution(try Plan(logical), RunningQueries())
+        let execution = Execution(try Plan(logical), RunningQueries(), filter: nil)
         _ = try execution.run(in: context.transaction, parameters: [:], control: control) { batch, _ in
             count += batch.rowCount
         }
