@@ -195,8 +195,14 @@ public final class DedicatedThread: Sendable {
     // A thread cannot unmap the stack on which it runs. So where nobody has waited for it, another thread does.
     deinit {
         if isJoined.load(ordering: .relaxed) { return }
-        let waiter = Self.start("martlet-join", 0, nil) { [handle, stack] in Self.join(handle, stack) }
-        pthread_detach(waiter ?? handle)
+        // It begins detached. `pthread_detach` reads a thread after letting it go, when its stack may have been unmapped
+        // (glibc's bug 19951). The stack of `handle` is ours, and stays.
+        var attributes = pthread_attr_t()
+        pthread_attr_init(&attributes)
+        defer { pthread_attr_destroy(&attributes) }
+        pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
+        let waiter = Self.start("martlet-join", 0, &attributes) { [handle, stack] in Self.join(handle, stack) }
+        if waiter == nil { pthread_detach(handle) }
     }
 }
 

@@ -17,4 +17,13 @@ import Testing
         #expect(found.withLock { $0 } == [own, min(19, own + 3)])
         #expect(priority() == own)
     }
+
+    /// So many end at once that the C library unmaps their stacks instead of keeping them.
+    @Test func threadsThatNobodyJoinsRunToTheirEnd() {
+        let count = Monitor(0)
+        for burst in 1...20 {
+            for _ in 0..<50 { _ = DedicatedThread(name: "test-dropped") { count.change { $0 += 1 } } }
+            #expect(count.wait { $0 >= burst * 50 ? $0 : nil } == burst * 50)
+        }
+    }
 }
