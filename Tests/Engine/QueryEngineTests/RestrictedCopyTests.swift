@@ -52,6 +52,7 @@ import Testing
         "MATCH (a:C)-[:U*1..3]->(b) RETURN count(DISTINCT b)", "MATCH (a:B)-[:T|U*..2]-(b) RETURN count(*)",
         "MATCH (a), (b) WHERE id(a) < 6 AND id(b) = 700 OPTIONAL MATCH p = shortestPath((a)-[*]-(b)) RETURN id(a), length(p)",
         "MATCH (n) WHERE NOT (n)-[:U]->() RETURN count(*)",
+        "MATCH (n:A)-[:U]->() RETURN n.i, count(*)",
         "CALL db.labels()", "CALL db.relationshipTypes()", "CALL db.schema.nodeTypeProperties()",
         "CALL db.schema.relTypeProperties()",
         "CALL db.schema.visualization() YIELD nodes, relationships RETURN size(nodes), size(relationships)",
@@ -128,7 +129,60 @@ import Testing
             if found != wanted { Issue.record("\(statement): \(difference) with \(privileges.commands)") }
             let isUnchanged = try ask(statement, as: nil) == ofAdministrator
             #expect(isUnchanged, "\(statement)")
+            let isRepeated = try ask(statement, as: client) == found
+            #expect(isRepeated, "\(statement)")
         }
+    }
+
+    /// There are more ids than a survey has blocks, and the hidden nodes get a type after the checkpoint.
+    @Test func aSurveyLeavesNoHiddenNodeOut() throws {
+        let graph = try Graph()
+        let pairs = """
+            UNWIND range(0, 34999) AS i CREATE (a:A)-[:T]->(b:B)
+            FOREACH (_ IN CASE WHEN i % 1000 = 7 THEN [1] END | CREATE (a)-[:U]->(:B:Secret)-[:U]->(b))
+            """
+        try graph.run(pairs, reserve: 80_000)
+        try graph.store.checkpoint()
+        let commands = ["GRANT MATCH {*} ON GRAPH * TO r", "DENY TRAVERSE ON GRAPH * NODES Secret TO r"]
+        let client = try graph.client(withRole: "r", commands)
+        func counts(_ type: String) throws -> [String] {
+            try [
+                "MATCH ()-[r:\(type)]->() RETURN count(r)", "MATCH (:A)-[:\(type)]->(b:B) RETURN count(DISTINCT b)",
+                "MATCH (a:A) RETURN sum(COUNT { (a)-[:\(type)]->() })",
+                "MATCH (b:B) RETURN sum(COUNT { (b)<-[:\(type)]-() })",
+            ].flatMap { try graph.run($0, control: ExecutionControl(origin: client)).lines }
+        }
+        let all = Array(repeating: "35000", count: 4)
+        #expect(try counts("T") == all)
+        #expect(try counts("U") == ["0", "0", "0", "0"])
+        try graph.run("MATCH (a)-[:U]->(s:Secret) CREATE (a)-[:T]->(s)")
+        #expect(try counts("T") == all)
+    }
+
+    @Test func usersWithOtherRightsShareNoOperators() throws {
+        let graph = try Graph("CREATE (a:S)-[:T]->(:A)-[:T]->(z:Z), (a)-[:T]->(:B)-[:T]->()-[:T]->(z)")
+        let clients = try ["A", "B"].map { label in
+            let role = "without\(label)"
+            let denial = "DENY TRAVERSE ON GRAPH * NODES \(label) TO \(role)"
+            return try graph.client(withRole: role, ["GRANT MATCH {*} ON GRAPH * TO \(role)", denial])
+        }
+        let text = "MATCH (a:S), (z:Z) MATCH p = shortestPath((a)-[*]->(z)) RETURN length(p)"
+        let prepared = try QueryEngine().prepare(text, dialect: .cypher9, over: graph.store.beginRead())
+        let lengths = try (clients + clients).flatMap {
+            try Graph.run(prepared, graph.store.beginRead(), [:], ExecutionControl(origin: $0)).lines
+        }
+        #expect(lengths == ["3", "2", "3", "2"])
+        #expect(prepared.idleExecutionCount == 2)
+    }
+
+    @Test func aPlanDoesNotTellWhereHiddenRelationshipsLead() throws {
+        func plan(withHiddenEnd label: String) throws -> [String] {
+            let graph = try Graph("CREATE (a:A)-[:T]->(:B), (a)-[:T]->(:Secret:\(label)), (:B), (:C)")
+            let commands = ["GRANT MATCH {*} ON GRAPH * TO r", "DENY TRAVERSE ON GRAPH * NODES Secret TO r"]
+            let control = ExecutionControl(origin: try graph.client(withRole: "r", commands))
+            return try graph.run("EXPLAIN MATCH (:A)-[r:T]->(:B) RETURN count(r)", control: control).lines
+        }
+        #expect(try plan(withHiddenEnd: "B") == plan(withHiddenEnd: "C"))
     }
 
     @Test func estimatesTellNothing() throws {

@@ -121,3 +121,13 @@ extension Graph {
             connection: "test", clientAddress: "", user: account.name, database: "neo4j", metadata: nil, access: access)
     }
 }
+
+extension Transaction {
+    /// Restricts it, and asks about so many nodes that it finds out where the hidden ones are.
+    func surveyHiddenNodes(for access: Access) {
+        restrict(to: access.filter)
+        let questionCount = 16 * Int(nodeIDEnd) + 1
+        var positions: ContiguousArray<Int> = []
+        select(0, among: ContiguousArray(repeating: 0, count: questionCount), into: &positions)
+    }
+}

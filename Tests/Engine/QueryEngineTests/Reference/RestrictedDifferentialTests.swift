@@ -12,6 +12,19 @@ import Testing
     private static let shareCount: UInt64 = 4
     private static let queriesPerGraph = 20
 
+    /// For rules that random queries hardly ever meet.
+    private static let rareReads = [
+        "MATCH (n) WHERE EXISTS { (n)--()--(m) WHERE id(m) = 1 } RETURN n.x",
+        "MATCH (n) WHERE NOT EXISTS { (n)-->(m:C) WHERE m.x = 1 AND m.s = 'a' } RETURN n.x",
+    ]
+    private static let rareWrites = [
+        "MATCH (n:A) SET n.y = COUNT { (n)--() } RETURN n.y",
+        "MATCH (:A)-[*1..2]->(n) SET n:C",
+        "MATCH (a:A), (b:B) MERGE (a)-[:T]->(b) RETURN count(*)",
+    ]
+    /// With so many graphs, every rule must have been part of a comparison.
+    private static let graphCountForAllRules: UInt64 = 1000
+
     private struct Outcome {
         var disagreements: [String] = []
         var countWithRows = 0
@@ -24,6 +37,7 @@ import Testing
         let mayWrite = seed % 3 == 0
         let privileges = mayWrite ? RandomPrivileges(&generator, keys: []) : RandomPrivileges(&generator)
         let run = try DifferentialRun(seed: seed, &generator, privileges: privileges, omitting: check)
+        var questions: [(text: String, dialect: Dialect, writes: Bool)] = rareReads.map { ($0, .cypher9, false) }
         for number in 0..<queriesPerGraph {
             let dialect: Dialect = number % 8 == 4 ? .cypher18 : .cypher9
             let writes = mayWrite && number % 3 == 2
@@ -31,9 +45,12 @@ import Testing
                 dialect == .cypher18
                 ? generator.manualQuery(writes: writes)
                 : number % 2 == 1 ? generator.joinQuery(writes: writes) : generator.query(writes: writes)
-            let text = clauses.joined(separator: " ")
+            questions.append((clauses.joined(separator: " "), dialect, writes))
+        }
+        if mayWrite { questions += rareWrites.map { ($0, .cypher9, true) } }
+        for (text, dialect, writes) in questions {
             switch run.check(text, dialect: dialect, writes: writes) {
-            case .agree(let rowCount, let fired) where rowCount > 0:
+            case .agree(let rowCount, let fired) where rowCount > 0 || rareWrites.contains(text):
                 outcome.countWithRows += 1
                 outcome.fired.formUnion(fired)
             case .disagree(let difference):
@@ -54,10 +71,8 @@ import Testing
         }
         for disagreement in outcome.disagreements { Issue.record("\(disagreement)") }
         #expect(outcome.countWithRows > 10)
-        if environment("MARTLET_REFERENCE_VERBOSE") != nil {
-            print(
-                "with rows: \(outcome.countWithRows), unused rules: \(Set(PlanRule.allCases).subtracting(outcome.fired))"
-            )
+        if Self.graphCount >= Self.graphCountForAllRules {
+            #expect(Set(PlanRule.allCases).subtracting(outcome.fired) == [])
         }
     }
 
