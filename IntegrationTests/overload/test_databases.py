@@ -1,5 +1,6 @@
 """A cluster with little memory, in which many databases are busy at once."""
 
+import os
 from concurrent.futures import ThreadPoolExecutor
 
 import neo4j
@@ -38,7 +39,7 @@ def test_busy_databases_stay_within_the_limit_of_each_member(tmp_path):
             assert "no master heard" not in member.log().partition("tenant0: ")[2], "there was an election"
             assert "has lost its lease" not in member.log()
             # A thread of low priority would hold the others up, whenever it has the lock on the mappings.
-            assert len(nicenesses(member.process)) == 1
+            assert max(nicenesses(member.process)) <= max(0, os.nice(0))
             for name in NAMES:
                 # A member has applied all that was before its own write.
                 rows(member, f"USE {name} CREATE ()")
