@@ -50,6 +50,7 @@ CHECKS = {
     "upgrade there and back": upgrade.there_and_back,
     "upgrade there and back with TLS": upgrade.there_and_back_with_tls,
 }
+FURTHER_UPGRADES = {"upgrade behind HAProxy", "upgrade there and back", "upgrade there and back with TLS"}
 
 
 # A check for each file of such a name.
@@ -155,6 +156,7 @@ def main(text):
         "--release", action="append", metavar="DIR", help="a release's directory, in place of all of Tests/Released"
     )
     parser.add_argument("--loopback", action="store_true", help="no namespaces even where they are possible")
+    parser.add_argument("--brief", action="store_true", help="of earlier releases than the last, one rolling upgrade")
     parser.add_argument("--record", metavar="DIR", help="makes the directory of a new release of this program")
     parser.add_argument(
         "checks", nargs="*", metavar="CHECK", help="a word of: store; backup; users; bucket; bolt; " + "; ".join(CHECKS)
@@ -184,6 +186,8 @@ def main(text):
     for release in releases:
         for name, check in _checks(release).items():
             if options.checks and not any(word in name for word in options.checks):
+                continue
+            if options.brief and release is not releases[-1] and name in FURTHER_UPGRADES:
                 continue
             outcomes.append(_run_and_clean_up(name, check, release, program, modules, net))
     passed, failed = outcomes.count(True), outcomes.count(False)

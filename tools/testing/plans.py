@@ -17,6 +17,13 @@ FEW_AT_ONCE = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "12"}
 # `soak` has the random runs at full length.
 SHORT = {"MARTLET_RUN_SECONDS": "10", "MARTLET_FUZZED_REQUESTS": "30000", "MARTLET_SCHEDULES": "5000"}
 MANY_PRIVILEGES: dict[str, str] = {"MARTLET_RESTRICTED_GRAPHS": "5000", "MARTLET_RESTRICTED_COPIES": "100"}
+# Only `soak` runs these, which take a minute or more each.
+LONG_OVERLOAD: str = (
+    "test_large_store or test_keys_that_a_label or test_no_size or test_privileges or passes_requests_on"
+)
+# And these, which repeat a test of `everything` with another target or at greater length.
+LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
+LONG_TRANSACTIONS: str = "test_sixteen_clients and cluster-None"
 
 
 def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Group:
@@ -52,7 +59,7 @@ def everything() -> list[Stage]:
     timed = [
         swift("end-to-end-timed", "--filter", "EndToEndTests", "--skip", PATIENT, "--no-parallel"),
         suite("faults", "ci"),
-        suite("overload", "-k", "not (test_large_store or test_keys_that_a_label or test_no_size or test_privileges)"),
+        suite("overload", "-k", f"not ({LONG_OVERLOAD})"),
     ]
     untimed = [
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5"),
@@ -62,10 +69,14 @@ def everything() -> list[Stage]:
     ]
     # The longest first.
     integration = [
-        *map(suite, ["backups", "releases", "operation", "transactions", "web", "manual"]),
+        *map(suite, ["web", "operation"]),
+        suite("backups", "-k", f"not ({LONG_BACKUPS})"),
+        suite("releases", "--brief"),
+        suite("databases", "-k", "not test_rare"),
+        suite("transactions", "-k", f"not ({LONG_TRANSACTIONS})"),
+        suite("manual"),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        suite("databases", "-k", "not test_rare"),
         *map(suite, ["logins", "shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
@@ -88,6 +99,9 @@ def soak() -> list[Stage]:
     groups = [
         suite("package"),
         suite("containers"),
+        suite("releases", "upgrade"),
+        suite("backups", "-k", LONG_BACKUPS),
+        suite("transactions", "-k", LONG_TRANSACTIONS),
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
