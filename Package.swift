@@ -130,6 +130,7 @@ var targets: [Target] = [
         exclude: ["DESIGN.md"]),
     module("Engine/Cypher", ["GraphModel", "Security"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
+    module("Engine/GraphAlgorithms", ["GraphModel", "FileSystem", "CMartlet"], exclude: ["DESIGN.md"]),
     module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher", "Traversal"]),
     module(
         "Engine/APOC",
