@@ -244,6 +244,7 @@ targets += [
     tests("Base/MartletTextTests", ["GraphModel", "MartletText", "TestSupport"]),
     tests("Base/TarTests", ["GraphModel", "Tar"]),
     tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
+    tests("Engine/GraphAlgorithmsTests", ["GraphModel", "FileSystem", "GraphAlgorithms", "TestSupport"]),
     tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),
     tests(

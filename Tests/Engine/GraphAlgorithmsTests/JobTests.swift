@@ -1,0 +1,130 @@
+import FileSystem
+import GraphAlgorithms
+import GraphModel
+import Testing
+
+/// What holds for every algorithm.
+@Suite struct JobTests {
+    /// Each gives its result as numbers.
+    private static let algorithms: [String: @Sendable (Topology, Job) throws -> [Double]] = [
+        "PageRank": { try Array(PageRank().run(on: $0, $1).scores) },
+        "eigenvector": { try Array(EigenvectorCentrality().run(on: $0, $1).scores) },
+        "degree": { try Array(DegreeCentrality.run(on: $0, $1)) },
+        "betweenness": { try Array(Betweenness().run(on: $0, $1)) },
+        "closeness": { try Array(Closeness.harmonic.run(on: $0, $1)) },
+        "cuts": { try Cuts(of: $0, $1).bridges.map { Double($0.child) } },
+        "weak components": { try WeakComponents().run(on: $0, $1).map(Double.init) },
+        "strong components": { try StrongComponents.run(on: $0, $1).map(Double.init) },
+        "cores": { try CoreNumbers.run(on: $0, $1).map(Double.init) },
+        "triangles": { try Array(Triangles(of: $0, $1).clusteringCoefficients($1)) },
+        "label propagation": { try LabelPropagation().run(on: $0, $1).communities.map(Double.init) },
+        "Louvain": { try CommunitySearch(.louvain).run(on: $0, $1).levels.joined().map(Double.init) },
+        "Leiden": { try CommunitySearch(.leiden).run(on: $0, $1).levels.joined().map(Double.init) },
+        "topological order": { try TopologicalOrder(of: $0, $1).nodes.map(Double.init) },
+    ]
+    /// These begin at node 0.
+    private static let searches: [String: @Sendable (Topology, Job) throws -> [Double]] = [
+        "Dijkstra": { try ShortestPaths(from: 0, in: $0, $1).targets.map(Double.init) },
+        "breadth first": { try BreadthFirstSearch().run(from: 0, in: $0, $1).nodes.map(Double.init) },
+        "depth first": { try DepthFirstSearch().run(from: 0, in: $0, $1).map(Double.init) },
+        "spanning tree": { try SpanningTree(from: 0, in: $0, $1).nodes.map(Double.init) },
+    ]
+    private static let all = algorithms.merging(searches) { one, _ in one }
+
+    /// A line, with some shortcuts.
+    private static func line(nodeCount: Int) throws -> Topology {
+        let pairs =
+            (1..<nodeCount).map { ($0 - 1, $0) } + stride(from: 7, to: nodeCount, by: 3).map { ($0 * 5 / 7, $0) }
+        return try RandomGraph(pairs, nodeCount: nodeCount, isUndirected: false).topology()
+    }
+
+    private final class Countdown: Interruptible {
+        var checkCount: Int
+
+        init(_ checkCount: Int) { self.checkCount = checkCount }
+
+        func check() throws(GraphError) {
+            checkCount -= 1
+            if checkCount < 0 { throw GraphError(.executionLimit, "cancelled") }
+        }
+    }
+
+    private static func code(_ body: () throws -> Void) -> ErrorCode? {
+        do { try body() } catch { return (error as? GraphError)?.code }
+        return nil
+    }
+
+    @Test(arguments: all.keys.sorted()) func aResultDoesNotDependOnWhichHelpersCome(name: String) throws {
+        let run = try #require(Self.all[name])
+        let topology = try Self.line(nodeCount: 400)
+        let alone = try run(topology, Job(concurrency: 3, helper: { _ in }, chunkSize: 8))
+        for _ in 0..<3 { #expect(try run(topology, .parallel(chunkSize: 8)) == alone) }
+    }
+
+    @Test(arguments: all.keys.sorted()) func aRunCanBeCancelledHalfway(name: String) throws {
+        let run = try #require(Self.all[name])
+        let topology = try Self.line(nodeCount: 400)
+        let counter = Countdown(.max)
+        _ = try run(topology, Job(control: counter, chunkSize: 8))
+        let checkCount = Int.max - counter.checkCount
+        #expect(checkCount >= 400 / 64)
+        let job = Job(control: Countdown(checkCount / 2), chunkSize: 8)
+        #expect(Self.code { _ = try run(topology, job) } == .executionLimit)
+        #expect(!job.progress.current.task.isEmpty)
+    }
+
+    @Test func progressRisesToTheEnd() throws {
+        let topology = try Self.line(nodeCount: 400)
+        let cancelled = Job(control: Countdown(26), chunkSize: 8)
+        #expect(Self.code { _ = try DegreeCentrality.run(on: topology, cancelled) } == .executionLimit)
+        #expect(cancelled.progress.current == ("Degree centrality", 0.5))
+        let whole = Job.parallel()
+        _ = try Betweenness().run(on: topology, whole)
+        #expect(whole.progress.current == ("Betweenness", 1))
+    }
+
+    @Test func memoryIsCountedRefusedAndReturned() throws {
+        let topology = try Self.line(nodeCount: 70_000)
+        let budget = MemoryBudget(limit: 300_000)
+        for (name, run) in Self.all {
+            #expect(Self.code { _ = try run(topology, Job(memory: budget)) } == .memoryBudget, "\(name)")
+            #expect(budget.byteCount == 0, "\(name)")
+        }
+    }
+
+    /// Recursion would use up the stack here, and the nodes lie in three blocks.
+    @Test func longPathsAreFollowed() throws {
+        let count = 70_000
+        let line = try RandomGraph((1..<count).map { ($0 - 1, $0) }, nodeCount: count, isUndirected: false).topology()
+        #expect(try Cuts(of: line, Job()).bridges.count == count - 1)
+        #expect(try StrongComponents.run(on: line, Job()).elementsEqual(0..<NodeIndex(count)))
+        #expect(try DepthFirstSearch().run(from: 0, in: line, Job()).elementsEqual(0..<NodeIndex(count)))
+        #expect(try WeakComponents().run(on: line, .parallel(chunkSize: 100)).allSatisfy { $0 == 0 })
+    }
+
+    @Test func aGraphMayHaveNoNodes() throws {
+        let empty = try RandomGraph([], nodeCount: 0).topology()
+        for (name, run) in Self.algorithms { #expect(try run(empty, .parallel()) == [], "\(name)") }
+        for (name, run) in Self.searches {
+            #expect(Self.code { _ = try run(empty, Job()) } == .argumentError, "\(name)")
+        }
+    }
+
+    @Test(arguments: [-1, 0, Double.nan, .infinity, -.infinity, .greatestFiniteMagnitude, .leastNonzeroMagnitude])
+    func noWeightTraps(weight: Double) throws {
+        let links = [(0, 1), (1, 2), (2, 0), (2, 3)].map { RandomGraph.Link(source: $0, target: $1, weight: weight) }
+        let topology = try RandomGraph(nodeCount: 4, links: links, isUndirected: true, isWeighted: true).topology()
+        let refusing = Self.all.filter { _, run in Self.code { _ = try run(topology, Job()) } == .argumentError }.keys
+        #expect(refusing.contains("Dijkstra") == !(weight >= 0 && weight.isFinite))
+        #expect(refusing.contains("betweenness") == !(weight > 0 && weight.isFinite))
+        #expect(!refusing.contains("weak components"))
+    }
+
+    @Test func wrongArgumentsAreNamed() throws {
+        var ranking = PageRank()
+        ranking.dampingFactor = .nan
+        let error = #expect(throws: GraphError.self) { try ranking.run(on: Self.line(nodeCount: 3), Job()) }
+        #expect(error?.message == "dampingFactor must be at least 0 and below 1, not nan")
+        #expect(Self.code { _ = try RandomGraph([(0, 2)], nodeCount: 2).topology() } == .argumentError)
+    }
+}
