@@ -338,6 +338,7 @@ if environment["MARTLET_BENCH"] != nil {
         program(
             "storage-bench", at: "Benchmarks/Storage",
             ["GraphModel", "FileSystem", "LuceneQuery", "Storage", "Traversal"]),
+        program("algorithms-bench", at: "Benchmarks/Algorithms", ["GraphModel", "FileSystem", "GraphAlgorithms"]),
         program(
             "cypher-bench", at: "Benchmarks/Cypher",
             ["GraphModel", "FileSystem", "JSON", "Storage", "Cypher", "QueryEngine", "Database", "Martlet"]),
