@@ -37,9 +37,11 @@ package struct Row: RandomAccessCollection {
 /// The relationships of all nodes in one direction, as compressed sparse rows. They never change.
 ///
 /// The nodes are divided into blocks with arrays of their own, as they are in the segments of a store.
-package struct Rows: @unchecked Sendable {
-    // Safety: `owners` keep what the blocks point to, and nothing writes there.
+package struct Rows: Sendable {
     private struct Block: @unchecked Sendable {
+        // Safety: `owners` keep what it points to. Only the job's own thread writes there, before the rows are made, so
+        // readers need no lock.
+
         /// For each node where its row begins, and at the end the number of all entries.
         let starts: UnsafePointer<UInt32>
         let targets: UnsafePointer<NodeIndex>

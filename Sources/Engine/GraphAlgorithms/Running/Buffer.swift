@@ -5,8 +5,9 @@ internal import GraphModel
 ///
 /// Unlike an array, all copies share the elements, so threads can fill different parts. Indexes are checked.
 package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable, RandomAccessCollection {
-    // Safety: `memory` keeps what `base` points to. Within one loop of a job, an element that a thread writes is touched
-    // by no other, unless both do that atomically. The end of the loop publishes it.
+    // Safety: `memory` keeps what `base` points to. Outside a `ParallelLoop`, only the job's own thread writes. Inside, an
+    // element that a thread writes is touched by no other, unless both do that atomically. Helpers enter and leave under
+    // the loop's `state` lock, which orders their work with that thread's.
     let base: UnsafeMutablePointer<Element>
     package private(set) var count: Int
     private let memory: Memory
