@@ -326,16 +326,3 @@ public struct RaftCore: Sendable {
         actions.append(.send(.appendReply(term: hard.term, matchIndex: durableIndex, heartbeat: heartbeat), to: sender))
     }
 }
-
-/// The generator SplitMix64, for the random part of timeouts.
-public struct SplitMix: Sendable {
-    private var state: UInt64
-    public init(seed: UInt64) { state = seed }
-    public mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var z = state
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
-    }
-}
