@@ -44,6 +44,28 @@ import Testing
         #expect(manager.isEmpty)
     }
 
+    /// A lock moves to the table when a second session asks for it.
+    @Test func aLockIsListedWhileItMovesToTheTable() throws {
+        let manager = LockManager()
+        let holder = manager.makeSession(.blocking, timeout: 0)
+        let keys = (0..<1000).map { LockTable.Key(NodeID($0)) }
+        for _ in 0..<20 {
+            for key in keys { try holder.acquire(key, .exclusive) }
+            let hasAsked = Monitor(false)
+            let asking = DedicatedThread(name: "asking") {
+                let other = manager.makeSession(.blocking, timeout: 0)
+                for key in keys { _ = try? other.acquire(key, .exclusive) }
+                other.release()
+                hasAsked.withLock { $0 = true }
+            }
+            var counts: Set<Int> = []
+            repeat { counts.insert(manager.locks(countMaximum: 2000).count) } while !hasAsked.withLock({ $0 })
+            asking.join()
+            holder.release()
+            #expect(counts == [keys.count])
+        }
+    }
+
     /// Most of its locks go with their whole tables. One is shared with another session, and one has a neighbour.
     @Test func aLargeTransactionReleasesOnlyItsOwnLocks() throws {
         let manager = LockManager()

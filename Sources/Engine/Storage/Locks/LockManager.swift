@@ -80,13 +80,16 @@ public final class LockManager: Sendable {
 
     /// The locks that are held now, those with the most waiters first.
     package func locks(countMaximum: Int) -> [Lock] {
-        let (table, starts) = state.withLock { ($0.table, $0.waits.mapValues(\.since)) }
+        // Both levels under one mutex, or a lock that moves to the table meanwhile would be in neither list.
+        let (table, starts, withoutWaiters) = state.withLock { state in
+            (state.table, state.waits.mapValues(\.since), uncontended.listing(countMaximum: countMaximum))
+        }
         let now = monotonicNanoseconds()
         var locks = Array(table.listing.sorted { $0.waiters.count > $1.waiters.count }.prefix(countMaximum))
         for index in locks.indices {
             locks[index].waiters = locks[index].waiters.map { ($0.session, now - starts[$0.session, default: now]) }
         }
-        uncontended.list(into: &locks, countMaximum: countMaximum)
+        locks += withoutWaiters.prefix(countMaximum - locks.count)
         return locks.filter { !LockTable.Key($0.entity).isPredicate }
     }
 

@@ -138,8 +138,9 @@ final class UncontendedLocks: Sendable {
         }
     }
 
-    /// Appends the locks that are not in the table, up to a length of the list.
-    func list(into locks: inout [LockManager.Lock], countMaximum: Int) {
+    /// The locks that are not in the table.
+    func listing(countMaximum: Int) -> [LockManager.Lock] {
+        var locks: [LockManager.Lock] = []
         for stripe in stripes {
             stripe.places.withLock { places in
                 for case (let bits, let holder?) in places.entries.prefix(max(0, countMaximum - locks.count)) {
@@ -148,6 +149,7 @@ final class UncontendedLocks: Sendable {
                 }
             }
         }
+        return locks
     }
 
     /// Whether no entity is locked, neither here nor in the table.
