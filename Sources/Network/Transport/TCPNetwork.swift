@@ -3,7 +3,6 @@ internal import Glibc
 public import GraphModel
 public import NIOCore
 internal import NIOPosix
-internal import Synchronization
 
 /// The connections between the processes of a cluster. Frames to one peer arrive in order, but some may be lost: those
 /// that cannot be queued are dropped. The protocols above send again.
@@ -78,8 +77,10 @@ public final class TCPNetwork: Sendable {
     private let group: any EventLoopGroup
     private let ownLoop: any EventLoop
     private let channels = OpenChannels()
-    private let state = Mutex(State())
-    private let handlers = Mutex<Handlers?>(nil)
+    /// The threads of all databases send. At the standard mutex the event loop would get one turn for each of theirs, and
+    /// could not read as fast as the peers write.
+    private let state: BriefMutex<State> = BriefMutex(State())
+    private let handlers: BriefMutex<Handlers?> = BriefMutex(nil)
 
     /// - Parameter security: when it is set, all connections use TLS, and both sides show a certificate. When it is
     ///   nil, none do.

@@ -22,9 +22,9 @@ package final class DatabaseRegistry: Sendable {
     }
 
     private let state: BriefMutex<State> = BriefMutex(State())
-    private let currentPolicy: Mutex<DatabasePolicy> = Mutex(DatabasePolicy())
-    private let currentKeeper: Mutex<(any DatabaseKeeping)?> = Mutex(nil)
-    private let lastCatalog: Mutex<Catalog> = Mutex(Catalog())
+    private let currentPolicy: BriefMutex<DatabasePolicy> = BriefMutex(DatabasePolicy())
+    private let currentKeeper: BriefMutex<(any DatabaseKeeping)?> = BriefMutex(nil)
+    private let lastCatalog: BriefMutex<Catalog> = BriefMutex(Catalog())
     private let refusesOnlyOldCluster: Atomic<Bool> = Atomic(false)
     /// Spares a server with one database all work for several.
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)

@@ -1,6 +1,6 @@
+internal import FileSystem
 internal import GraphModel
 internal import Replication
-internal import Synchronization
 internal import Transport
 
 /// Frames of one address of this process: to the outside over TCP, to the other address of the same process directly.
@@ -12,7 +12,7 @@ final class ProcessNetwork: FrameNetwork {
         let receive: @Sendable ([UInt8]) -> Void
     }
     private let tcp: TCPNetwork
-    private let local = Mutex<Local?>(nil)
+    private let local: BriefMutex<Local?> = BriefMutex(nil)
 
     init(_ tcp: TCPNetwork) { self.tcp = tcp }
 
