@@ -7,7 +7,7 @@ internal import Synchronization
 /// maintenance, which cannot be refused.
 package final class MemoryBudget: Sendable {
     package enum Use: String, CaseIterable, Sendable {
-        case requests, queries, transactions, results, caches, maintenance
+        case requests, queries, transactions, results, caches, maintenance, graphs
         case decodedColumns = "decoded_columns"
         case unmergedChanges = "unmerged_changes"
         case oldSnapshots = "old_snapshots"

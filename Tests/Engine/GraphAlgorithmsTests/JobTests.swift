@@ -21,6 +21,28 @@ import Testing
         "Louvain": { try CommunitySearch(.louvain).run(on: $0, $1).levels.joined().map(Double.init) },
         "Leiden": { try CommunitySearch(.leiden).run(on: $0, $1).levels.joined().map(Double.init) },
         "topological order": { try TopologicalOrder(of: $0, $1).nodes.map(Double.init) },
+        "node similarity": { try NodeSimilarity().run(on: $0, $1).matches.scores },
+        "nearest neighbours": { topology, job in
+            var search = NearestNeighbours()
+            search.exactNodeCountMaximum = 0
+            let numbers = try job.buffer(count: topology.nodeCount) { Double($0 * $0 % 1009) }
+            return try search.run(on: [Feature(numbers: numbers)], job).matches.scores
+        },
+        "FastRP": { topology, job in
+            var embedding = FastRP()
+            embedding.dimension = 4
+            return try Array(embedding.run(on: topology, job).elements)
+        },
+        "random walks": { topology, job in
+            var walks = RandomWalks()
+            (walks.length, walks.walksPerNode) = (4, 1)
+            var nodes: [Double] = []
+            try walks.forEach(in: topology, job) { walk in
+                nodes += walk.map(Double.init)
+                return true
+            }
+            return nodes
+        },
     ]
     /// These begin at node 0.
     private static let searches: [String: @Sendable (Topology, Job) throws -> [Double]] = [
@@ -90,6 +112,28 @@ import Testing
             #expect(Self.code { _ = try run(topology, Job(memory: budget)) } == .memoryBudget, "\(name)")
             #expect(budget.byteCount == 0, "\(name)")
         }
+    }
+
+    @Test func smallBuffersCountByTheirSum() throws {
+        let budget = MemoryBudget(limit: 4 << 20)
+        let account = BufferAccount(in: budget)
+        var kept: [Buffer<Int>] = []
+        let code = Self.code {
+            for _ in 0..<10_000 { kept.append(try Job(in: account).buffer(repeating: 0, count: 100)) }
+        }
+        #expect(code == .memoryBudget)
+        #expect(budget.byteCount(of: .graphs) >= 3 << 20)
+        kept = []
+        #expect(budget.byteCount == 0 && account.byteCount == 0)
+    }
+
+    @Test func aJobMayHaveALimitOfItsOwn() throws {
+        let all = BufferAccount(in: MemoryBudget())
+        let job = Job(in: BufferAccount(within: all, byteCountMaximum: 10_000))
+        let first = try job.buffer(repeating: 0, count: 1000)
+        #expect(Self.code { _ = try job.buffer(repeating: 0, count: first.count) } == .queryMemory)
+        #expect(Self.code { _ = try Job().buffer(repeating: 0, count: .max) } == .queryMemory)
+        withExtendedLifetime(first) { #expect((8000..<10_000).contains(all.byteCount)) }
     }
 
     /// Recursion would use up the stack here, and the nodes lie in three blocks.

@@ -36,7 +36,7 @@ package struct CheapestPaths {
         self.job = job
         search = try ShortestPaths.search(in: graph, [source, target], job)
         isAvoided = try job.buffer(repeating: false, count: graph.nodeCount)
-        meter = MemoryMeter(.queries, in: job.memory)
+        meter = MemoryMeter(.graphs, in: job.account.budget)
         try addCandidate(like: WeightedPath(nodes: [source], costs: [0], places: []), upTo: 0, excluding: [])
     }
 

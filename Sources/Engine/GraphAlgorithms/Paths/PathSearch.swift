@@ -11,6 +11,13 @@ package struct WeightedPath: Sendable, Equatable {
     package var totalCost: Double { costs.last ?? 0 }
 }
 
+extension WeightedPath {
+    /// Only the ends of a path.
+    package init(from source: NodeIndex, to target: NodeIndex, cost: Double) {
+        self.init(nodes: [source, target], costs: [0, cost], places: [0])
+    }
+}
+
 /// Dijkstra's search and A*, for weights that are not negative. It can run many times, and each run costs only what it reaches.
 ///
 /// 1. *Settle* the waiting node with the least cost plus estimate.

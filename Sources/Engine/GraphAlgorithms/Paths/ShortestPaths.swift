@@ -49,8 +49,7 @@ package struct ShortestPaths: Sendable {
         _ body: (_ source: NodeIndex, _ target: NodeIndex, _ cost: Double) throws(GraphError) -> Bool
     ) throws(GraphError) {
         var search = try search(in: graph, [], job)
-        let pairCount = graph.nodeCount.multipliedReportingOverflow(by: graph.nodeCount)
-        try job.begin("All shortest paths", stepCount: pairCount.overflow ? .max : pairCount.partialValue)
+        try job.begin("All shortest paths", stepCount: multiplySaturating(graph.nodeCount, graph.nodeCount))
         let costs = search.costs
         var wantsMore = true
         for source in 0..<NodeIndex(graph.nodeCount) where wantsMore {

@@ -12,23 +12,10 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
     package private(set) var count: Int
     private let memory: Memory
 
-    private final class Memory {
-        let base: UnsafeMutablePointer<Element>
-        private let reservation: MemoryReservation
-
-        init(count: Int, in budget: MemoryBudget) throws(GraphError) {
-            reservation = MemoryReservation(.queries, in: budget)
-            try reservation.resize(to: count * MemoryLayout<Element>.stride)
-            base = .allocate(capacity: count)
-        }
-
-        deinit { base.deallocate() }
-    }
-
     /// Each element must be written before it is read.
-    init(uninitializedCount count: Int, in budget: MemoryBudget) throws(GraphError) {
-        memory = try Memory(count: count, in: budget)
-        base = memory.base
+    init(uninitializedCount count: Int, in account: BufferAccount) throws(GraphError) {
+        memory = try Memory(count: count, stride: MemoryLayout<Element>.stride, in: account)
+        base = memory.base.bindMemory(to: Element.self, capacity: count)
         self.count = count
     }
 
@@ -58,14 +45,68 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
     func prefetch(_ node: NodeIndex) { martlet_prefetch(base + Int(node)) }
 
     /// The first elements. They are not copied.
-    func cut(to count: Int) -> Buffer {
+    package func cut(to count: Int) -> Buffer {
         precondition((0...self.count).contains(count))
         var part = self
         part.count = count
         return part
     }
 
-    func fill(with value: Element) { base.update(repeating: value, count: count) }
+    package func fill(with value: Element) { base.update(repeating: value, count: count) }
+
+    /// Some elements, to be read or sorted in place. Valid as long as the buffer.
+    @inline(__always)
+    package func stretch(_ range: Range<Int>) -> UnsafeMutableBufferPointer<Element> {
+        precondition(range.lowerBound >= 0 && range.upperBound <= count)
+        return UnsafeMutableBufferPointer(start: base + range.lowerBound, count: range.count)
+    }
+
+    package var bytes: BufferBytes {
+        BufferBytes(base: base, count: count * MemoryLayout<Element>.stride, memory: memory)
+    }
+}
+
+private final class Memory {
+    /// What a buffer costs beside its elements.
+    private static let overheadByteCount: Int = 128
+    /// No machine has so much.
+    private static let byteCountMaximum: Int = 1 << 46
+
+    let base: UnsafeMutableRawPointer
+    private let chargedByteCount: Int
+    private let account: BufferAccount
+
+    init(count: Int, stride: Int, in account: BufferAccount) throws(GraphError) {
+        guard count <= Self.byteCountMaximum / stride else {
+            throw GraphError(.queryMemory, "no memory holds \(count) values: use a smaller graph, or smaller options")
+        }
+        chargedByteCount = count * stride + Self.overheadByteCount
+        try account.take(chargedByteCount)
+        self.account = account
+        base = .allocate(byteCount: count * stride, alignment: 16)
+    }
+
+    deinit {
+        base.deallocate()
+        account.giveBack(chargedByteCount)
+    }
+}
+
+/// The memory of a buffer, whatever its elements are. It is for copying one to another process.
+package struct BufferBytes: @unchecked Sendable {
+    // Safety: `memory` keeps what `base` points to. One thread at a time writes, before the buffer has any reader.
+    fileprivate let base: UnsafeMutableRawPointer
+    package let count: Int
+    fileprivate let memory: Memory
+
+    package func append(_ range: Range<Int>, to bytes: inout [UInt8]) {
+        bytes += UnsafeRawBufferPointer(start: base, count: count)[range]
+    }
+
+    package func write(_ bytes: ArraySlice<UInt8>, at offset: Int) {
+        precondition(offset >= 0 && bytes.count <= count - offset)
+        UnsafeMutableRawBufferPointer(start: base + offset, count: bytes.count).copyBytes(from: bytes)
+    }
 }
 
 /// A buffer that is filled from its start.

@@ -11,18 +11,29 @@ package final class Job {
     /// The most threads that work at once, the caller's included.
     package let concurrency: Int
     package let progress: JobProgress = JobProgress()
-    let memory: MemoryBudget
+    package let account: BufferAccount
     /// So many nodes are worked on between two checks, and make one part of a parallel loop.
     let chunkSize: Int
     private let helper: Helper?
+    private let helperCountMaximum: Int
     private let control: (any Interruptible)?
     private var uncheckedStepCount: Int = 0
 
-    package init(
+    package convenience init(
         memory: MemoryBudget = MemoryBudget(), control: (any Interruptible)? = nil, concurrency: Int = 1,
         helper: Helper? = nil, chunkSize: Int = 4096
     ) {
-        self.memory = memory
+        self.init(
+            in: BufferAccount(in: memory), control: control, concurrency: concurrency, helper: helper,
+            chunkSize: chunkSize)
+    }
+
+    package init(
+        in account: BufferAccount, control: (any Interruptible)? = nil, concurrency: Int = 1, helper: Helper? = nil,
+        helperCountMaximum: Int = .max, chunkSize: Int = 4096
+    ) {
+        self.account = account
+        self.helperCountMaximum = helperCountMaximum
         self.control = control
         self.concurrency = max(1, concurrency)
         self.helper = helper
@@ -57,8 +68,9 @@ package final class Job {
         return buffer
     }
 
-    func buffer<Element>(uninitializedCount count: Int) throws(GraphError) -> Buffer<Element> {
-        try Buffer(uninitializedCount: count, in: memory)
+    /// Each element must be written before it is read.
+    package func buffer<Element>(uninitializedCount count: Int) throws(GraphError) -> Buffer<Element> {
+        try Buffer(uninitializedCount: count, in: account)
     }
 
     /// One value for each thread of ``forEachChunk(of:size:_:)``.
@@ -71,7 +83,7 @@ package final class Job {
     /// Names what follows. A step is the visit of a node.
     ///
     /// - Parameter stepCount: an estimate; the task may end earlier or later.
-    func begin(_ task: String, stepCount: Int) throws(GraphError) {
+    package func begin(_ task: String, stepCount: Int) throws(GraphError) {
         uncheckedStepCount = 0
         progress.begin(task, stepCount: stepCount)
         try control?.check()
@@ -79,7 +91,7 @@ package final class Job {
 
     /// Counts steps, and now and then throws if the run must end.
     @inline(__always)
-    func step(_ count: Int = 1) throws(GraphError) {
+    package func step(_ count: Int = 1) throws(GraphError) {
         uncheckedStepCount &+= count
         if uncheckedStepCount >= chunkSize { try check() }
     }
@@ -98,7 +110,7 @@ package final class Job {
     /// Chance decides which worker gets which range, so a result must not depend on that.
     func forEachChunk(of count: Int, size: Int? = nil, _ body: @escaping ParallelLoop.Body) throws(GraphError) {
         let loop = ParallelLoop(count: count, chunkSize: size ?? chunkSize, progress: progress, body)
-        for _ in 0..<max(0, min(concurrency, loop.chunkCount) - 1) { helper? { loop.help() } }
+        for _ in 0..<max(0, min(concurrency - 1, loop.chunkCount - 1, helperCountMaximum)) { helper? { loop.help() } }
         try loop.run { () throws(GraphError) in try control?.check() }
     }
 
@@ -150,4 +162,10 @@ package final class JobProgress: Sendable {
     }
 
     func advance(by count: Int) { state.withLock { $0.doneCount += count } }
+}
+
+/// `Int.max` where the product is greater. Neither factor is negative.
+package func multiplySaturating(_ left: Int, _ right: Int) -> Int {
+    let (product, overflows) = left.multipliedReportingOverflow(by: right)
+    return overflows ? .max : product
 }

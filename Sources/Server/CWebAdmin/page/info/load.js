@@ -11,6 +11,7 @@ const memoryUses = {
   transactions: "Open transactions",
   results: "Results on their way",
   caches: "Caches",
+  graphs: "Named graphs",
   decoded_columns: "Decoded columns",
   unmerged_changes: "Changes since the last checkpoint",
   old_snapshots: "Old snapshots still being read",
