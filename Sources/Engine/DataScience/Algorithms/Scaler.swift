@@ -1,0 +1,58 @@
+internal import Glibc
+internal import GraphAlgorithms
+internal import GraphModel
+
+/// The option `scaler`: what is done to scores afterwards.
+struct Scaler {
+    private enum Kind: String, CaseIterable {
+        case none = "NONE"
+        case minMax = "MINMAX"
+        case max = "MAX"
+        case mean = "MEAN"
+        case center = "CENTER"
+        case standardScore = "STDSCORE"
+        case l1Norm = "L1NORM"
+        case l2Norm = "L2NORM"
+        case log = "LOG"
+    }
+
+    private let kind: Kind
+    /// Is added before a logarithm.
+    private var offset: Double = 0
+
+    /// The option is a name, or a map with that as its `type`.
+    init(_ options: Configuration) throws(GraphError) {
+        guard let given = options.value("scaler"), case .map = given else {
+            kind = try options.choice("scaler", Kind.none)
+            return
+        }
+        let details = try Configuration(given)
+        kind = try details.choice("type", Kind.none)
+        if kind == .log { offset = try details.number("offset", 0) }
+        try details.finish()
+    }
+
+    /// Where all would be divided by 0, all become 0.
+    func apply(to scores: Buffer<Double>) {
+        guard kind != .none, let least = scores.min(), let greatest = scores.max() else { return }
+        let mean = scores.reduce(0, +) / Double(scores.count)
+        func length(around centre: Double) -> Double {
+            scores.reduce(0) { $0 + ($1 - centre) * ($1 - centre) }.squareRoot()
+        }
+        let (centre, divisor): (Double, Double) =
+            switch kind {
+            case .none, .log: (-offset, 1)
+            case .minMax: (least, greatest - least)
+            case .max: (0, max(abs(least), abs(greatest)))
+            case .mean: (mean, greatest - least)
+            case .center: (mean, 1)
+            case .standardScore: (mean, length(around: mean) / Double(scores.count).squareRoot())
+            case .l1Norm: (0, scores.reduce(0) { $0 + abs($1) })
+            case .l2Norm: (0, length(around: 0))
+            }
+        for node in scores.indices {
+            let scaled = divisor == 0 ? 0 : (scores[node] - centre) / divisor
+            scores[node] = kind == .log ? log(scaled) : scaled
+        }
+    }
+}
