@@ -131,7 +131,10 @@ var targets: [Target] = [
     module("Engine/Cypher", ["GraphModel", "Security"]),
     module("Engine/Traversal", ["GraphModel", "Storage"], exclude: ["DESIGN.md"]),
     module("Engine/GraphAlgorithms", ["GraphModel", "FileSystem", "CMartlet"], exclude: ["DESIGN.md"]),
-    module("Engine/ProcedureAPI", ["GraphModel", "Security", "Storage", "Cypher", "Traversal"]),
+    module("Engine/ProcedureAPI", ["GraphModel", "Security", "LuceneQuery", "Storage", "Cypher", "Traversal"]),
+    module(
+        "Engine/DataScience", ["GraphModel", "FileSystem", "Security", "Storage", "GraphAlgorithms", "ProcedureAPI"],
+        exclude: ["DESIGN.md"]),
     module(
         "Engine/APOC",
         [
@@ -142,7 +145,7 @@ var targets: [Target] = [
         "Engine/QueryEngine",
         [
             "GraphModel", "FileSystem", "MartletText", "MartletTime", "Security", "LuceneQuery", "Storage", "Cypher",
-            "Traversal", "ProcedureAPI", "APOC", "CMartlet", "CWords", "SearchIndex",
+            "Traversal", "ProcedureAPI", "APOC", "DataScience", "CMartlet", "CWords", "SearchIndex",
         ], exclude: ["DESIGN.md"]),
     module("Engine/Gremlin", ["GraphModel", "JSON", "MartletText", "LuceneQuery", "Storage"], exclude: ["DESIGN.md"]),
 
@@ -152,7 +155,10 @@ var targets: [Target] = [
 
     module(
         "Library/Database",
-        ["GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination", "Replication"]),
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "DataScience", "QueryEngine", "Coordination",
+            "Replication",
+        ]),
     module(
         "Library/Martlet",
         [
@@ -244,6 +250,12 @@ targets += [
     tests("Base/MartletTextTests", ["GraphModel", "MartletText", "TestSupport"]),
     tests("Base/TarTests", ["GraphModel", "Tar"]),
     tests("Engine/CypherTests", ["GraphModel", "Cypher"]),
+    tests(
+        "Engine/DataScienceTests",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "Traversal", "ProcedureAPI", "DataScience",
+            "TestSupport",
+        ]),
     tests("Engine/GraphAlgorithmsTests", ["GraphModel", "FileSystem", "GraphAlgorithms", "TestSupport"]),
     tests("Engine/GremlinTests", ["GraphModel", "Storage", "Gremlin", "TestSupport"]),
     tests("Engine/LuceneQueryTests", ["GraphModel", "LuceneQuery", "TestSupport"]),

@@ -5,7 +5,10 @@ extension ErrorCode {
         (.syntaxError, "The statement cannot be read. The message names the line and the column"),
         (.semanticError, "The statement can be read and makes no sense, such as a variable that nothing defines"),
         (.procedureNotFound, "There is no procedure of this name"),
-        (.procedureCallFailed, "The condition of `apoc.util.validate` holds"),
+        (
+            .procedureCallFailed,
+            "A procedure of `gds` refuses its arguments, or the condition of `apoc.util.validate` holds"
+        ),
         (.typeError, "A value is of another type than the operation takes"),
         (.argumentError, "A function or a clause got a value that it does not take"),
         (.arithmeticError, "A division by zero, or a number that is too large"),

@@ -7,8 +7,11 @@ package struct Arguments {
     package let name: String
     private let parameters: [Parameter]
     private let values: [Value]
+    /// The places of the fields that the statement reads; nil for all.
+    private let yielded: [Int]?
 
-    package init(_ name: String, _ parameters: [Parameter], _ given: [Value]) {
+    package init(_ name: String, _ parameters: [Parameter], _ given: [Value], yielded: [Int]? = nil) {
+        self.yielded = yielded
         (self.name, self.parameters) = (name, parameters)
         values =
             given.count == parameters.count
@@ -16,6 +19,9 @@ package struct Arguments {
     }
 
     package subscript(_ index: Int) -> Value { values[index] }
+
+    /// A procedure may give null for a costly field that is not.
+    package func isYielded(_ field: Int) -> Bool { yielded?.contains(field) ?? true }
 
     package func wrong(_ index: Int, _ wanted: String, _ value: Value) -> GraphError {
         GraphError(

@@ -64,6 +64,12 @@ package struct ProcedureDefinition<Context>: Sendable {
         self.body = body
     }
 
+    /// Another procedure with a new body.
+    package init<OtherContext>(_ other: ProcedureDefinition<OtherContext>, body: Body) {
+        self.init(other.name, other.parameters, other.fields, other.mode, needs: other.privilege, other.summary, body)
+        commitsBatches = other.commitsBatches
+    }
+
     /// The same procedure, as one that calls ``ProcedureContext/commitBatch(_:)``.
     package var committingBatches: Self {
         var procedure = self

@@ -122,6 +122,11 @@ public final class RunningQueries: Sendable {
         }
     }
 
+    /// Of the statement that runs under a control.
+    func text(of control: ExecutionControl) -> String? {
+        state.withLock { $0.queries.last { $0.control === control }?.text }
+    }
+
     static func name(_ number: UInt64) -> String { "query-\(number)" }
 
     func nextNumber() -> UInt64 { numbers.next() }

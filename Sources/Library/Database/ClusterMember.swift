@@ -57,6 +57,7 @@ public final class ClusterMember: CommitPipeline {
     public let reserve = IDReserve()
     let sequencer = SharedSequencer()
     let readIndex = ReadIndex()
+    let calls: MasterCalls
     private let epochs = CommitEpochs()
     private let fileSystem: any FileSystem
     private let directory: StoreDirectory
@@ -97,6 +98,7 @@ public final class ClusterMember: CommitPipeline {
         self.onFailure = onFailure
         self.fileSystem = fileSystem
         self.network = network
+        calls = MasterCalls(configuration.replication, network)
         self.copier = copier
         directory = StoreDirectory(path: configuration.directory, fileSystem: fileSystem)
         try directory.requireExchangeable(note: note)

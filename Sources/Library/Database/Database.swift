@@ -106,6 +106,7 @@ public final class Database: Sendable {
     let openCommitCount = Atomic(0)
     let isPrefetchingIDs = Atomic(false)
     let events = TransactionEvents()
+    let graphs: GraphKeeper
     package let writingTransactions = WritingTransactions()
     /// Steps of detached transactions that are under way.
     let detachedSteps = Atomic<Int>(0)
@@ -148,6 +149,7 @@ public final class Database: Sendable {
         self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
+        graphs = GraphKeeper(of: clusterMember, in: context)
         var engineOptions = QueryEngine.Options()
         engineOptions.extensions = common.options.withLock { $0.all.operations.extensions }
         engineOptions.planCacheByteCountMaximum = min(
@@ -192,6 +194,7 @@ public final class Database: Sendable {
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {
         await pipeline.close()
+        graphs.close()
         context.remove(self)
         roles.finish()
         // They refer to this database.

@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test func unknownProceduresHaveTheirCode() throws {
-        let error = try Graph().error("CALL gds.version()")
+        let error = try Graph().error("CALL n10s.version()")
         #expect(error?.code.name == "Neo.ClientError.Procedure.ProcedureNotFound")
     }
 

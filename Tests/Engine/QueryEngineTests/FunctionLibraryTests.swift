@@ -126,7 +126,8 @@ import Testing
         for function in functions {
             #expect(function.signature.hasPrefix(function.name + "("), "\(function)")
             #expect(function.summary.hasSuffix("."), "\(function)")
-            #expect(function.category.isEmpty == function.name.hasPrefix("apoc."), "\(function)")
+            #expect(
+                function.category.isEmpty == ["apoc.", "gds."].contains(where: function.name.hasPrefix), "\(function)")
         }
         #expect(
             functions.first { $0.name == "left" }?.signature == "left(original :: STRING, length :: INTEGER) :: STRING")

@@ -77,7 +77,7 @@ import Testing
         ("db.lock.acquisition.timeout=0s", "martlet.lock.timeout stays"),
         ("logical_log=/disk/log", "martlet.transaction_log.directory"),
         ("neo_store=/disk/neostore", "martlet.transaction_log.directory"),
-        ("dbms.security.procedures.allowlist=apoc.*,gds.*", "APOC is built in"),
+        ("dbms.security.procedures.allowlist=apoc.*,gds.*", "APOC and the graph algorithms are built in"),
         ("server.http.enabled=false", "this machine only"),
     ])
     func whatElseIsIgnoredSaysWhy(line: String, reason: String) throws {

@@ -3,6 +3,7 @@ internal import GraphModel
 extension Expression {
     public static let aggregateNames: Set<String> = [
         "count", "sum", "avg", "min", "max", "collect", "percentiledisc", "percentilecont", "stdev", "stdevp",
+        "gds.graph.project",
     ]
 
     /// Whether this expression itself is an aggregate, such as `count(*)`.

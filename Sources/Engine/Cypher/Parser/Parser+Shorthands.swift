@@ -69,10 +69,18 @@ extension Parser {
     }
 
     /// An aggregate of APOC is a function of the collected arguments, and of their number: `f(collect([a, b]), 2)`.
-    /// A single argument is collected without a list around it. nil for other functions.
+    /// A single argument is collected without a list around it. `gds.graph.project` gets one list of its arguments. nil for
+    /// other functions.
     mutating func collectingAggregate(_ function: String, isDistinct: Bool, _ arguments: [Expression], _ offset: Int)
         throws(GraphError) -> Expression?
     {
+        if function == "gds.graph.project" {
+            guard (2...5).contains(arguments.count), !isDistinct else {
+                throw fail("gds.graph.project() takes 2 to 5 arguments, and no DISTINCT", at: offset)
+            }
+            return try bounded(
+                .function(function, distinct: false, [try bounded(.list(arguments), at: offset)]), at: offset)
+        }
         guard function.hasPrefix("apoc.agg.") else { return nil }
         let row = arguments.count == 1 ? arguments[0] : try bounded(.list(arguments), at: offset)
         let rows = try bounded(.function("collect", distinct: isDistinct, [row]), at: offset)

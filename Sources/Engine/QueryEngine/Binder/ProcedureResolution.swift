@@ -13,8 +13,12 @@ extension PlanContext {
 
     private func procedure(_ call: ProcedureCall) throws(GraphError) -> Procedure {
         if let procedure = options.extensions.procedure(named: call.name) { return procedure }
+        // Another algorithm is no guess at what was meant, however near its name is.
+        let isOfGraphs = call.name.lowercased().hasPrefix("gds.")
+        let nearest = options.extensions.allProcedures.map(\.name).nearest(to: call.name, atMost: isOfGraphs ? 2 : nil)
         let hint =
-            options.extensions.allProcedures.map(\.name).nearest(to: call.name).map { "did you mean \($0)? " } ?? ""
+            nearest.map { "did you mean \($0)? " }
+            ?? (isOfGraphs ? "Martlet lacks this part of Graph Data Science. " : "")
         throw GraphError.syntax(
             "There is no procedure with the name `\(call.name)` registered for this database instance: \(hint)SHOW PROCEDURES lists them",
             at: call.offset, in: source, code: .procedureNotFound)
@@ -41,17 +45,5 @@ extension Procedure {
         fields.enumerated().filter { $1.visibility == .always || yieldingAll && $1.visibility == .yielded }.map {
             ($0, $1.name)
         }
-    }
-}
-
-extension [String] {
-    /// The name with the least edit distance, if that is small for its length.
-    func nearest(to name: String) -> String? {
-        let wanted = [Unicode.Scalar](name.lowercased().unicodeScalars)
-        return compactMap { known in
-            FuzzyTerm.distance(
-                [Unicode.Scalar](known.lowercased().unicodeScalars), wanted, atMost: Swift.max(2, wanted.count / 3)
-            ).map { (distance: $0, name: known) }
-        }.min { $0 < $1 }?.name
     }
 }

@@ -15,9 +15,11 @@ struct CallPlan: OperatorPlan {
 
 private final class CallOperator: BatchingOperator {
     private let plan: CallPlan
+    private let yielded: [Int]
 
     init(_ frame: Frame, next: Operator, _ plan: CallPlan) {
         self.plan = plan
+        yielded = plan.outputs.map(\.field)
         super.init(frame, next: next, carried: plan.carried, produced: plan.outputs.map(\.slot))
     }
 
@@ -27,7 +29,7 @@ private final class CallOperator: BatchingOperator {
             var given: [Value] = []
             for argument in plan.arguments { given.append(try argument(frame, row)) }
             for case .node(let id) in given { try frame.transaction.requireAllocated(id.rawValue, isNode: true) }
-            let arguments = Arguments(plan.procedure.name, plan.procedure.parameters, given)
+            let arguments = Arguments(plan.procedure.name, plan.procedure.parameters, given, yielded: yielded)
             var wantsMore = true
             switch plan.procedure.body {
             case .rows(let body):

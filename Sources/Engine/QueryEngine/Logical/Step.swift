@@ -171,6 +171,7 @@ indirect enum Step: Sendable {
             case count, sum, avg, min, max, collect, stdev, stdevp
             case percentileDisc = "percentiledisc"
             case percentileCont = "percentilecont"
+            case graphProjection = "gds.graph.project"
         }
         let function: Function
         /// nil for `count(*)`.

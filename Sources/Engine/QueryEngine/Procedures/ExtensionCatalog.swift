@@ -3,7 +3,7 @@ package import ProcedureAPI
 
 /// The procedures and functions that a program adds to one engine. Their names have a namespace.
 ///
-/// One with a name of APOC replaces the built-in one. So a program that has filled a gap still starts when a release closes it.
+/// One with a name of APOC or GDS replaces the built-in one. So a program that has filled a gap still starts when a release closes it.
 package final class ExtensionCatalog: Sendable {
     package static let empty = ExtensionCatalog()
 
@@ -25,7 +25,8 @@ package final class ExtensionCatalog: Sendable {
             guard name.contains(".") else {
                 throw GraphError(.argumentError, "`\(name)` needs a namespace, as in app.\(name)")
             }
-            let isFree = builtIn(name.lowercased()) == nil || name.lowercased().hasPrefix("apoc.")
+            let isFree =
+                builtIn(name.lowercased()) == nil || ["apoc.", "gds."].contains(where: name.lowercased().hasPrefix)
             guard isFree, table.updateValue(entry, forKey: name.lowercased()) == nil else {
                 throw GraphError(.argumentError, "`\(name)` is defined already: choose another name")
             }

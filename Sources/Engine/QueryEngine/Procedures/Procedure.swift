@@ -1,5 +1,6 @@
 internal import ProcedureAPI
 internal import APOC
+internal import DataScience
 internal import GraphModel
 
 typealias Procedure = ProcedureDefinition<Frame>
@@ -12,8 +13,7 @@ extension Procedure {
             case .stream(let body):
                 .stream { frame, arguments, emit throws(GraphError) in try body(frame, arguments, emit) }
             }
-        self.init(user.name, user.parameters, user.fields, user.mode, needs: user.privilege, user.summary, body)
-        commitsBatches = user.commitsBatches
+        self.init(user, body: body)
     }
 
     static func find(_ name: String) -> Procedure? { byName[name.lowercased()] }
@@ -23,7 +23,7 @@ extension Procedure {
         vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
         pathProcedures, [OperatorCatalog.procedure],
         namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures,
-        [graphCounts, listDatabases],
+        [graphCounts, listDatabases], DataScienceLibrary.procedures.map { Procedure(ofGraphs: $0) },
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     /// Those behind clauses and commands, which SHOW PROCEDURES leaves out.
     private static let unlisted: [Procedure] = searchClauses + databaseCommands + roleCommands

@@ -25,6 +25,9 @@ package final class Rights: Sendable, Equatable {
 
     package static func == (left: Rights, right: Rights) -> Bool { left === right || left.grants == right.grants }
 
+    /// Those that decide what the user sees of the graph.
+    package var readingGrants: [Grant] { grants.filter { Self.readingActions.contains(where: $0.concerns) } }
+
     // MARK: Actions
 
     /// Whether the action is allowed for everything that it can be done to.

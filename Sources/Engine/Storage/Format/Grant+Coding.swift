@@ -1,4 +1,4 @@
-internal import FileSystem
+package import FileSystem
 internal import GraphModel
 internal import Security
 
@@ -79,7 +79,7 @@ extension PropertyRule {
 }
 
 extension [Grant] {
-    func encode(into writer: inout ByteWriter) {
+    package func encode(into writer: inout ByteWriter) {
         writer.write(UInt32(count))
         for grant in self { grant.encode(into: &writer) }
     }

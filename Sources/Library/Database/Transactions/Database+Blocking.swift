@@ -9,6 +9,7 @@ extension Database {
     @available(*, noasync, message: "blocks its thread: use the async close")
     public func closeBlocking() {
         pipeline.closeBlocking()
+        graphs.close()
         context.remove(self)
         roles.finish()
     }

@@ -103,7 +103,7 @@ struct Neo4jRestrictions {
     private mutating func requireAllProcedures() throws(GraphError) {
         let patterns = names(Self.procedures)
         guard patterns.contains(where: { $0.hasPrefix("apoc.") }), !patterns.contains("apoc.*"), !patterns.contains("*")
-        else { return warn(Self.procedures, "APOC is built in, and no plugins are loaded") }
+        else { return warn(Self.procedures, "APOC and the graph algorithms are built in, and no plugins are loaded") }
         try refuse(Self.procedures, "all of APOC is built in. Allow apoc.*, and limit what users may do by their roles")
     }
 

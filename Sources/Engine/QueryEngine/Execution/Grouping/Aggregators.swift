@@ -39,6 +39,7 @@ class Aggregator {
             }
             guard let composite = aggregate.argument?.composite, !aggregate.isDistinct else { return make(Collected()) }
             return CompositeCollector(composite, frame)
+        case .graphProjection: return aggregate.argument.map { GraphProjector($0, frame) } ?? Aggregator()
         case .stdev, .stdevp: return make(Deviation(isSample: aggregate.function == .stdev))
         case .percentileDisc, .percentileCont:
             return make(Percentile(interpolates: aggregate.function == .percentileCont))

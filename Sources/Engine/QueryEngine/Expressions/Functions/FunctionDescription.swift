@@ -24,8 +24,8 @@ public struct FunctionDescription: Sendable, Equatable {
         }
     }
 
-    /// Those of APOC have no category.
-    var isAggregating: Bool { category == "Aggregating" || name.hasPrefix("apoc.agg.") }
+    /// Those of libraries have no category.
+    var isAggregating: Bool { category == "Aggregating" || name.hasPrefix("apoc.agg.") || name == "gds.graph.project" }
 
     /// The type of the result, in the same way.
     var result: String { signature.firstRange(of: ") :: ").map { String(signature[$0.upperBound...]) } ?? "ANY" }

@@ -1,11 +1,15 @@
 internal import ProcedureAPI
 internal import APOC
 internal import Cypher
+internal import DataScience
 internal import GraphModel
 
 // Functions from outside of the engine, in the form of its own.
 extension Function {
-    static let userFunctions = APOCLibrary.functions.map { Function($0, .added) }
+    private static let libraryFunctions: [UserFunction] =
+        APOCLibrary.functions + DataScienceLibrary.functions.map { UserFunction(ofGraphs: $0) }
+
+    static let userFunctions = libraryFunctions.map { Function($0, .added) }
 
     /// The parser calls them with the collected arguments and with their number.
     static let userAggregates = APOCLibrary.aggregates.map { aggregate in
@@ -17,14 +21,19 @@ extension Function {
             })
     }
 
-    static let userAggregateDescriptions = APOCLibrary.aggregates.map { aggregate in
-        let parameters = aggregate.parameters.map(\.text).joined(separator: ", ")
+    static let userAggregateDescriptions: [FunctionDescription] =
+        APOCLibrary.aggregates.map { describe($0.name, $0.parameters, $0.result, $0.summary) }
+        + [describe(CypherProjection.name, CypherProjection.parameters, .map, CypherProjection.summary)]
+
+    private static func describe(
+        _ name: String, _ parameters: [ProcedureAPI.Parameter], _ result: SignatureType, _ summary: String
+    ) -> FunctionDescription {
+        let list = parameters.map(\.text).joined(separator: ", ")
         return FunctionDescription(
-            name: aggregate.name, category: "",
-            signature: "\(aggregate.name)(\(parameters)) :: \(aggregate.result.rawValue)", summary: aggregate.summary)
+            name: name, category: "", signature: "\(name)(\(list)) :: \(result.rawValue)", summary: summary)
     }
 
-    private static let userTraits = Dictionary(APOCLibrary.functions.map { ($0.name.lowercased(), $0.traits) }) {
+    private static let userTraits = Dictionary(libraryFunctions.map { ($0.name.lowercased(), $0.traits) }) {
         a, _ in a
     }
 

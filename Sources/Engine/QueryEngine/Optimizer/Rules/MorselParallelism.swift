@@ -92,7 +92,7 @@ extension PhysicalPlanner.Stage {
     /// Whether it is a single operator that can absorb partial results.
     fileprivate var isAbsorbing: Bool {
         switch steps.last {
-        case .aggregate(_, let aggregates): !aggregates.contains(where: \.isDistinct)
+        case .aggregate(_, let aggregates): !aggregates.contains { $0.isDistinct || $0.function == .graphProjection }
         case .sort(_, _, let limit): limit != nil
         default: false
         }

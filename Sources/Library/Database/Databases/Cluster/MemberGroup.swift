@@ -146,6 +146,11 @@ package final class MemberGroup: Sendable {
             takePresence(frame)
             return true
         }
+        if CallFrame.isMarked(frame) {
+            guard let call = try? CallFrame(decoding: frame) else { return true }
+            (call.database == .default ? home : member(of: call.database))?.calls.receive(call)
+            return true
+        }
         guard DatabaseFrame.isMarked(frame) else { return false }
         guard let decoded = try? DatabaseFrame(decoding: frame) else { return true }
         if case .registerReply(let reply) = decoded.content, reply.saysRetired {
@@ -175,6 +180,7 @@ package final class MemberGroup: Sendable {
             news.withLock { _ = $0.brokenLinks.insert(peer.id) }
         }
         for member in awake { member.linkDown(address) }
+        for member in [home] + all.values { member.calls.linkDown(address) }
     }
 
     package func connectionRefused(_ address: String) {

@@ -1,13 +1,17 @@
-internal import GraphModel
+package import GraphModel
 
 extension Value {
     /// An instant as the tables of a server show it, such as `2027-01-02T08:15:30.250Z`.
     ///
     /// - Parameter milliseconds: since 1970.
-    static func instantText(milliseconds: Int64) -> Value { .string(temporal(at: milliseconds)?.description ?? "") }
+    package static func instantText(milliseconds: Int64) -> Value {
+        .string(temporal(at: milliseconds)?.description ?? "")
+    }
 
     /// The same as a ZONED DATETIME.
-    static func instant(milliseconds: Int64) -> Value { temporal(at: milliseconds).map { .temporal($0) } ?? .null }
+    package static func instant(milliseconds: Int64) -> Value {
+        temporal(at: milliseconds).map { .temporal($0) } ?? .null
+    }
 
     private static func temporal(at milliseconds: Int64) -> TemporalValue? {
         let nanoseconds = Int32(milliseconds % 1000) * 1_000_000
