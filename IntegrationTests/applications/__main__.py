@@ -9,7 +9,7 @@
 | datashare | the statements of the Datashare application, through its version of the driver: IntegrationTests/applications/datashare |
 | datashare-projects | those, and its published code for projects and tasks, on a server that calls itself enterprise: each project has a database |
 | neomodel, graphio, cartography, langchain-neo4j, neo4j-graphrag, graphiti-core, mcp-neo4j-memory | their own suites |
-| neontology, nodestream, retrieval (mem0, LightRAG), cognee | their interfaces, with fake models: IntegrationTests/applications/frameworks |
+| neontology, nodestream, retrieval (mem0, LightRAG), cognee, graphdatascience | their interfaces, with fake models: IntegrationTests/applications/frameworks |
 
 Without a name the quick ones run. SUITE-exceptions.txt names tests that cannot pass, and why. The tools come
 from the package index, as of one day. They reach the server of the run and nothing else: who
@@ -49,6 +49,7 @@ SUITES = {
     "nodestream": ("nodestream", ["frameworks/test_nodestream.py"]),
     "retrieval": ("retrieval", ["frameworks/test_mem0.py", "frameworks/test_lightrag.py"]),
     "cognee": ("cognee", ["frameworks/test_cognee.py"]),
+    "graphdatascience": ("graphdatascience", ["frameworks/test_graphdatascience.py"]),
     "graphio": ("graphio", ["test"]),
     # The server takes any password, and no test may connect to another port.
     "langchain-neo4j": (

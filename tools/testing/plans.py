@@ -77,7 +77,7 @@ def everything() -> list[Stage]:
         suite("manual"),
         suite("access", "-k", "not test_described"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["logins", "shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
+        *map(suite, ["logins", "algorithms", "shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
     return [
@@ -106,6 +106,7 @@ def soak() -> list[Stage]:
         suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
         suite("databases", "-k", "test_rare"),
+        suite("algorithms", MARTLET_ROUNDS="400"),
         suite("faults", "databases"),
         suite("faults", "degraded"),
         suite("faults", "proxied"),

@@ -1,4 +1,4 @@
-"""The graph adapter of cognee. Its metrics need GDS, and are left out."""
+"""The graph adapter of cognee."""
 
 import asyncio
 
@@ -21,6 +21,13 @@ async def use_adapter():
     assert list(map(len, await graph.get_graph_data())) == [3, 2]
     assert (await graph.extract_node(str(things[0].id)))["name"] == "swift"
     assert len(await graph.get_connections(things[1].id)) == 2
+    metrics = await graph.get_graph_metrics(include_optional=True)
+    assert [metrics[key] for key in ("num_nodes", "num_connected_components", "diameter", "avg_clustering")] == [
+        3,
+        1,
+        2,
+        0,
+    ]
     await graph.delete_nodes([str(things[0].id)])
     assert await graph.get_graph_counts() == (2, 1)
     await graph.delete_graph()
