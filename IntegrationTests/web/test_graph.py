@@ -242,6 +242,20 @@ def test_results_are_saved(cluster, open_page, kind):
         assert content.decode().splitlines()[1].startswith('\'=1+1,"a, ""b""",-1,')
 
 
+def test_a_property_sizes_and_colours_nodes(cluster, open_page):
+    server = cluster.master
+    server.query("UNWIND range(0, 3) AS k CREATE (:Ranked {name: 'r' + k, rank: k / 2.0, part: k % 2})")
+    page = open_page(server, "#/query")
+    run(page, "MATCH (n:Ranked) RETURN n ORDER BY n.name")
+    picture_at_rest(page)
+    for field, key, colour_count in (("Size by", "rank", 1), ("Colour by", "part", 2), ("Colour by", "rank", 4)):
+        latest(page).locator("summary", has_text="Ranked").click()
+        latest(page).get_by_label(field).select_option(key)
+        radii = [node.radius for node in drawing(page)]
+        assert radii == sorted(set(radii)) and radii[-1] == 3 * radii[0]
+        assert len(set(re.findall(rb'<circle[^>]* fill="([^"]+)"', exported(page, "SVG")))) == colour_count
+
+
 def test_a_slow_query_explains_itself(cluster, open_page):
     server = cluster.master
     page = open_page(server, "#/query")

@@ -32,6 +32,7 @@ export function explorer({ said, run }) {
     hide,
     select: picture.select,
     redraw: picture.refresh,
+    rearrange: picture.arrange,
   });
   const element = make("div", { class: "stage" }, picture.element, side.element);
 

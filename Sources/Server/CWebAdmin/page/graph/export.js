@@ -2,7 +2,7 @@
 import { Exact, notation, plain } from "../format.js";
 import { Entity } from "../server.js";
 import { captionOf, font, lineHeight } from "./captions.js";
-import { captionColour, colourOf, radiusOf } from "./looks.js";
+import { captionColour, fillOf, radiusOf } from "./looks.js";
 import { paint } from "./painter.js";
 import { bounds, course, loopOf } from "./scene.js";
 
@@ -73,7 +73,7 @@ function svgOfNode(node) {
   const { lines, size } = captionOf(node, 1);
   const placeOf = index => ({ x, y: y + (index - (lines.length - 1) / 2) * size * lineHeight });
   return [
-    `<circle cx="${round(x)}" cy="${round(y)}" r="${round(radiusOf(node))}" fill="${escaped(colourOf(node.labels[0]))}"/>`,
+    `<circle cx="${round(x)}" cy="${round(y)}" r="${round(radiusOf(node))}" fill="${escaped(fillOf(node))}"/>`,
     ...lines.map((text, index) => svgText(placeOf(index), `font-size="${round(size)}" fill="${captionColour}"`, text)),
   ];
 }

@@ -2,14 +2,24 @@
 import { button, icon, iconButton, make, put } from "../dom.js";
 import { count, number } from "../format.js";
 import { abbreviated } from "../cypher/abbreviation.js";
-import { captionKeyOf, colourOf, nameOf, palette, setLook } from "./looks.js";
+import {
+  applyLooks,
+  captionKeyOf,
+  colourKeyOf,
+  colourOf,
+  fillOf,
+  nameOf,
+  palette,
+  setLook,
+  sizeKeyOf,
+} from "./looks.js";
 import { neighbours } from "./search.js";
 
 const listed = 100;
 
 /**
  * @param {object} calls `expand(node)`, `connect(node)`, `edit(element)`, `erase(element)`, `hide(element)`, `select(element)`,
- *   `visit(result, id)`, which puts a neighbour into the picture; `redraw()`
+ *   `visit(result, id)`, which puts a neighbour into the picture; `redraw()`; `rearrange()`, after sizes have changed
  */
 export function inspector(scene, calls) {
   const element = make("aside", { class: "inspector", "aria-label": "Details" });
@@ -45,7 +55,7 @@ export function inspector(scene, calls) {
         make(
           "h2",
           { class: "grow" },
-          make("span", { class: "dot", style: { background: colourOf(selected.labels[0]) } }),
+          make("span", { class: "dot", style: { background: fillOf(selected) } }),
           " ",
           nameOf(selected),
         ),
@@ -183,10 +193,12 @@ export function inspector(scene, calls) {
     ];
   }
 
-  /** The colour of a label, and the property that names its nodes. */
+  /** The colour of a label, and the properties that name, colour and size its nodes. */
   function looks(label) {
     const change = look => {
       setLook(label, look);
+      applyLooks(scene.nodes.values());
+      if ("sizeKey" in look) calls.rearrange();
       calls.redraw();
       show(null);
     };
@@ -196,6 +208,19 @@ export function inspector(scene, calls) {
         .slice(0, 200)
         .flatMap(({ properties }) => Object.keys(properties)),
     );
+    const choice = (title, field, current, unset, more = []) =>
+      make(
+        "label",
+        { class: "field" },
+        title,
+        make(
+          "select",
+          { onchange: event => change({ [field]: event.target.value || undefined }) },
+          [["", unset], ...[...keys].map(key => [key, key]), ...more].map(([value, text]) =>
+            make("option", { value, selected: value === (current ?? "") }, text),
+          ),
+        ),
+      );
     return make(
       "div",
       { class: "stack look" },
@@ -209,22 +234,13 @@ export function inspector(scene, calls) {
             "aria-label": `Colour ${colour}`,
             "aria-pressed": colour === colourOf(label),
             style: { background: colour },
-            onclick: () => change({ colour }),
+            onclick: () => change({ colour, colourKey: undefined }),
           }),
         ),
       ),
-      make(
-        "label",
-        { class: "field" },
-        "Name in the node",
-        make(
-          "select",
-          { onchange: event => change({ caption: event.target.value || undefined }) },
-          [["", "chosen by itself"], ...[...keys].map(key => [key, key]), ["#", "its id"]].map(([value, text]) =>
-            make("option", { value, selected: value === (captionKeyOf(label) ?? "") }, text),
-          ),
-        ),
-      ),
+      choice("Name in the node", "caption", captionKeyOf(label), "chosen by itself", [["#", "its id"]]),
+      choice("Colour by", "colourKey", colourKeyOf(label), "its label"),
+      choice("Size by", "sizeKey", sizeKeyOf(label), "its relationships"),
     );
   }
 

@@ -1,4 +1,4 @@
-// How nodes look: a colour for each label, and the property that is written in them. People can change both.
+// How the nodes of a label look: their colour and size, and the property that is written in them. People can change all three.
 import { plain } from "../format.js";
 
 /** Light colours, on which `captionColour` can be read. */
@@ -31,7 +31,7 @@ function look(label) {
   return Object.hasOwn(chosen, label) ? chosen[label] : {};
 }
 
-/** Changes the look of a label: `{ colour }` or `{ caption }`. */
+/** Changes the look of a label: `{ colour }`, or the name of a property as `{ caption }`, `{ colourKey }` or `{ sizeKey }`. */
 export function setLook(label, change) {
   chosen = { ...chosen, [label]: { ...look(label), ...change } };
   try {
@@ -47,6 +47,58 @@ export function colourOf(label = "") {
   return look(label).colour ?? given.get(label);
 }
 
+/** The properties that colour and size the nodes of a label; nil where none does. */
+export const colourKeyOf = label => look(label).colourKey;
+export const sizeKeyOf = label => look(label).sizeKey;
+
+const shades = { hue: 212, saturation: 72, lightest: 92, darkest: 62 };
+
+/** A function that tells where a number lies among the values, from 0 to 1; nil for what is no number. */
+function scaleOf(values) {
+  const numbers = values.filter(Number.isFinite);
+  const least = numbers.reduce((a, b) => Math.min(a, b), Infinity);
+  const span = numbers.reduce((a, b) => Math.max(a, b), -Infinity) - least;
+  return value => (Number.isFinite(value) ? (span > 0 ? (value - least) / span : 0.5) : undefined);
+}
+
+/** A function that gives fractions a shade. Other values, such as the ids of communities, get the palette's colours in turn. */
+function paintOf(values) {
+  if (values.some(value => Number.isFinite(value) && !Number.isInteger(value))) {
+    const scale = scaleOf(values);
+    const lightness = share => Math.round(shades.lightest + (shades.darkest - shades.lightest) * share);
+    return value => `hsl(${shades.hue}, ${shades.saturation}%, ${lightness(scale(value) ?? 0)}%)`;
+  }
+  const places = new Map([...new Set(values.map(value => plain(value)))].map((text, place) => [text, place]));
+  return value => palette[places.get(plain(value)) % (palette.length - 1)];
+}
+
+/** Gives each node of a picture its `tint` and `sizeShare`, which depend on the others of its label. */
+export function applyLooks(nodes) {
+  const byLabel = new Map();
+  for (const node of nodes) {
+    Object.assign(node, { tint: undefined, sizeShare: undefined });
+    const label = node.labels[0] ?? "";
+    if (!byLabel.has(label)) byLabel.set(label, []);
+    if (!node.isGroup) byLabel.get(label).push(node);
+  }
+  for (const [label, members] of byLabel) {
+    const { colourKey, sizeKey } = look(label);
+    if (sizeKey) {
+      const scale = scaleOf(members.map(({ properties }) => properties[sizeKey]));
+      for (const node of members) node.sizeShare = scale(node.properties[sizeKey]) ?? 0;
+    }
+    if (colourKey) {
+      const having = members.filter(({ properties }) => Object.hasOwn(properties, colourKey));
+      const paint = paintOf(having.map(({ properties }) => properties[colourKey]));
+      for (const node of members) node.tint = palette.at(-1);
+      for (const node of having) node.tint = paint(node.properties[colourKey]);
+    }
+  }
+}
+
+/** The colour of one node. */
+export const fillOf = ({ tint, labels }) => tint ?? colourOf(labels[0]);
+
 /** The property that names nodes of a label: the chosen one; nil where it follows from each node. */
 export const captionKeyOf = label => look(label).caption;
 
@@ -61,11 +113,14 @@ export function nameOf({ id, labels = [], properties, isGroup, count }) {
   return plain(properties[key]);
 }
 
-const radii = { least: 27, most: 48, group: 38, largestGroup: 64 };
+const radii = { least: 27, most: 48, leastByValue: 20, mostByValue: 60, group: 38, largestGroup: 64 };
 
-/** The radius of a node, in units of the scene. It grows with the node's links, and that of a group with its nodes. */
-export function radiusOf({ links, isGroup, count = 1 }) {
+/** The radius of a node, in units of the scene. It grows with a property or the node's links, and that of a group with its nodes. */
+export function radiusOf({ links, isGroup, sizeShare, count = 1 }) {
   if (isGroup) return Math.min(radii.largestGroup, radii.group + Math.log2(count + 1));
+  // People compare areas.
+  if (sizeShare !== undefined)
+    return Math.sqrt(radii.leastByValue ** 2 * (1 - sizeShare) + radii.mostByValue ** 2 * sizeShare);
   const growth = 2.5;
   return Math.min(radii.most, radii.least + growth * Math.sqrt(Math.max(0, links.length - 2)));
 }

@@ -1,7 +1,7 @@
 // Draws a scene onto a canvas.
 import { shortened } from "../format.js";
 import { captionOf, font, lineHeight, readableSize } from "./captions.js";
-import { captionColour, colourOf, nameOf, radiusOf } from "./looks.js";
+import { captionColour, fillOf, nameOf, radiusOf } from "./looks.js";
 import { course, loopOf } from "./scene.js";
 
 /** How much is seen of what does not belong to the element in focus. */
@@ -152,7 +152,7 @@ function circle(context, node, isBright, colours) {
   context.fillStyle = colours.paper;
   if (!isBright) context.fill();
   context.globalAlpha = isBright ? 1 : faintness;
-  context.fillStyle = colourOf(node.labels[0]);
+  context.fillStyle = fillOf(node);
   context.fill();
   context.globalAlpha = 1;
 }

@@ -1,5 +1,5 @@
 // The nodes and relationships in the picture.
-import { radiusOf } from "./looks.js";
+import { applyLooks, radiusOf } from "./looks.js";
 
 const bendStep = 44;
 
@@ -76,6 +76,7 @@ export class Scene {
 
   /** Lets nodes know their links, and bends links that would lie on each other. */
   #arrange() {
+    applyLooks(this.nodes.values());
     for (const node of this.nodes.values()) node.links = [];
     const pairs = new Map();
     for (const link of this.links.values()) {
