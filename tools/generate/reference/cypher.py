@@ -13,12 +13,20 @@ def _section(title: str, rows: Iterable[list[str]]) -> list[str]:
     return lines
 
 
+def _is_estimate_of_mode(signature: str) -> bool:
+    return ".estimate(graphNameOrConfiguration" in signature
+
+
 def page(query: Callable[[str], list[list[str]]]) -> str:
     lines = ["# Cypher functions and procedures", "", "`SHOW FUNCTIONS` and `SHOW PROCEDURES` return the same lists."]
     functions = sorted(query("SHOW FUNCTIONS YIELD signature, description, category"), key=lambda row: (row[2], row[0]))
     for category, rows in itertools.groupby(functions, key=lambda row: row[2]):
         lines += _section(f"{category or 'Other'} functions", rows)
-    lines += _section("Procedures", sorted(query("SHOW PROCEDURES YIELD signature, description")))
+    procedures = sorted(query("SHOW PROCEDURES YIELD signature, description"))
+    lines += _section("Procedures", (row for row in procedures if not row[0].startswith("gds.")))
+    of_graphs = (row for row in procedures if row[0].startswith("gds.") and not _is_estimate_of_mode(row[0]))
+    lines += _section("Procedures for named graphs", of_graphs)
+    lines += ["", "Each mode of an algorithm also has [an estimate](../using/algorithms.md#memory)."]
     return "\n".join(lines)
 
 
