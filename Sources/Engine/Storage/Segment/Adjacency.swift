@@ -102,6 +102,18 @@ struct Adjacency {
         Range(uncheckedBounds: (Int(entryStarts[slot]), Int(entryStarts[slot + 1])))
     }
 
+    /// The runs of the first slots as two arrays. nil for a delta, for wide ids, and where there are fewer slots.
+    func plainRows(ofFirst count: Int)
+        -> (starts: UnsafeBufferPointer<UInt32>, neighbours: UnsafeBufferPointer<UInt32>)?
+    {
+        guard delta == nil, !isWide, count > 0, count <= slotCount, entryStarts[0] == 0 else { return nil }
+        let ids = neighbours.assumingMemoryBound(to: UInt32.self)
+        return (
+            UnsafeBufferPointer(start: entryStarts, count: count + 1),
+            UnsafeBufferPointer(start: ids, count: Int(entryStarts[count]))
+        )
+    }
+
     /// Writes how many entries each node has, from a row on, until a node is in another segment. Returns the row of that.
     @inline(never)
     func countEntries(
