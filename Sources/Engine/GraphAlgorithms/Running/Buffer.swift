@@ -1,15 +1,19 @@
 internal import CMartlet
+internal import FileSystem
 internal import GraphModel
 
 /// A fixed number of elements that count against the memory budget. ``Job`` makes them.
 ///
 /// Unlike an array, all copies share the elements, so threads can fill different parts. Indexes are checked.
+///
+/// What other modules call for each element is inlinable. Otherwise each call would look up the element's type.
+@usableFromInline
 package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable, RandomAccessCollection {
     // Safety: `memory` keeps what `base` points to. Outside a `ParallelLoop`, only the job's own thread writes. Inside, an
     // element that a thread writes is touched by no other, unless both do that atomically. Helpers enter and leave under
     // the loop's `state` lock, which orders their work with that thread's.
-    let base: UnsafeMutablePointer<Element>
-    package private(set) var count: Int
+    @usableFromInline let base: UnsafeMutablePointer<Element>
+    @usableFromInline package private(set) var count: Int
     private let memory: Memory
 
     /// Each element must be written before it is read.
@@ -19,22 +23,22 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
         self.count = count
     }
 
-    package var startIndex: Int { 0 }
-    package var endIndex: Int { count }
+    @inlinable package var startIndex: Int { 0 }
+    @inlinable package var endIndex: Int { count }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     package subscript(index: Int) -> Element {
         get { address(index).pointee }
         nonmutating set { address(index).pointee = newValue }
     }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     package subscript(node: NodeIndex) -> Element {
         get { self[Int(node)] }
         nonmutating set { self[Int(node)] = newValue }
     }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     func address(_ index: Int) -> UnsafeMutablePointer<Element> {
         precondition(UInt(bitPattern: index) < UInt(bitPattern: count))
         return base + index
@@ -42,7 +46,10 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
 
     /// Starts loading an element that will be read soon.
     @inline(__always)
-    func prefetch(_ node: NodeIndex) { martlet_prefetch(base + Int(node)) }
+    func prefetch(at index: Int) { martlet_prefetch(base + index) }
+
+    @inline(__always)
+    func prefetch(_ node: NodeIndex) { prefetch(at: Int(node)) }
 
     /// The first elements. They are not copied.
     package func cut(to count: Int) -> Buffer {
@@ -52,10 +59,10 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
         return part
     }
 
-    package func fill(with value: Element) { base.update(repeating: value, count: count) }
+    @inlinable package func fill(with value: Element) { base.update(repeating: value, count: count) }
 
     /// Some elements, to be read or sorted in place. Valid as long as the buffer.
-    @inline(__always)
+    @inlinable @inline(__always)
     package func stretch(_ range: Range<Int>) -> UnsafeMutableBufferPointer<Element> {
         precondition(range.lowerBound >= 0 && range.upperBound <= count)
         return UnsafeMutableBufferPointer(start: base + range.lowerBound, count: range.count)
@@ -71,6 +78,8 @@ private final class Memory {
     private static let overheadByteCount: Int = 128
     /// No machine has so much.
     private static let byteCountMaximum: Int = 1 << 46
+    /// From this size on, memory holds a whole huge page wherever it begins.
+    private static let largeByteCount: Int = 4 << 20
 
     let base: UnsafeMutableRawPointer
     private let chargedByteCount: Int
@@ -84,6 +93,8 @@ private final class Memory {
         try account.take(chargedByteCount)
         self.account = account
         base = .allocate(byteCount: count * stride, alignment: 16)
+        // Algorithms jump about, and with small pages most jumps would also miss the table of pages.
+        if count * stride >= Self.largeByteCount { preferHugePages(base, byteCount: count * stride) }
     }
 
     deinit {

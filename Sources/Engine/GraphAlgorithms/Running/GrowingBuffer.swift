@@ -1,10 +1,11 @@
-package import GraphModel
+public import GraphModel
 
 /// Elements whose number is not known beforehand.
+@usableFromInline
 package struct GrowingBuffer<Element: BitwiseCopyable & Sendable> {
-    private var buffer: Buffer<Element>
+    @usableFromInline var buffer: Buffer<Element>
     private let job: Job
-    package private(set) var count: Int = 0
+    @usableFromInline package internal(set) var count: Int = 0
 
     package init(_ job: Job) throws(GraphError) {
         buffer = try job.buffer(uninitializedCount: 8)
@@ -14,10 +15,10 @@ package struct GrowingBuffer<Element: BitwiseCopyable & Sendable> {
     /// They are not copied.
     package var elements: Buffer<Element> { buffer.cut(to: count) }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     package subscript(index: Int) -> Element { buffer[index] }
 
-    @inline(__always)
+    @inlinable @inline(__always)
     package mutating func append(_ element: Element) throws(GraphError) {
         if count == buffer.count { buffer = try copy(capacity: count + count / 2) }
         buffer[count] = element
@@ -29,7 +30,8 @@ package struct GrowingBuffer<Element: BitwiseCopyable & Sendable> {
         buffer.count - count <= count / 8 ? elements : try copy(capacity: count)
     }
 
-    private func copy(capacity: Int) throws(GraphError) -> Buffer<Element> {
+    @usableFromInline
+    func copy(capacity: Int) throws(GraphError) -> Buffer<Element> {
         let copy: Buffer<Element> = try job.buffer(uninitializedCount: capacity)
         copy.base.update(from: buffer.base, count: count)
         return copy
@@ -37,10 +39,11 @@ package struct GrowingBuffer<Element: BitwiseCopyable & Sendable> {
 }
 
 /// A list for each node.
+@usableFromInline
 package struct Lists<Element: BitwiseCopyable & Sendable>: Sendable {
     /// For each node where its list begins, and at the end the number of all elements.
-    package let starts: Buffer<Int>
-    package let elements: Buffer<Element>
+    @usableFromInline package let starts: Buffer<Int>
+    @usableFromInline package let elements: Buffer<Element>
 
     package init(starts: Buffer<Int>, elements: Buffer<Element>) {
         self.starts = starts
@@ -50,7 +53,7 @@ package struct Lists<Element: BitwiseCopyable & Sendable>: Sendable {
     package var count: Int { starts.count - 1 }
 
     /// Valid as long as the lists.
-    @inline(__always)
+    @inlinable @inline(__always)
     package subscript(node: Int) -> UnsafeBufferPointer<Element> {
         UnsafeBufferPointer(elements.stretch(starts[node]..<starts[node + 1]))
     }

@@ -1,9 +1,10 @@
 internal import FileSystem
-package import GraphModel
+public import GraphModel
 
 /// What one run of an algorithm may use: threads and memory. It also ends the run on request, and tells its progress.
 ///
 /// It belongs to the thread that runs the algorithm. Only ``progress`` is for others.
+@usableFromInline
 package final class Job {
     /// Runs work on another thread, soon, late or never.
     package typealias Helper = @Sendable (@escaping @Sendable () -> Void) -> Void
@@ -43,6 +44,7 @@ package final class Job {
     // MARK: Memory
 
     /// Throws `.memoryBudget` when there is no room.
+    @inlinable
     package func buffer<Element>(repeating value: Element, count: Int) throws(GraphError) -> Buffer<Element> {
         let buffer: Buffer<Element> = try buffer(uninitializedCount: count)
         buffer.fill(with: value)
@@ -61,7 +63,7 @@ package final class Job {
     }
 
     /// One with a value for each index.
-    @inline(__always)
+    @inlinable @inline(__always)
     package func buffer<Element>(count: Int, _ value: (Int) -> Element) throws(GraphError) -> Buffer<Element> {
         let buffer: Buffer<Element> = try buffer(uninitializedCount: count)
         for index in 0..<count { buffer[index] = value(index) }
@@ -69,6 +71,7 @@ package final class Job {
     }
 
     /// Each element must be written before it is read.
+    @usableFromInline
     package func buffer<Element>(uninitializedCount count: Int) throws(GraphError) -> Buffer<Element> {
         try Buffer(uninitializedCount: count, in: account)
     }
