@@ -47,6 +47,12 @@ import Testing
     /// These begin at node 0.
     private static let searches: [String: @Sendable (Topology, Job) throws -> [Double]] = [
         "Dijkstra": { try ShortestPaths(from: 0, in: $0, $1).targets.map(Double.init) },
+        "delta-stepping": { topology, job in
+            let search = try DeltaStepping(from: 0, delta: 5, in: topology, job)
+            let path = try search.paths(job)
+            let reached = search.costs.indices.filter { search.costs[$0] < .infinity }
+            return search.costs + reached.suffix(3).flatMap { path(NodeIndex($0)).nodes.map(Double.init) }
+        },
         "breadth first": { try BreadthFirstSearch().run(from: 0, in: $0, $1).nodes.map(Double.init) },
         "depth first": { try DepthFirstSearch().run(from: 0, in: $0, $1).map(Double.init) },
         "spanning tree": { try SpanningTree(from: 0, in: $0, $1).nodes.map(Double.init) },
@@ -136,7 +142,7 @@ import Testing
         withExtendedLifetime(first) { #expect((8000..<10_000).contains(all.byteCount)) }
     }
 
-    /// Recursion would use up the stack here, and the nodes lie in three blocks.
+    /// Recursion would use up the stack here, and the nodes lie in several blocks.
     @Test func longPathsAreFollowed() throws {
         let count = 70_000
         let line = try RandomGraph((1..<count).map { ($0 - 1, $0) }, nodeCount: count, isUndirected: false).topology()

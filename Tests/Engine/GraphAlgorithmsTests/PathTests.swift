@@ -35,6 +35,24 @@ import Testing
         #expect(pairs == table)
     }
 
+    /// Thirds make sums that are rounded.
+    @Test(arguments: RandomGraph.seeds, [Double.leastNonzeroMagnitude, 0.7, .infinity])
+    func deltaSteppingFindsTheCostsOfDijkstra(seed: UInt64, delta: Double) throws {
+        var graph = RandomGraph(seed: seed, nodeCountMaximum: 200, leastWeight: 0)
+        for place in graph.links.indices { graph.links[place].weight /= 3 }
+        let topology = try graph.topology()
+        let wanted = try ShortestPaths(from: 0, in: topology, Job())
+        let search = try DeltaStepping(from: 0, delta: delta, in: topology, .parallel(chunkSize: 8))
+        #expect(search.costs.count { $0 < .infinity } == wanted.targets.count)
+        #expect(wanted.targets.allSatisfy { search.costs[$0] == wanted.cost(to: $0) })
+        let trace = try search.paths(Job())
+        for target in wanted.targets {
+            let path = trace(target)
+            #expect(Self.isPath(path, in: topology) && path.totalCost == search.costs[target])
+            #expect(path.nodes.first == 0 && path.nodes.last == target)
+        }
+    }
+
     /// The estimates are exact at odd nodes and 0 at the others, so they are not consistent.
     @Test(arguments: RandomGraph.seeds) func estimatesThatAreNeverTooHighKeepThePathCheapest(seed: UInt64) throws {
         let graph = RandomGraph(seed: seed)

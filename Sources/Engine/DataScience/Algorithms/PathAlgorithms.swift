@@ -54,17 +54,30 @@ enum PathAlgorithms {
 
         /// - Parameter targets: nil for all nodes.
         func giveCheapest(to targets: [NodeIndex]?, _ run: Run) throws(GraphError) {
+            let paths = try ShortestPaths(from: try source(run), to: targets, in: run.topology, run.job)
+            try give(to: paths.targets, run, cost: paths.cost) { paths.path }
+        }
+
+        func giveAll(delta: Double, _ run: Run) throws(GraphError) {
+            let search = try DeltaStepping(from: try source(run), delta: delta, in: run.topology, run.job)
+            let reached = (0..<NodeIndex(run.nodeCount)).lazy.filter { search.costs[$0] < .infinity }
+            try give(to: reached, run, cost: { search.costs[$0] }) { () throws(GraphError) in try search.paths(run.job)
+            }
+        }
+
+        /// - Parameter trace: called only if whole paths are needed. To follow each back takes longer than the search.
+        private func give(
+            to targets: some Sequence<NodeIndex>, _ run: Run, cost: (NodeIndex) -> Double,
+            trace: () throws(GraphError) -> (NodeIndex) -> WeightedPath
+        ) throws(GraphError) {
             let source = try source(run)
-            let paths = try ShortestPaths(from: source, to: targets, in: run.topology, run.job)
-            // To follow each path back takes longer than the search.
             let needsWholePaths =
                 writesNodeIDs || writesCosts || ["nodeIds", "costs", "path"].contains(where: run.isWanted)
-            var reached = paths.targets.makeIterator()
+            let wholePath = needsWholePaths ? try trace() : nil
+            var remaining = targets.makeIterator()
             try give(run) {
-                reached.next().map { target in
-                    needsWholePaths
-                        ? paths.path(to: target) : WeightedPath(from: source, to: target, cost: paths.cost(to: target))
-                }
+                guard let target = remaining.next() else { return nil }
+                return wholePath?(target) ?? WeightedPath(from: source, to: target, cost: cost(target))
             }
         }
     }
@@ -105,18 +118,12 @@ enum PathAlgorithms {
     }
 
     private static let deltaStepping: Algorithm = search(
-        "gds.allShortestPaths.delta", "The cheapest paths from one node to all others, found by Dijkstra's search.",
+        "gds.allShortestPaths.delta", "The cheapest paths from one node to all others, on several threads.",
         modes: Mode.allCases
     ) { options, mode throws(GraphError) in
         let route = try Route(options, mode)
         let delta = try options.number("delta", 2)
-        guard delta > 0 else { throw GraphError(.argumentError, "delta must be above 0, not \(delta)") }
-        return Computation(Route.footprint) { run throws(GraphError) in
-            if delta != 2 {
-                run.call.context.warn("gds.allShortestPaths.delta runs Dijkstra's search, so delta has no effect.")
-            }
-            try route.giveCheapest(to: nil, run)
-        }
+        return Computation(Route.footprint) { run throws(GraphError) in try route.giveAll(delta: delta, run) }
     }
 
     private static let aStar: Algorithm = search(

@@ -91,6 +91,21 @@ struct PathSearch: Sendable {
         }
     }
 
+    /// Runs breadth first along the relationships that agree with the least costs, which are known.
+    mutating func follow(from source: NodeIndex, costs known: Buffer<Double>, _ job: Job) throws(GraphError) {
+        begin(at: source, cost: 0)
+        var next = 0
+        while next < reached.count {
+            let node = reached[next]
+            next += 1
+            for (place, entry) in rows[node].enumerated() where costs[entry.target] == .infinity {
+                let cost = costs[node] + entry.weight
+                if cost == known[entry.target], cost < .infinity { reach(entry.target, from: node, place, cost: cost) }
+            }
+            try job.step()
+        }
+    }
+
     /// From the source of the last run to a node that it has settled.
     func path(to target: NodeIndex) -> WeightedPath {
         let nodes = sequence(first: target) { arrivals[$0].parent == .none ? nil : arrivals[$0].parent }.reversed()
