@@ -189,7 +189,7 @@ final class Run {
         let set = try builder.finished(isUndirected: false)
         let part = Part(.relationships(set), named: type, nodeCount: graph.nodes.count)
         try call.catalog.add(part, to: graph.manifest, job, call.control)
-        return set.sources.count
+        return set.count
     }
 
     private func write(_ type: String, _ body: (AddRelationship) throws(GraphError) -> Void) throws(GraphError) -> Int {

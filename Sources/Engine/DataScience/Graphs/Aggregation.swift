@@ -38,7 +38,8 @@ extension RelationshipSet {
     ///
     /// - Parameter aggregations: one for each property.
     func merged(by aggregations: [Aggregation], nodeCount: Int, _ job: Job) throws(GraphError) -> RelationshipSet {
-        try job.begin("Merging parallel relationships", stepCount: sources.count)
+        try job.begin("Merging parallel relationships", stepCount: 2 * count)
+        let (sources, targets) = try lists(job)
         func ends(_ place: Int) -> (source: NodeIndex, target: NodeIndex) {
             isUndirected && targets[place] < sources[place]
                 ? (targets[place], sources[place]) : (sources[place], targets[place])
@@ -79,7 +80,7 @@ extension RelationshipSet {
             mergedProperties.append(Property(name: property.name, values: values))
         }
         return RelationshipSet(
-            sources: try mergedSources.finished(), targets: try mergedTargets.finished(), properties: mergedProperties,
-            isUndirected: isUndirected)
+            ends: .lists(sources: try mergedSources.finished(), targets: try mergedTargets.finished()),
+            properties: mergedProperties, isUndirected: isUndirected)
     }
 }

@@ -49,9 +49,8 @@ struct GraphView: Sendable {
         let whole =
             sets.count == 1 && subset == nil
             ? sets[0] : try Self.join(sets, weight: selection.weight, places: subset?.places, job)
-        topology = try Topology(
-            nodeCount: subset?.members.count ?? graph.nodes.count, sources: whole.sources, targets: whole.targets,
-            weights: selection.weight.flatMap(whole.values), isUndirected: whole.isUndirected, job)
+        let nodeCount = subset?.members.count ?? graph.nodes.count
+        topology = try whole.topology(nodeCount: nodeCount, weight: selection.weight, job)
     }
 
     /// Beside directed relationships, an undirected one becomes two.
@@ -59,7 +58,7 @@ struct GraphView: Sendable {
         throws(GraphError) -> RelationshipSet
     {
         let isUndirected = sets.allSatisfy(\.isUndirected)
-        let capacity = sets.reduce(0) { $0 + $1.sources.count * ($1.isUndirected && !isUndirected ? 2 : 1) }
+        let capacity = sets.reduce(0) { $0 + $1.count * ($1.isUndirected && !isUndirected ? 2 : 1) }
         try job.begin("Choosing relationships", stepCount: capacity)
         let sources: Buffer<NodeIndex> = try job.buffer(uninitializedCount: capacity)
         let targets: Buffer<NodeIndex> = try job.buffer(uninitializedCount: capacity)
@@ -77,7 +76,7 @@ struct GraphView: Sendable {
             }
         }
         return RelationshipSet(
-            sources: sources.cut(to: count), targets: targets.cut(to: count),
+            ends: .lists(sources: sources.cut(to: count), targets: targets.cut(to: count)),
             properties: weight.map { [RelationshipSet.Property(name: $0, values: weights.cut(to: count))] } ?? [],
             isUndirected: isUndirected)
     }

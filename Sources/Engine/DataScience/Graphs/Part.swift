@@ -100,8 +100,7 @@ final class Part: Sendable {
             case .nodeProperty(let column):
                 .nodeProperty(column.type, elementCount: column.elementCount, labels: labels)
             case .relationships(let set):
-                .relationships(
-                    count: set.sources.count, isUndirected: set.isUndirected, properties: set.properties.map(\.name))
+                .relationships(count: set.count, isUndirected: set.isUndirected, properties: set.properties.map(\.name))
             }
         form = PartForm(id: .random(in: 0 ... .max), name: name, nodeCount: nodeCount, shape: shape)
         self.content = content
@@ -130,7 +129,7 @@ final class Part: Sendable {
             }
             content = .relationships(
                 RelationshipSet(
-                    sources: try buffer(count), targets: try buffer(count), properties: properties,
+                    ends: .lists(sources: try buffer(count), targets: try buffer(count)), properties: properties,
                     isUndirected: isUndirected))
         }
         self.form = form
@@ -139,20 +138,23 @@ final class Part: Sendable {
 
     // MARK: Bytes
 
-    private var arrays: [BufferBytes] {
-        switch content {
-        case .nodes(let nodes): [nodes.ids.bytes, nodes.order.bytes]
-        case .label(let members): [members.bytes]
-        case .nodeProperty(.integers(let numbers)): [numbers.bytes]
-        case .nodeProperty(.floats(let numbers)): [numbers.bytes]
-        case .nodeProperty(.integerLists(let lists)): [lists.starts.bytes, lists.elements.bytes]
-        case .nodeProperty(.floatLists(let lists)): [lists.starts.bytes, lists.elements.bytes]
-        case .relationships(let set): [set.sources.bytes, set.targets.bytes] + set.properties.map(\.values.bytes)
-        }
+    private var arrays: [PartArray] {
+        let buffers: [BufferBytes] =
+            switch content {
+            case .nodes(let nodes): [nodes.ids.bytes, nodes.order.bytes]
+            case .label(let members): [members.bytes]
+            case .nodeProperty(.integers(let numbers)): [numbers.bytes]
+            case .nodeProperty(.floats(let numbers)): [numbers.bytes]
+            case .nodeProperty(.integerLists(let lists)): [lists.starts.bytes, lists.elements.bytes]
+            case .nodeProperty(.floatLists(let lists)): [lists.starts.bytes, lists.elements.bytes]
+            case .relationships(let set): set.properties.map(\.values.bytes)
+            }
+        guard case .relationships(let set) = content else { return buffers.map(PartArray.buffer) }
+        return PartArray.both(set.ends) + buffers.map(PartArray.buffer)
     }
 
     /// The arrays count as one, end to end. What lies behind that is left out.
-    private func forEachArray(in range: Range<Int>, _ body: (BufferBytes, _ within: Range<Int>, _ start: Int) -> Void) {
+    private func forEachArray(in range: Range<Int>, _ body: (PartArray, _ within: Range<Int>, _ start: Int) -> Void) {
         var start = 0
         for array in arrays {
             let overlap = range.clamped(to: start..<start + array.count)
@@ -187,7 +189,12 @@ final class Part: Sendable {
             case .nodeProperty(.integerLists(let lists)): areStarts(lists.starts, of: lists.elements.count)
             case .nodeProperty(.floatLists(let lists)): areStarts(lists.starts, of: lists.elements.count)
             case .nodeProperty(let column): column.elementCount == form.nodeCount
-            case .relationships(let set): areNodes(set.sources) && areNodes(set.targets)
+            case .relationships(let set):
+                if case .lists(let sources, let targets) = set.ends {
+                    areNodes(sources) && areNodes(targets)
+                } else {
+                    false
+                }
             }
         guard isSound else {
             throw GraphError(

@@ -4,10 +4,8 @@ internal import Storage
 
 /// Makes the parts of a native projection. It reads through a transaction, so it sees what the user may see.
 struct StoreReader {
-    /// Of nodes that are expanded at once.
+    /// Of nodes that are read at once.
     private static let batchCount: Int = 1024
-    /// A table by id is made unless it would have more places than this for each node.
-    private static let sparsenessMaximum: Int = 16
 
     private let projection: NativeProjection
     private let transaction: Transaction
@@ -26,21 +24,16 @@ struct StoreReader {
             throw GraphError(.argumentError, "a graph cannot have \(ids.count) nodes: project fewer labels")
         }
         let nodes = NodeSet(ids: ids, order: try job.buffer(count: ids.count) { NodeIndex($0) })
-        let table = try table(of: ids)
-        @inline(__always) func index(of id: Int64) -> NodeIndex {
-            guard let table else { return nodes.index(of: id) ?? .none }
-            let place = Int(id - ids[0])
-            return table.indices.contains(place) ? table[place] : .none
-        }
+        let indexes = try NodeIndexes(nodes, job)
         var parts = [Part(.nodes(nodes), named: "", nodeCount: ids.count)]
         var members: [Buffer<NodeIndex>] = []
         for (label, own) in zip(projection.labels, labelled) {
-            members.append(try job.buffer(count: own.count) { index(of: own[$0]) })
+            members.append(try job.buffer(count: own.count) { indexes[own[$0]] })
             parts.append(Part(.label(members[members.count - 1]), named: label.name, nodeCount: ids.count))
         }
         parts += try nodeProperties(of: ids, members)
         for type in projection.types {
-            var set = try relationships(type, among: ids, index)
+            var set = try relationships(type, among: indexes)
             if type.mergesParallels {
                 set = try set.merged(by: type.properties.map(\.aggregation), nodeCount: ids.count, job)
             }
@@ -109,16 +102,6 @@ struct StoreReader {
         return union
     }
 
-    /// The index of each id, counted from the first; nil where that would mostly be gaps.
-    private func table(of ids: Buffer<Int64>) throws(GraphError) -> Buffer<NodeIndex>? {
-        guard let first = ids.first, let last = ids.last, last - first < Self.sparsenessMaximum * ids.count else {
-            return nil
-        }
-        let table = try job.buffer(repeating: NodeIndex.none, count: Int(last - first) + 1)
-        for (index, id) in ids.enumerated() { table[Int(id - first)] = NodeIndex(index) }
-        return table
-    }
-
     private struct Source {
         let label: String
         /// The nodes of the label that are yet to come.
@@ -171,87 +154,23 @@ struct StoreReader {
 
     // MARK: Relationships
 
-    /// A property of the relationships of one batch.
-    private final class Weights {
-        let number: Int
-        private let key: TokenID?
-        private let byDefault: Value
-        private let vector: Vector = Vector()
-        private var isRead: Bool = false
-
-        init(number: Int, key: TokenID?, byDefault: Value) {
-            self.number = number
-            self.key = key
-            self.byDefault = byDefault
+    private func relationships(_ type: NativeProjection.RelationshipType, among nodes: NodeIndexes) throws(GraphError)
+        -> RelationshipSet
+    {
+        let token = try token(.relationshipType, type.stored)
+        let weights = try type.properties.enumerated().map { number, property throws(GraphError) in
+            try GraphManifest.requireRoom(forName: property.name, after: number)
+            let isCount = property.key == "*"
+            return try WeightReader(
+                name: property.name, key: isCount ? nil : try key(of: property),
+                byDefault: isCount ? .float(1) : property.byDefault, job)
         }
-
-        func read(_ ids: ContiguousArray<UInt64>, _ transaction: Transaction) {
-            isRead = key.map { transaction.read($0, of: ids, areNodes: false, into: vector) } ?? false
-        }
-
-        func value(at place: Int, of ids: ContiguousArray<UInt64>, _ transaction: Transaction) -> Value {
-            guard let key else { return byDefault }
-            let value =
-                isRead
-                ? vector.value(place) : transaction.property(key, ofRelationship: RelationshipID(ids[place])) ?? .null
-            return value.isNull ? byDefault : value
-        }
-    }
-
-    @inline(__always)
-    private func relationships(
-        _ type: NativeProjection.RelationshipType, among ids: Buffer<Int64>, _ index: (Int64) -> NodeIndex
-    ) throws(GraphError) -> RelationshipSet {
-        let types = try token(.relationshipType, type.stored).map { [$0] } ?? []
-        let direction: Direction = type.orientation == .reverse ? .incoming : .outgoing
-        let builder = try RelationshipSetBuilder(job)
-        let allWeights = try type.properties.map { property throws(GraphError) in
-            let number = try builder.property(named: property.name)
-            if property.key == "*" { return Weights(number: number, key: nil, byDefault: .float(1)) }
-            return Weights(number: number, key: try key(of: property), byDefault: property.byDefault)
-        }
-        try job.begin("Reading relationships", stepCount: ids.count)
-        var neighbours: ContiguousArray<UInt64> = []
-        var relationships: ContiguousArray<UInt64> = []
-        var counts: ContiguousArray<Int> = []
-        var source: NodeIndex = 0
-        while source < ids.count {
-            let batch = ids[Int(source)...].prefix(Self.batchCount).map { UInt64($0) }
-            neighbours.removeAll(keepingCapacity: true)
-            relationships.removeAll(keepingCapacity: true)
-            counts.removeAll(keepingCapacity: true)
-            transaction.expand(
-                batch[...], direction, types: types, limit: 64 * Self.batchCount, neighbours: &neighbours,
-                relationships: &relationships, counts: &counts)
-            invariant(!counts.isEmpty, "no node of a batch is expanded")
-            for weights in allWeights { weights.read(relationships, transaction) }
-            var start = 0
-            for count in counts {
-                for place in start..<start + count {
-                    let target = index(Int64(neighbours[place]))
-                    guard target != .none else {
-                        try refuseIfValidating(ids[source], neighbours[place])
-                        continue
-                    }
-                    try builder.add(from: source, to: target)
-                    for weights in allWeights {
-                        try builder.set(
-                            weights.value(at: place, of: relationships, transaction), ofProperty: weights.number)
-                    }
-                }
-                start += count
-                source += 1
-            }
-            try job.step(counts.count)
-        }
-        return try builder.finished(isUndirected: type.orientation == .undirected)
-    }
-
-    private func refuseIfValidating(_ node: Int64, _ neighbour: UInt64) throws(GraphError) {
-        guard projection.validatesRelationships else { return }
-        throw GraphError(
-            .argumentError,
-            "the node \(node) has a relationship with the node \(neighbour), which is not projected: add its label, or turn validateRelationships off"
-        )
+        let reader = RowReader(
+            type: token, isIncoming: type.orientation == .reverse, validates: projection.validatesRelationships,
+            weights: weights, nodes: nodes, transaction: transaction, job: job)
+        return RelationshipSet(
+            ends: .rows(try reader.rows()),
+            properties: try weights.map { one throws(GraphError) in try one.finished() },
+            isUndirected: type.orientation == .undirected)
     }
 }

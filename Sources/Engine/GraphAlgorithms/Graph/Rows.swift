@@ -1,8 +1,8 @@
 internal import CMartlet
-internal import GraphModel
+package import GraphModel
 
 /// The number of a node within one graph, counted from 0.
-package typealias NodeIndex = UInt32
+@usableFromInline package typealias NodeIndex = UInt32
 
 extension NodeIndex {
     /// Stands for no node.
@@ -45,18 +45,16 @@ package struct Rows: Sendable {
         /// For each node where its row begins, and at the end the number of all entries.
         let starts: UnsafePointer<UInt32>
         let targets: UnsafePointer<NodeIndex>
-        let weights: UnsafePointer<Double>?
+        var weights: UnsafePointer<Double>?
+        /// The number of entries in the blocks before it.
+        let firstEntry: Int
     }
 
     package let nodeCount: Int
     package let entryCount: Int
     package private(set) var isWeighted: Bool
-    private let blocks: Buffer<Block>
-    private let owners: [any Sendable]
-
-    /// A block has two to the power of this many nodes.
-    private static var blockShift: Int { 15 }
-    private static var blockSize: Int { 1 << blockShift }
+    private var blocks: Buffer<Block>
+    private var owners: [any Sendable]
 
     /// - Parameter starts: for each node where its row begins, and at the end the number of all entries.
     init(starts: Buffer<Int>, targets: Buffer<NodeIndex>, weights: Buffer<Double>?, _ job: Job) throws(GraphError) {
@@ -64,25 +62,54 @@ package struct Rows: Sendable {
         entryCount = starts[nodeCount]
         isWeighted = weights != nil
         invariant(entryCount <= min(targets.count, weights?.count ?? .max), "rows end behind their entries")
-        let blockCount = (nodeCount + Self.blockSize - 1) / Self.blockSize
+        let blockCount = (nodeCount + RowBlock.size - 1) / RowBlock.size
         let offsets: Buffer<UInt32> = try job.buffer(uninitializedCount: nodeCount + blockCount)
         blocks = try job.buffer(uninitializedCount: blockCount)
         owners = [offsets, targets, weights]
         for number in 0..<blockCount {
-            let first = number * Self.blockSize
-            let end = min(nodeCount, first + Self.blockSize)
+            let first = number * RowBlock.size
+            let end = min(nodeCount, first + RowBlock.size)
             let origin = starts[first]
-            guard starts[end] - origin <= UInt32.max else {
-                throw GraphError(
-                    .argumentError,
-                    "\(end - first) consecutive nodes have \(starts[end] - origin) relationships, and \(UInt32.max) is the most: project fewer types"
-                )
-            }
-            for node in first...end { offsets[node + number] = UInt32(starts[node] - origin) }
+            for node in first...end { offsets[node + number] = try RowBlock.start(after: starts[node] - origin) }
             blocks[number] = Block(
                 starts: offsets.base + first + number, targets: targets.base + origin,
-                weights: weights.map { UnsafePointer($0.base + origin) })
+                weights: weights.map { UnsafePointer($0.base + origin) }, firstEntry: origin)
         }
+    }
+
+    /// Rows without weights. No entry is copied.
+    package init(_ parts: [RowBlock], _ job: Job) throws(GraphError) {
+        blocks = try job.buffer(uninitializedCount: parts.count)
+        var nodeCount = 0
+        var entryCount = 0
+        for (number, part) in parts.enumerated() {
+            guard let starts = part.starts.baseAddress, let targets = part.targets.baseAddress else {
+                preconditionFailure("a block has no memory")
+            }
+            precondition(nodeCount == number * RowBlock.size, "a block before the last is not full")
+            precondition(part.starts.last.map(Int.init) == part.targets.count, "a block ends beside its entries")
+            blocks[number] = Block(starts: starts, targets: targets, firstEntry: entryCount)
+            nodeCount += part.starts.count - 1
+            entryCount += part.targets.count
+        }
+        self.nodeCount = nodeCount
+        self.entryCount = entryCount
+        isWeighted = false
+        owners = parts.map(\.owner)
+    }
+
+    /// The same rows with a weight for each entry, row after row. No entry is copied.
+    func weighted(by weights: Buffer<Double>, _ job: Job) throws(GraphError) -> Rows {
+        precondition(weights.count == entryCount)
+        var rows = self
+        rows.blocks = try job.buffer(count: blocks.count) { number in
+            var block = blocks[number]
+            block.weights = UnsafePointer(weights.base + block.firstEntry)
+            return block
+        }
+        rows.isWeighted = true
+        rows.owners.append(weights)
+        return rows
     }
 
     /// The same rows with a weight of 1 everywhere. Nothing is copied.
@@ -95,8 +122,8 @@ package struct Rows: Sendable {
     @inline(__always)
     package subscript(node: Int) -> Row {
         precondition(UInt(bitPattern: node) < UInt(bitPattern: nodeCount))
-        let block = blocks.base[node &>> Self.blockShift]
-        let slot = node & (Self.blockSize &- 1)
+        let block = blocks.base[node &>> RowBlock.shift]
+        let slot = node & (RowBlock.size &- 1)
         let start = Int(block.starts[slot])
         let count = Int(block.starts[slot &+ 1] &- block.starts[slot])
         return Row(
@@ -107,39 +134,29 @@ package struct Rows: Sendable {
     @inline(__always)
     package subscript(node: NodeIndex) -> Row { self[Int(node)] }
 
+    /// The number of entries in the rows before a node's.
+    private func firstEntry(of node: Int) -> Int {
+        let block = blocks[node >> RowBlock.shift]
+        return block.firstEntry + Int(block.starts[node % RowBlock.size])
+    }
+
+    /// Calls `body` with the two nodes of some entries, which are numbered row after row.
+    package func forEachEntry(in range: Range<Int>, _ body: (_ source: NodeIndex, _ target: NodeIndex) -> Void) {
+        var node = (0..<nodeCount).partitionPoint { firstEntry(of: $0) > range.lowerBound } - 1
+        var entry = range.lowerBound
+        while entry < range.upperBound {
+            let rest = self[node].targets.dropFirst(entry - firstEntry(of: node)).prefix(range.upperBound - entry)
+            for target in rest { body(NodeIndex(node), target) }
+            entry += rest.count
+            node += 1
+        }
+    }
+
     /// Starts loading the beginning of a row that will be read soon.
     @inline(__always)
     func prefetch(_ node: NodeIndex) {
         let row = self[node]
         martlet_prefetch(row.targets.baseAddress)
         if let weights = row.weights { martlet_prefetch(weights) }
-    }
-}
-
-extension Rows {
-    /// Sorts entries into rows by counting them first. Each row keeps the order of its entries.
-    ///
-    /// - Parameter forEachEntry: is called twice, and must hand over the same entries. Their nodes are below `nodeCount`.
-    @inline(__always)
-    init(
-        nodeCount: Int, isWeighted: Bool, _ job: Job,
-        forEachEntry: ((_ source: NodeIndex, _ target: NodeIndex, _ weight: Double) -> Void) throws(GraphError) -> Void
-    ) throws(GraphError) {
-        // A node's count is kept two places on. The sums make that the start of its row one place on, and filling the row
-        // moves that to its end, which is the start of the next.
-        let starts = try job.buffer(repeating: 0, count: nodeCount + 2)
-        try forEachEntry { source, _, _ in starts[Int(source) + 2] += 1 }
-        for place in 1..<starts.count { starts[place] += starts[place - 1] }
-        let entryCount = starts[nodeCount + 1]
-        let targets: Buffer<NodeIndex> = try job.buffer(uninitializedCount: entryCount)
-        let weights: Buffer<Double> = try job.buffer(uninitializedCount: isWeighted ? entryCount : 0)
-        try forEachEntry { source, target, weight in
-            let place = starts[Int(source) + 1]
-            starts[Int(source) + 1] = place + 1
-            targets[place] = target
-            if isWeighted { weights[place] = weight }
-        }
-        invariant(starts[nodeCount] == entryCount, "the second pass had other entries than the first")
-        try self.init(starts: starts.cut(to: nodeCount + 1), targets: targets, weights: isWeighted ? weights : nil, job)
     }
 }

@@ -55,7 +55,33 @@ package struct Topology: Sendable {
         outgoing = try rows(from: sources, to: targets)
         incoming = isUndirected ? outgoing : try rows(from: targets, to: sources)
         self.isUndirected = isUndirected
-        weightRange = weights?.contains(where: \.isNaN) == true ? nil : (weights?.min() ?? 1)...(weights?.max() ?? 1)
+        weightRange = Self.range(of: weights)
+    }
+
+    /// Makes the same graph as lists would that have the entries of these rows. A directed one shares the rows.
+    ///
+    /// - Parameter weights: one for each entry, row after row.
+    package init(_ rows: Rows, weights: Buffer<Double>? = nil, isUndirected: Bool, _ job: Job) throws(GraphError) {
+        let given = if let weights { try rows.weighted(by: weights, job) } else { rows.withoutWeights }
+        try job.begin("Building the graph", stepCount: 2 * rows.nodeCount)
+        incoming = try Rows(nodeCount: rows.nodeCount, isWeighted: given.isWeighted, job) { add throws(GraphError) in
+            for node in 0..<NodeIndex(rows.nodeCount) {
+                let row = given[node]
+                for place in row.indices {
+                    let (target, weight) = row[place]
+                    if isUndirected { add(node, target, weight) }
+                    add(target, node, weight)
+                }
+                try job.step()
+            }
+        }
+        outgoing = isUndirected ? incoming : given
+        self.isUndirected = isUndirected
+        weightRange = Self.range(of: weights)
+    }
+
+    private static func range(of weights: Buffer<Double>?) -> ClosedRange<Double>? {
+        weights?.contains(where: \.isNaN) == true ? nil : (weights?.min() ?? 1)...(weights?.max() ?? 1)
     }
 
     /// The same graph with a weight of 1 everywhere. Nothing is copied.
