@@ -62,6 +62,9 @@ struct Workload {
         case "dijkstra":
             let paths = try ShortestPaths(from: source, in: weighted, job)
             return { paths.targets.reduce(0) { $0 + paths.cost(to: $1) } }
+        case "delta":
+            let costs = try DeltaStepping(from: source, delta: 2, in: weighted, job).costs
+            return { costs.reduce(0) { $0 + ($1 < .infinity ? $1 : 0) } }
         case "triangles":
             let coefficients = try Triangles(of: graph, job).clusteringCoefficients(job)
             return { coefficients.reduce(0, +) }
