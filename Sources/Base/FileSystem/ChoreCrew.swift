@@ -100,7 +100,10 @@ package final class ChoreCrew: Sendable {
     private func queueDueJobs() {
         let now = monotonicNanoseconds()
         let rested = state.withLock { state in
-            state.resting.values.compactMap { $0.until <= now && $0.job.chore.isAwake(at: now) ? $0.job : nil }
+            // By index, since a copy of each job would touch its closures, and most chores doze.
+            let entries = state.resting.values
+            let awake = entries.indices.filter { entries[$0].until <= now && entries[$0].job.chore.isAwake(at: now) }
+            return awake.map { entries[$0].job }
         }
         for job in rested where job.isDue() {
             state.withLock { state in
