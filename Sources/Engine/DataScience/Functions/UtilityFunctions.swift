@@ -24,7 +24,12 @@ enum UtilityFunctions {
     private static func finiteness(_ name: String, is wanted: Bool, _ summary: String) -> GraphFunction {
         GraphFunction(
             name, [Parameter("value", .float)], .boolean, traits: .takesNull, summary,
-            .plain { _, arguments in .boolean((arguments[0].asDouble?.isFinite ?? false) == wanted) })
+            .plain { _, arguments throws(GraphError) in
+                guard let number = arguments[0].isNull ? .nan : arguments[0].asDouble else {
+                    throw arguments.wrong(0, "a number", arguments[0])
+                }
+                return .boolean(number.isFinite == wanted)
+            })
     }
 
     /// nil where the user sees none with this id.
