@@ -1,5 +1,5 @@
 // How the nodes of a label look: their colour and size, and the property that is written in them. People can change all three.
-import { plain } from "../format.js";
+import { Exact, plain } from "../format.js";
 
 /** Light colours, on which `captionColour` can be read. */
 export const palette = [
@@ -53,17 +53,25 @@ export const sizeKeyOf = label => look(label).sizeKey;
 
 const shades = { hue: 212, saturation: 72, lightest: 92, darkest: 62 };
 
+/** Numbers such as 1.0 and 1.0E-7 come with the server's text. */
+const numberOf = value => (value instanceof Exact ? Number(value.text) : value);
+const isFloat = value => Number.isFinite(numberOf(value)) && !/^-?\d+$/.test(plain(value));
+
 /** A function that tells where a number lies among the values, from 0 to 1; nil for what is no number. */
 function scaleOf(values) {
-  const numbers = values.filter(Number.isFinite);
+  const numbers = values.map(numberOf).filter(Number.isFinite);
   const least = numbers.reduce((a, b) => Math.min(a, b), Infinity);
   const span = numbers.reduce((a, b) => Math.max(a, b), -Infinity) - least;
-  return value => (Number.isFinite(value) ? (span > 0 ? (value - least) / span : 0.5) : undefined);
+  return value => {
+    const number = numberOf(value);
+    if (!Number.isFinite(number)) return undefined;
+    return span > 0 ? (number - least) / span : 0.5;
+  };
 }
 
-/** A function that gives fractions a shade. Other values, such as the ids of communities, get the palette's colours in turn. */
+/** A function that gives floats a shade. Other values, such as the ids of communities, get the palette's colours in turn. */
 function paintOf(values) {
-  if (values.some(value => Number.isFinite(value) && !Number.isInteger(value))) {
+  if (values.some(isFloat)) {
     const scale = scaleOf(values);
     const lightness = share => Math.round(shades.lightest + (shades.darkest - shades.lightest) * share);
     return value => `hsl(${shades.hue}, ${shades.saturation}%, ${lightness(scale(value) ?? 0)}%)`;
