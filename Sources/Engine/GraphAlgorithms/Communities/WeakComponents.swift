@@ -28,7 +28,9 @@ package struct WeakComponents: Sendable {
         @Sendable @inline(__always) func join(_ node: Int, with entries: Slice<Row>) {
             for entry in entries where entry.weight > threshold { forest.join(NodeIndex(node), entry.target) }
         }
-        try job.forEachChunk(of: nodeCount) { nodes, _ in
+        // Where neighbours have near numbers, threads on short chunks would work on the same trees.
+        let longChunkSize = 32 * job.chunkSize
+        try job.forEachChunk(of: nodeCount, size: longChunkSize) { nodes, _ in
             for node in nodes { join(node, with: graph.outgoing[node].prefix(Self.firstNeighbourCount)) }
         }
         let largest = Self.commonestRoot(in: forest)
