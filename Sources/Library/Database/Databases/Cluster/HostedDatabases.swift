@@ -36,7 +36,7 @@ final class HostedDatabases {
     /// A member serves four copies at once, and one is left for a backup.
     private static let copyCountMaximum: Int = 3
     /// So many databases may be finding their masters at once. One that another member asks for starts in any case.
-    private static let youngCountMaximum: Int = 64
+    private static let youngCountMaximum: Int = 32
     /// So long a database counts for these limits, unless it rests or has its store before.
     private static let youth: Milliseconds = 2000
     /// After opening stores for so long, it looks at the catalog again.
@@ -244,9 +244,23 @@ final class HostedDatabases {
     func startSome() -> Bool {
         let waiting = hosted.filter { $0.value.startedAt == nil }
         if waiting.isEmpty { return false }
-        var youngCount = hosted.values.count { open in
-            open.startedAt.map { .now < $0 + Self.youth } ?? false && !open.member.snapshot.withLock { $0.isResting }
+        // Too many awake databases keep each other from electing and from resting. So one that takes long counts more, but not
+        // for ever: it may have clients, or need members that are down.
+        let patience: Milliseconds = 30_000
+        let overdueWeight = 3
+        let now = Instant.now
+        let others = group.home.snapshot.withLock { $0.members }.filter { $0.id != group.home.id }
+        let heardCount = others.count { group.lastPresence(of: $0.id).map { now < $0.at + patience } ?? false }
+        func weight(of open: Hosted) -> Int {
+            guard let startedAt = open.startedAt, now < startedAt + patience else { return 0 }
+            let (isResting, hasMaster) = open.member.snapshot.withLock { ($0.isResting, $0.master != nil) }
+            if isResting { return 0 }
+            if now < startedAt + Self.youth { return 1 }
+            let hasClients = open.offered?.database.engine.running.isEmpty == false
+            let isOverdue = hasMaster ? heardCount == others.count && !hasClients : heardCount > 0
+            return isOverdue ? overdueWeight : 0
         }
+        var youngCount = hosted.values.map(weight).reduce(0, +)
         for (id, open) in waiting.sorted(by: { $0.key < $1.key }) {
             guard youngCount < Self.youngCountMaximum || open.member.isAskedFor else { continue }
             start(id)
