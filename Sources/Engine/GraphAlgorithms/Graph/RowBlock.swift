@@ -2,7 +2,8 @@ package import GraphModel
 
 /// The rows of consecutive nodes, in buffers of their own or in memory that is borrowed.
 package struct RowBlock: @unchecked Sendable {
-    // Safety: `owner` keeps what the pointers lead to. Nothing writes there once the block is made, so readers need no lock.
+    // Safety: `owner` keeps what the pointers lead to. Only the job's own thread writes there, before the block is made. Other
+    // threads get it through the lock of a `ParallelLoop` or of the catalog, and only read.
 
     /// For each node where its row begins, from 0, and at the end the number of all entries.
     let starts: UnsafeBufferPointer<UInt32>

@@ -4,7 +4,8 @@ package import GraphModel
 ///
 /// They outlast their transaction, and keep the segment's files on the disk for as long.
 package struct StoredRows: @unchecked Sendable {
-    // Safety: both lead into files that `segment` keeps mapped. These never change, so readers need no lock.
+    // Safety: both lead into files that `segment` keeps mapped for reading. The thread of a checkpoint or an import has
+    // written them before they were mapped, and no thread writes there again, so readers need no lock.
 
     /// For each node where its row begins, from 0, and at the end the number of all neighbours.
     package let starts: UnsafeBufferPointer<UInt32>
