@@ -172,7 +172,8 @@ extension Database {
             try run(plan, ready.statement, ready.control, makeConsumer(), in: transaction)
         }
         plan.noteBriefTry(isMiss: consumer == nil)
-        return consumer.map { .answered($0) } ?? .ready(ready)
+        guard let consumer else { return .ready(ready) }
+        return .answered(consumer)
     }
 
     package enum Beginning<Consumer> {

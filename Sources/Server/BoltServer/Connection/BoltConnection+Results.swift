@@ -18,7 +18,7 @@ enum Awaited {
     /// The query's first rows or its end; that it runs, once that takes a while.
     case start(RecordPipe, queryID: Int?, atOnce: Bool)
     /// The turn of a brief write, and then its commit.
-    case briefWrite(ReadyStatement)
+    indirect case briefWrite(ReadyStatement)
     /// Rows.
     case rows(queryID: Int?, left: Int, isDiscarding: Bool)
 }

@@ -2,15 +2,15 @@ package import Database
 package import GraphModel
 internal import NIOCore
 
-/// What a client asks for in one message.
+/// What a client asks for in one message. The large cases are boxed, because a request is copied several times.
 package enum BoltRequest: Sendable {
-    case hello(Greeting)
-    case logon(Credentials)
+    indirect case hello(Greeting)
+    indirect case logon(Credentials)
     case logoff
     case telemetry
-    case route(RouteRequest)
-    case begin(TransactionRequest)
-    case run(Query)
+    indirect case route(RouteRequest)
+    indirect case begin(TransactionRequest)
+    indirect case run(Query)
     case pull(Demand)
     case discard(Demand)
     case commit

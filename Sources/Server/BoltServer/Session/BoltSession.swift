@@ -25,9 +25,9 @@ package struct BoltSession: Sendable {
         /// - Parameter byteCount: what the request takes in memory, roughly.
         case received(BoltRequest, byteCount: Int = 0)
         /// A well-formed request with a bad parameter, bookmark or setting. It fails in its turn, and RESET recovers.
-        case receivedInvalid(GraphError)
+        indirect case receivedInvalid(GraphError)
         /// What came is no request. The connection ends once the requests before it are answered.
-        case receivedMalformed(GraphError)
+        indirect case receivedMalformed(GraphError)
         /// The action that was asked for last, and that answers a request, has ended.
         case ended(Ending)
     }
@@ -36,7 +36,7 @@ package struct BoltSession: Sendable {
         case done
         /// The result has more rows.
         case paused
-        case failed(GraphError)
+        indirect case failed(GraphError)
     }
 
     /// Each but ``interrupt`` and ``close`` answers one request, the first six at once. Of the others the end has to be
@@ -45,17 +45,17 @@ package struct BoltSession: Sendable {
         /// A success that says nothing more.
         case succeed
         case ignore
-        case fail(GraphError)
+        indirect case fail(GraphError)
         /// Ends what is under way as soon as possible. Its end is told as ever.
         case interrupt
         /// After everything that was answered has been sent.
         case close
-        case greet(Greeting)
-        case logOn(Credentials)
-        case route(RouteRequest)
-        case begin(TransactionRequest)
+        indirect case greet(Greeting)
+        indirect case logOn(Credentials)
+        indirect case route(RouteRequest)
+        indirect case begin(TransactionRequest)
         /// - Parameter queryID: nil outside of transactions.
-        case run(Query, queryID: Int?)
+        indirect case run(Query, queryID: Int?)
         case pull(queryID: Int?, count: Int?)
         case discard(queryID: Int?, count: Int?)
         case commit
@@ -66,7 +66,7 @@ package struct BoltSession: Sendable {
 
     package private(set) var state = State.greeting
     private let version: BoltVersion
-    private var waiting = CircularBuffer<(request: Result<BoltRequest, GraphError>, byteCount: Int)>(initialCapacity: 4)
+    private var waiting = CircularBuffer<Waiting>(initialCapacity: 4)
     /// Follows all that wait.
     private var protocolError: GraphError?
     private var waitingByteCount = 0
@@ -75,6 +75,11 @@ package struct BoltSession: Sendable {
     /// The request that an action is to answer.
     private var current: Current?
     private var nextQueryID = 0
+
+    private enum Waiting {
+        case request(BoltRequest, byteCount: Int)
+        indirect case invalid(GraphError)
+    }
 
     private enum Current {
         case greeting, loggingOn, routing, beginning, ending, resetting
@@ -101,8 +106,8 @@ package struct BoltSession: Sendable {
 
     /// Whether the client has sent PULL or DISCARD behind the request that is under way.
     package var hasPipelinedDemand: Bool {
-        switch waiting.first?.request {
-        case .success(.pull)?, .success(.discard)?: true
+        switch waiting.first {
+        case .request(.pull, _)?, .request(.discard, _)?: true
         default: false
         }
     }
@@ -126,17 +131,18 @@ package struct BoltSession: Sendable {
                 resetCount += 1
                 if isBusy { actions.append(.interrupt) }
             }
-            waiting.append((.success(request), byteCount))
+            waiting.append(.request(request, byteCount: byteCount))
             waitingByteCount += byteCount
-        case .receivedInvalid(let error): waiting.append((.failure(error), 0))
+        case .receivedInvalid(let error): waiting.append(.invalid(error))
         case .receivedMalformed(let error): protocolError = error
         case .ended(let ending): end(ending, &actions)
         }
-        while current == nil, state != .closed, let (request, byteCount) = waiting.popFirst() {
-            waitingByteCount -= byteCount
-            switch request {
-            case .success(let request): begin(request, &actions)
-            case .failure(let error): refuse(error, &actions)
+        while current == nil, state != .closed, !waiting.isEmpty {
+            switch waiting.removeFirst() {
+            case .request(let request, let byteCount):
+                waitingByteCount -= byteCount
+                begin(request, &actions)
+            case .invalid(let error): refuse(error, &actions)
             }
         }
         if current == nil, state != .closed, let protocolError { fail(closingWith: protocolError, &actions) }
