@@ -57,6 +57,12 @@ public final class ExecutionControl: Sendable, Interruptible {
         get { urgent.load(ordering: .relaxed) }
         set { urgent.store(newValue, ordering: .relaxed) }
     }
+    private let lendsVectors: Atomic<Bool> = Atomic(false)
+    /// Whether the receiver of the result keeps no batch. Its columns may then be vectors: see ``ResultBatch/vector(_:)``.
+    package var takesVectors: Bool {
+        get { lendsVectors.load(ordering: .relaxed) }
+        set { lendsVectors.store(newValue, ordering: .relaxed) }
+    }
     private let statement = Atomic<UInt64>(0)
     /// See ``RunningQueries/beginStatement(_:)``; 0 outside of one.
     var statementNumber: UInt64 {

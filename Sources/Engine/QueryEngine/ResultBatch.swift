@@ -1,6 +1,7 @@
 public import GraphModel
+package import Storage
 
-/// Some rows of a result. The receiver may keep them.
+/// Some rows of a result. The receiver may keep them, unless it has said that it takes vectors.
 public struct ResultBatch: Sendable {
     public let rowCount: Int
     private let storage: ResultStorage
@@ -23,7 +24,7 @@ public struct ResultBatch: Sendable {
     /// Appends all values, row after row.
     public func append(to values: inout ContiguousArray<Value>) {
         let columns = storage.layout.columns
-        if columns.count == 1, columns[0].holding == .value {
+        if columns.count == 1, columns[0].holding == .value, storage.vectors.isEmpty {
             values.append(contentsOf: storage.columns[columns[0].index].values)
             return
         }
@@ -42,21 +43,28 @@ public struct ResultBatch: Sendable {
 
     /// Lends the values of each column, for a reader that must not copy each one.
     package func withColumns<E: Error>(_ body: ([UnsafeBufferPointer<Value>]) throws(E) -> Void) throws(E) {
-        let columns = storage.layout.columns.enumerated().map { column, place in
-            place.holding == .value
-                ? storage.columns[place.index].values
-                : ContiguousArray((0..<rowCount).map { value(row: $0, column: column) })
-        }
+        let columns = storage.layout.columns.indices.map(values(ofColumn:))
         // Safety: the arrays live on, unchanged, until the body has returned.
         defer { withExtendedLifetime(columns) {} }
         try body(columns.map { $0.withUnsafeBufferPointer { $0 } })
+    }
+
+    package func values(ofColumn column: Int) -> ContiguousArray<Value> {
+        let place = storage.layout.columns[column]
+        if place.holding == .value, vector(column) == nil { return storage.columns[place.index].values }
+        return ContiguousArray((0..<rowCount).map { value(row: $0, column: column) })
+    }
+
+    /// A column for which no values were made; nil for any other. It is valid until the receiver returns.
+    package func vector(_ column: Int) -> Vector? {
+        storage.vectors.isEmpty ? nil : storage.vectors[storage.layout.columns[column].index]
     }
 
     /// The value in a row and column, both from 0.
     public func value(row: Int, column: Int) -> Value {
         let (index, holding) = storage.layout.columns[column]
         switch holding {
-        case .value: return storage.columns[index].values[row]
+        case .value: return vector(column)?.value(row) ?? storage.columns[index].values[row]
         case .node:
             let id = storage.columns[index].ids[row]
             return id == noID ? .null : .node(NodeID(id))
@@ -89,6 +97,8 @@ final class ResultStorage: @unchecked Sendable {
     // Safety: only the thread of the execution changes it, and only while no one else has a reference.
     let layout: ResultLayout
     var columns: ContiguousArray<Column>
+    /// Empty, or for each place the vector that stands for its values.
+    var vectors: ContiguousArray<Vector?> = []
 
     init(_ layout: ResultLayout) {
         self.layout = layout

@@ -131,7 +131,9 @@ import Testing
             options.batchRowCount = seed % 4 < 2 ? 40 : 150
             let transaction = graph.store.beginRead()
             let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
-            let answer = try? Graph.run(prepared, transaction, [:], ExecutionControl(surroundings: helpers))
+            let control = ExecutionControl(surroundings: helpers)
+            control.takesVectors = seed > 4
+            let answer = try? Graph.run(prepared, transaction, [:], control)
             // All NaNs are one value, whatever their sign bit.
             return answer?.lines.map {
                 $0.split(separator: "-nan", omittingEmptySubsequences: false).joined(separator: "nan")

@@ -41,6 +41,7 @@ final class Execution {
         invariant(control.filter == filter, "operators serve users who see different parts of the graph")
         try frame.begin(transaction, parameters, control, commits)
         frame.innerStatements.depth = depth
+        sink.takesVectors = depth == 0 && control.takesVectors
         try control.check()
         if plan.profiledCount > 0 { frame.profile = Profile(operatorCount: plan.profiledCount) }
         return try withoutActuallyEscaping(onBatch) { onBatch throws(GraphError) in
@@ -130,12 +131,22 @@ final class ResultSink: Operator {
     private let layout: ResultLayout
     private var storage: ResultStorage
     var onBatch: ((ResultBatch, Transaction) throws(GraphError) -> Void)?
+    var takesVectors: Bool = false
 
     init(_ frame: Frame, _ layout: ResultLayout) {
         self.layout = layout
         storage = ResultStorage(layout)
         super.init(frame, next: nil)
     }
+
+    /// Lets a vector stand for a column of the next batch, until ``returnVectors()``.
+    func borrow(_ vector: Vector, forColumn index: Int) {
+        guard let place = layout.slots.firstIndex(where: { $0.index == index }) else { return }
+        if storage.vectors.isEmpty { storage.vectors.append(contentsOf: repeatElement(nil, count: layout.slots.count)) }
+        storage.vectors[place] = vector
+    }
+
+    func returnVectors() { storage.vectors.removeAll(keepingCapacity: true) }
 
     /// Moves the batch's columns into the result without copying them. Afterwards it moves them back, unless the caller
     /// has kept the result.
@@ -147,6 +158,7 @@ final class ResultSink: Operator {
         if isKnownUniquelyReferenced(&storage) {
             exchangeColumns(with: batch)
         } else {
+            invariant(storage.vectors.isEmpty, "the receiver has kept a batch with vectors")
             storage = ResultStorage(layout)
         }
         return true

@@ -2,6 +2,9 @@ internal import GraphModel
 internal import Storage
 
 /// Computes the values of expressions, as new columns. Large ones for a slice of the batch at a time.
+///
+/// The last projection makes no values for a receiver that takes vectors. Nothing else reads these columns, and the vectors
+/// of its last part stay as they are until the next batch.
 struct ProjectPlan: OperatorPlan {
     /// Later ones may read the columns of earlier ones. All are in one operator, because a query may have thousands of
     /// them.
@@ -21,6 +24,7 @@ private final class ProjectOperator: Operator {
     private let parts: [[Item]]
     /// Whether its rows are the query's result, and an error leaves no subquery half done.
     private let isLast: Bool
+    private let sink: ResultSink?
     private var failedRow = 0
     private var vectors = VectorEvaluator()
     /// When the values of a batch take more bytes than this, their memory is accounted for until the batch has been
@@ -36,7 +40,8 @@ private final class ProjectOperator: Operator {
                     shape: expression.shape, lists: expression.lists, target: slot.index)
             }
         }
-        isLast = next is ResultSink && frame.subplans.isEmpty
+        sink = next as? ResultSink
+        isLast = sink != nil && frame.subplans.isEmpty
         super.init(frame, next: next)
     }
 
@@ -55,12 +60,17 @@ private final class ProjectOperator: Operator {
         frame.batch = batch
         var weight = Weight()
         defer { frame.release(weight.heldByteCount) }
+        let borrower = sink?.takesVectors == true ? sink : nil
+        defer { borrower?.returnVectors() }
         do throws(GraphError) {
-            for part in parts where try !compute(part, batch, &weight) {
+            for place in parts.indices {
+                let isLastPart = place == parts.count - 1
+                if try compute(parts[place], batch, &weight, lendingTo: isLastPart ? borrower : nil) { continue }
                 dropValues(of: batch)
                 return .tooHeavy
             }
         } catch {
+            borrower?.returnVectors()
             // The client gets the rows before the one that fails, as if rows were computed one by one.
             if isLast, error.isEvaluationError, frame.transaction.isReadOnly, failedRow > 0, failedRow < batch.rowCount
             {
@@ -82,7 +92,9 @@ private final class ProjectOperator: Operator {
     }
 
     /// Returns false when it has stopped because the values are too large.
-    private func compute(_ items: [Item], _ batch: Batch, _ weight: inout Weight) throws(GraphError) -> Bool {
+    private func compute(_ items: [Item], _ batch: Batch, _ weight: inout Weight, lendingTo borrower: ResultSink?)
+        throws(GraphError) -> Bool
+    {
         vectors.begin()
         let byteCountMaximum = frame.byteCountMaximum(for: batch)
         for item in items {
@@ -99,6 +111,11 @@ private final class ProjectOperator: Operator {
                 frame.transaction.prefetch(frame.token(name), ofNodes: batch.columns[nodes.index].ids)
             }
             let vector = areFew ? nil : vectors.evaluate(item.vector, frame)
+            if let borrower, let vector, vector.textByteCount <= Self.largeByteCount {
+                values.removeAll(keepingCapacity: true)
+                borrower.borrow(vector, forColumn: item.target)
+                continue
+            }
             if let vector, vector.kind != .text {
                 vector.write(to: &values)
                 continue
@@ -127,6 +144,14 @@ private final class ProjectOperator: Operator {
         let more = weight.byteCount - weight.heldByteCount
         weight.heldByteCount = weight.byteCount
         try frame.hold(more)
+    }
+}
+
+extension Vector {
+    /// Of all its texts together.
+    fileprivate var textByteCount: Int {
+        let cells = cells
+        return kind == .text ? cells.rows.reduce(0) { $0 &+ cells.lengths[$1] } : 0
     }
 }
 

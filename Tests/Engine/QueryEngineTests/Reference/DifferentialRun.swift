@@ -232,6 +232,7 @@ struct DifferentialRun {
             let spill = seed % 3 == 1 ? try SpillDirectory.inMemory(forcedByteCount: 200) : nil
             let control = ExecutionControl(
                 statementInstant: nil, origin: client, surroundings: helpers, memory: QueryMemory(spill: spill))
+            control.takesVectors = text.utf8.count % 3 != 0
             if client != nil, text.utf8.count % 2 == 0 { transaction.surveyHiddenNodes(for: control.access) }
             let answer = try Graph.run(prepared, transaction, parameters, control)
             let after = writes ? ReferenceGraph(reading: transaction) : nil
