@@ -71,16 +71,20 @@ public enum DatabaseFactories {
     package static func withBackups(_ pipeline: any CommitPipeline, _ configuration: Configuration, _ logger: Logger)
         async throws(GraphError) -> DatabaseAssembly
     {
-        var assembly = DatabaseAssembly(pipeline)
-        let backup: BackupAssembly?
-        do throws(GraphError) {
-            backup = try await BackupAssembly.start(
-                configuration, clusterName: nil, security: try PeerSecurity.ofSingleServer(configuration, logger),
-                pipeline: pipeline, logger)
-        } catch {
+        do throws(GraphError) { return try await withBackups(borrowing: pipeline, configuration, logger) } catch {
             await pipeline.close()
             throw error
         }
+    }
+
+    /// The same for a database that stays open after a throw.
+    static func withBackups(borrowing pipeline: any CommitPipeline, _ configuration: Configuration, _ logger: Logger)
+        async throws(GraphError) -> DatabaseAssembly
+    {
+        var assembly = DatabaseAssembly(pipeline)
+        let backup = try await BackupAssembly.start(
+            configuration, clusterName: nil, security: try PeerSecurity.ofSingleServer(configuration, logger),
+            pipeline: pipeline, logger)
         guard let backup else { return assembly }
         assembly.offerForBackups = { backup.offer($0) }
         // Whoever is in the middle of a backup holds the store: it ends before the store closes.

@@ -14,15 +14,8 @@ package struct PrivateServer: Sendable {
     package init(_ configuration: Configuration) async throws(GraphError) {
         var options = Store.Options(configuration)
         options.isReadOnly = configuration.value(Settings.readOnly)
-        let directory =
-            "/"
-            + absolutePath(configuration.path(Settings.location)).split(separator: "/").filter { $0 != "." }.joined(
-                separator: "/")
-        if !options.isReadOnly, POSIXFileSystem().exists(directory + ".member") {
-            throw GraphError(
-                .configuration, "\(directory) belongs to a cluster, which would not learn of changes: open it read-only"
-            )
-        }
+        let directory = Configuration.normalized(configuration.path(Settings.location))
+        if !options.isReadOnly { try Configuration.requireNoMember(at: directory) }
         database = Database(
             try SingleDatabase(try Store.open(directory, options: options)), options: .init(configuration))
         bolt = BoltService(database)
@@ -34,4 +27,18 @@ package struct PrivateServer: Sendable {
     package func connect() throws(GraphError) -> Int32 { try bolt.connectWithinProcess() }
 
     package func close() async { await database.close() }
+}
+
+extension Configuration {
+    /// An absolute path that ends with the name of the store, so that the files beside it can be found.
+    static func normalized(_ path: String) -> String {
+        "/" + absolutePath(path).split(separator: "/").filter { $0 != "." }.joined(separator: "/")
+    }
+
+    /// Throws `.configuration` for the store of a member.
+    static func requireNoMember(at directory: String) throws(GraphError) {
+        guard POSIXFileSystem().exists(directory + ".member") else { return }
+        throw GraphError(
+            .configuration, "\(directory) belongs to a cluster, which would not learn of changes: open it read-only")
+    }
 }

@@ -8,7 +8,9 @@ package final class ProcessLog: Sendable {
     private let file: RotatingFile?
 
     /// Throws `.configuration`, naming the setting, when the file cannot be written.
-    package init(_ configuration: Configuration) throws(GraphError) {
+    ///
+    /// - Parameter stream: takes the lines unless a file is configured.
+    package init(_ configuration: Configuration, otherwise stream: StandardStream = .output) throws(GraphError) {
         let write: @Sendable (String) -> Void
         if let path = configuration.path(Settings.logFile) {
             let file = try configuration.openLog(
@@ -16,7 +18,7 @@ package final class ProcessLog: Sendable {
             write = { file.write($0) }
             self.file = file
         } else {
-            write = { StandardStream.output.writeLine($0) }
+            write = { stream.writeLine($0) }
             file = nil
         }
         output = LogOutput(

@@ -22,6 +22,7 @@ public final class Server: Sendable {
         let assembly: DatabaseAssembly
         let security: ServerSecurity
         let database: Database
+        let isDatabaseBorrowed: Bool
         /// Has the other databases.
         let keeper: (any DatabaseKeeping)?
         let authenticator: Authenticator?
@@ -68,6 +69,8 @@ public final class Server: Sendable {
         package var routes: [CustomRoute] = []
         /// One that is open already. It keeps its options.
         package var database: Database?
+        /// Whether the program closes that one, and has given it its memory budget.
+        var isDatabaseBorrowed: Bool = false
 
         package init() {}
     }
@@ -80,7 +83,7 @@ public final class Server: Sendable {
         }
         try configuration.prepareStart()
         let several = try SeveralDatabases(configuration, opensStore: embedding.database == nil, logger)
-        let spill = try configuration.openSpillDirectory()
+        let spill = embedding.isDatabaseBorrowed ? nil : try configuration.openSpillDirectory()
         let requestLog = try openRequestLog()
         let security: ServerSecurity
         do throws(GraphError) { security = try ServerSecurity(configuration, logger) } catch {
@@ -97,12 +100,16 @@ public final class Server: Sendable {
             throw error
         }
         let database = makeDatabase(assembly, embedding, security, memory)
-        database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in logger.warning("\($0)") }
+        if !embedding.isDatabaseBorrowed {
+            database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in
+                logger.warning("\($0)")
+            }
+        }
         logSlowQueries(of: database, configuration)
         let keeper: (any DatabaseKeeping)?
         do throws(GraphError) { keeper = try several.open(beside: database, assembly) } catch {
             await attempt("stopping", assembly.beforeListenerCloses)
-            await database.close()
+            if !embedding.isDatabaseBorrowed { await database.close() }
             await attempt("stopping", assembly.afterClose)
             security.close()
             requestLog?.close()
@@ -118,8 +125,9 @@ public final class Server: Sendable {
             control: assembly.control, logger: logger)
         parts.withLock {
             $0 = Parts(
-                assembly: assembly, security: security, database: database, keeper: keeper,
-                authenticator: authenticator, http: http,
+                assembly: assembly, security: security, database: database,
+                isDatabaseBorrowed: embedding.isDatabaseBorrowed, keeper: keeper, authenticator: authenticator,
+                http: http,
                 resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
         }
@@ -321,7 +329,7 @@ public final class Server: Sendable {
         await boltStops
         await taken.agentCheck?.close()
         taken.keeper?.close()
-        await taken.database.close()
+        if !taken.isDatabaseBorrowed { await taken.database.close() }
         taken.changes.close()
         await attempt("stopping", taken.assembly.afterClose)
         taken.security.close()
