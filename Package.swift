@@ -54,6 +54,13 @@ let oneFile: [LinkerSetting] = [
         ], .when(platforms: [.linux], configuration: .release))
 ]
 
+// The shared library has the runtime inside too, and shows only the functions of martlet.h. Its threads outlive dlclose.
+let sharedLibraryOptions: [String] = [
+    "--version-script=\(Context.packageDirectory)/Sources/Server/SharedLibrary/exports.map",
+    "-soname=libmartlet.so", "--no-undefined", "-znodelete",
+]
+let onlyCInterface: [LinkerSetting] = [.unsafeFlags(sharedLibraryOptions.flatMap { ["-Xlinker", $0] })]
+
 // MARK: Kinds of targets
 
 func dependency(_ name: String) -> Target.Dependency {
@@ -209,6 +216,17 @@ var targets: [Target] = [
         ], exclude: ["DESIGN.md"]),
 
     module("Server/MartletServer", ["FileSystem", "Martlet", "RESTServer", "ServerRuntime", "Logging"]),
+    .systemLibrary(name: "CHeader", path: "Sources/Server/CHeader"),
+    module(
+        "Server/CInterface",
+        [
+            "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "Database", "ServerRuntime",
+            "CHeader",
+        ],
+        exclude: ["DESIGN.md"]),
+    .target(
+        name: "SharedLibrary", dependencies: ["CInterface", "CBuildInfo"], path: "Sources/Server/SharedLibrary",
+        exclude: ["exports.map"], swiftSettings: swiftSettings, linkerSettings: oneFile + onlyCInterface),
 
     module(
         "CLI/Tools",
@@ -422,4 +440,8 @@ let products = [("Martlet", "Martlet"), ("MartletServer", "MartletServer"), ("Ma
     .filter { _, module in targets.contains { $0.name == module } }
     .map { name, module in Product.library(name: name, targets: closure(of: module, in: targets)) }
 
-let package = Package(name: "Martlet", products: products, dependencies: dependencies, targets: targets)
+// The wheel has it as libmartlet.so.
+let sharedLibrary: [Product] = targets.filter { $0.name == "SharedLibrary" }
+    .map { Product.library(name: "MartletC", type: .dynamic, targets: [$0.name]) }
+
+let package = Package(name: "Martlet", products: products + sharedLibrary, dependencies: dependencies, targets: targets)

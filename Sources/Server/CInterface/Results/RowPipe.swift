@@ -1,0 +1,81 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import QueryEngine
+
+/// Carries the rows of a statement from its query thread to the caller. At its bound the query waits.
+final class RowPipe: Sendable {
+    private struct State {
+        var columns: [String]?
+        var chunks: [Chunk] = []
+        var hasSent: Bool = false
+        var outcome: Result<ChunkCollector, GraphError>?
+    }
+
+    enum Delivered {
+        case chunk(Chunk)
+        /// After the last chunk.
+        case end(Result<ChunkCollector, GraphError>)
+    }
+
+    private static let chunkCountMaximum: Int = 2
+    /// A query that waits looks at its control so often.
+    private static let pauseNanoseconds: UInt64 = 50_000_000
+
+    let control: ExecutionControl
+    private let database: Database
+    private let state: Monitor<State> = Monitor(State())
+
+    init(_ control: ExecutionControl, in database: Database) {
+        self.control = control
+        self.database = database
+        control.takesVectors = true
+    }
+
+    // MARK: For the statement
+
+    /// Whether the caller may have seen rows, so that the statement cannot run again.
+    var hasSent: Bool { state.withLock { $0.hasSent } }
+
+    func send(_ chunk: Chunk, columns: [String]) throws(GraphError) {
+        while state.withLock({ $0.chunks.count >= Self.chunkCountMaximum }) {
+            database.whileBlocked {
+                _ = state.wait(untilNanoseconds: monotonicNanoseconds() + Self.pauseNanoseconds) {
+                    $0.chunks.count < Self.chunkCountMaximum || control.isCancelled ? true : nil
+                }
+            }
+            try control.check()
+        }
+        state.change { state in
+            state.columns = columns
+            state.chunks.append(chunk)
+            state.hasSent = true
+        }
+    }
+
+    func finish(_ outcome: Result<ChunkCollector, GraphError>) { state.change { $0.outcome = outcome } }
+
+    // MARK: For the caller
+
+    var isFinished: Bool { state.withLock { $0.outcome != nil } }
+
+    func cancel(because reason: GraphError = .cancelled) {
+        control.cancel(because: reason)
+        state.change { _ in }
+    }
+
+    /// Waits for the first rows, and gives their columns; nil when the statement has ended without sending any.
+    func firstColumns(_ cancellation: Cancellation) -> [String]? {
+        cancellation.wait(on: state, cancel: { cancel() }) { $0.hasSent || $0.outcome != nil ? .some($0.columns) : nil }
+    }
+
+    func take(_ cancellation: Cancellation) -> Delivered {
+        if cancellation.isRequested { cancel() }
+        defer { state.signal() }
+        return cancellation.wait(on: state, cancel: { cancel() }) { state in
+            state.chunks.isEmpty ? state.outcome.map(Delivered.end) : .chunk(state.chunks.removeFirst())
+        }
+    }
+
+    func waitForEnd() -> Result<ChunkCollector, GraphError>? { state.wait { $0.outcome } }
+}

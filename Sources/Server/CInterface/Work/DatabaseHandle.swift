@@ -1,0 +1,128 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import QueryEngine
+internal import ServerRuntime
+
+/// What a `martlet_database` points to.
+///
+/// All work passes a gate. ``close()`` shuts it, cancels the statements inside, and closes the store when the last one has
+/// left. So no work ever meets a closed store.
+final class DatabaseHandle: Sendable {
+    private struct Gate {
+        var isOpen: Bool = true
+        var isStoreClosed: Bool = false
+        var callCount: Int = 0
+        var pipes: [ObjectIdentifier: RowPipe] = [:]
+        var transactions: [ObjectIdentifier: DetachedTransaction] = [:]
+    }
+
+    private let host: EmbeddedHost
+    private let gate: Monitor<Gate> = Monitor(Gate())
+
+    var database: Database { host.database }
+
+    /// - Parameter path: nil for a store in memory.
+    init(path: String?, _ settings: [(key: String, value: String)]) throws(GraphError) {
+        try ForkGuard.arm()
+        let host = try EmbeddedHost(path: path, settings)
+        if host.needsPreparation { try Cancellation().block(on: host.prepare) }
+        self.host = host
+    }
+
+    func serve(_ settings: [(key: String, value: String)]) throws(GraphError) -> EmbeddedHost.Ports {
+        try admitted { () throws(GraphError) in
+            try Cancellation().block { [host] () throws(GraphError) in try await host.serve(settings) }
+        }
+    }
+
+    /// Returns once the store is closed, whoever has begun that.
+    func close() {
+        let (wasOpen, pipes) = gate.withLock { (exchange(&$0.isOpen, with: false), Array($0.pipes.values)) }
+        if wasOpen {
+            for pipe in pipes { pipe.cancel(because: .closed) }
+            let transactions = gate.wait { $0.callCount == 0 && $0.pipes.isEmpty ? $0.transactions : nil } ?? [:]
+            // No step runs any more, so none of these is refused.
+            for transaction in transactions.values { try? transaction.rollBack() }
+            try? Cancellation().block { [host] in await host.close() }
+            gate.change { $0.isStoreClosed = true }
+        }
+        _ = gate.wait { $0.isStoreClosed ? true : nil }
+    }
+
+    // MARK: The gate
+
+    /// Runs work on the caller's thread, unless the database is closed.
+    func admitted<Outcome>(_ body: () throws(GraphError) -> Outcome) throws(GraphError) -> Outcome {
+        try ForkGuard.check()
+        try gate.withLock { gate throws(GraphError) in
+            guard gate.isOpen else { throw .closed }
+            gate.callCount += 1
+        }
+        defer { gate.change { $0.callCount -= 1 } }
+        return try body()
+    }
+
+    /// Starts a statement as a task. The caller must be admitted.
+    func start(
+        _ control: ExecutionControl, _ run: @escaping @Sendable (RowPipe) async throws(GraphError) -> ChunkCollector
+    ) -> RowPipe {
+        let pipe = RowPipe(control, in: database)
+        let isOpen = gate.withLock { gate in
+            gate.pipes[ObjectIdentifier(pipe)] = pipe
+            return gate.isOpen
+        }
+        if !isOpen { pipe.cancel(because: .closed) }
+        Task { [gate] in
+            pipe.finish(await Result(awaiting: { () throws(GraphError) in try await run(pipe) }))
+            gate.change { $0.pipes[ObjectIdentifier(pipe)] = nil }
+        }
+        return pipe
+    }
+
+    /// Has a transaction rolled back if it is still open at the close.
+    func watch(_ transaction: DetachedTransaction) {
+        gate.withLock { $0.transactions[ObjectIdentifier(transaction)] = transaction }
+    }
+
+    func forget(_ transaction: DetachedTransaction) {
+        gate.withLock { $0.transactions[ObjectIdentifier(transaction)] = nil }
+    }
+
+    // MARK: Statements
+
+    /// Runs a statement that has no write transaction yet. A brief read with a known plan runs on the caller's thread, and
+    /// gives its result at once. The caller must be admitted.
+    func begin(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> BegunStatement {
+        let delivery = options.delivery
+        switch try database.beginAtOnce(statement, { ChunkCollector(delivery, nil, isInOpenTransaction: false) }) {
+        case .answered(let collector): return .answered(collector)
+        case .ready(let ready):
+            let pipe = start(ready.control) { [database] pipe throws(GraphError) in
+                let run = try await database.query(ready) { ChunkCollector(delivery, pipe, isInOpenTransaction: false) }
+                if run.transactionID != nil, let known = run.consumer.earlierRules {
+                    try await database.untilEnforced(newSince: known, pipe.control)
+                }
+                return run.consumer
+            }
+            return .running(pipe)
+        }
+    }
+
+    func query(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> ResultHandle {
+        try admitted { () throws(GraphError) in try begin(statement, options) }.result(options)
+    }
+}
+
+enum BegunStatement {
+    case answered(ChunkCollector)
+    case running(RowPipe)
+
+    /// Waits outside of the gate, so that the caller's callback may close the database.
+    func result(_ options: CallOptions) throws(GraphError) -> ResultHandle {
+        switch self {
+        case .answered(let collector): ResultHandle(collector, options)
+        case .running(let pipe): try ResultHandle.awaiting(pipe, options)
+        }
+    }
+}

@@ -1,0 +1,165 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import QueryEngine
+internal import Storage
+internal import Synchronization
+
+/// What a `martlet_transaction` points to. It is the explicit transaction that a client has over Bolt.
+final class TransactionHandle: @unchecked Sendable {
+    // Safety: `isBusy` admits one call at a time to the variables.
+    private enum Work {
+        /// It has the snapshot, unless the level is read committed.
+        case reads(ListedTransaction)
+        case writes(DetachedTransaction)
+    }
+
+    private let owner: DatabaseHandle
+    private let isBusy: Atomic<Bool> = Atomic(false)
+    /// nil once it has ended.
+    private var work: Work?
+    /// The statement that has ended it.
+    private var failure: GraphError?
+    /// Of the last statement, which may still stream.
+    private var lastPipe: RowPipe?
+    /// The rules of the schema before it changed that.
+    private var earlierRules: [SchemaRuleID]?
+
+    init(in owner: DatabaseHandle, isReadOnly: Bool) throws(GraphError) {
+        self.owner = owner
+        let database = owner.database
+        work = try owner.admitted { () throws(GraphError) in
+            if isReadOnly || database.isReadOnly {
+                let listed = ListedTransaction(in: database.engine.running, origin: nil)
+                if database.defaultIsolation != .readCommitted { listed.snapshot = try database.snapshot() }
+                return .reads(listed)
+            }
+            let detached = try database.beginInteractive(Database.RequestOptions())
+            owner.watch(detached)
+            return .writes(detached)
+        }
+    }
+
+    deinit { end() }
+
+    func query(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> ResultHandle {
+        try exclusively { () throws(GraphError) in
+            let work = try idleWork()
+            do throws(GraphError) {
+                let begun = try owner.admitted { () throws(GraphError) in try begin(statement, options, in: work) }
+                if case .running(let pipe) = begun { lastPipe = pipe }
+                let result = try begun.result(options)
+                earlierRules = earlierRules ?? result.earlierRules
+                return result
+            } catch {
+                failure = error
+                end()
+                throw error
+            }
+        }
+    }
+
+    func commit(_ options: CallOptions) throws(GraphError) {
+        try exclusively { () throws(GraphError) in
+            let work = try idleWork()
+            defer { end() }
+            let database = owner.database
+            let pipe = try owner.admitted { () throws(GraphError) -> RowPipe? in
+                guard case .writes(let detached) = work else { return nil }
+                return owner.start(database.makeControl(.init())) { [earlierRules] pipe throws(GraphError) in
+                    let commit = try await detached.commit { _ in }
+                    if commit.transactionID != nil, let earlierRules {
+                        try await database.untilEnforced(newSince: earlierRules, pipe.control)
+                    }
+                    return ChunkCollector(.whole, nil, isInOpenTransaction: false)
+                }
+            }
+            if let pipe { _ = try ResultHandle.awaiting(pipe, options) }
+        }
+    }
+
+    func rollBack() throws(GraphError) { try exclusively(end) }
+
+    private func begin(_ statement: Statement, _ options: CallOptions, in work: Work) throws(GraphError)
+        -> BegunStatement
+    {
+        var statement = statement
+        let database = owner.database
+        let delivery = options.delivery
+        switch work {
+        case .reads(let listed):
+            statement.refusalToWrite = database.refusalToWrite ?? .writeInReadOnlyWork
+            statement.request.snapshot = listed.snapshot
+            // A termination just now would have taken the snapshot away.
+            try listed.requireNotTerminated()
+            let begun = try owner.begin(statement, options)
+            if case .running(let pipe) = begun { listed.control = pipe.control }
+            return begun
+        case .writes(let detached):
+            let control = database.makeControl(statement.request)
+            statement.control = control
+            let brief = try database.runBriefly(statement, control, in: detached) {
+                ChunkCollector(delivery, nil, isInOpenTransaction: true)
+            }
+            if let brief { return .answered(brief) }
+            database.chooseLane(for: statement.text, control)
+            let pipe = owner.start(control) { [statement] pipe throws(GraphError) in
+                try await detached.run(control, isRepeatable: { !pipe.hasSent }) { transaction throws(GraphError) in
+                    try database.attending(control) { () throws(GraphError) in
+                        let collector = ChunkCollector(delivery, pipe, isInOpenTransaction: true)
+                        return try database.run(statement, collector, in: transaction)
+                    }
+                }
+            }
+            return .running(pipe)
+        }
+    }
+
+    /// Throws unless the transaction can take its next step.
+    private func idleWork() throws(GraphError) -> Work {
+        try owner.admitted {}
+        if let pipe = lastPipe {
+            guard pipe.isFinished || pipe.control.isCancelled else {
+                throw GraphError(.transactionConfined, "a result of this transaction still streams: read it to its end")
+            }
+            // The engine has rolled back a write transaction whose stream has failed, or was given up.
+            if case .failure(let error) = pipe.waitForEnd(), case .writes? = work {
+                failure = error
+                end()
+            }
+            lastPipe = nil
+        }
+        if let work { return work }
+        guard let failure else { throw GraphError(.transactionClosed, "this transaction has ended: begin another one") }
+        throw GraphError(.transactionFailed, "this transaction was rolled back: begin another one. \(failure)")
+    }
+
+    private func end() {
+        if let pipe = lastPipe.take() {
+            pipe.cancel()
+            _ = pipe.waitForEnd()
+        }
+        switch work.take() {
+        case .reads(let listed): listed.close()
+        case .writes(let detached):
+            // No step of it runs any more, so this is not refused.
+            try? detached.rollBack()
+            owner.forget(detached)
+        case nil: break
+        }
+    }
+
+    private func exclusively<Outcome>(_ body: () throws(GraphError) -> Outcome) throws(GraphError) -> Outcome {
+        try ForkGuard.check()
+        guard !isBusy.exchange(true, ordering: .acquiring) else {
+            throw GraphError(.transactionConfined, "another thread uses this transaction right now: give each its own")
+        }
+        defer { isBusy.store(false, ordering: .releasing) }
+        return try body()
+    }
+}
+
+extension GraphError {
+    static let writeInReadOnlyWork: GraphError = GraphError(
+        .accessMode, "the statement writes, and was run as read-only: run it without that option")
+}
