@@ -4,7 +4,7 @@ SWIFT ?= swift
 BUILD := .build/release
 MEMBERS ?= 3
 
-.PHONY: help cluster stop build install deb test test-quick test-apps soak lint format bench docs clean
+.PHONY: help cluster stop build install deb wheel test test-quick test-apps soak lint format bench docs clean
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -37,6 +37,13 @@ deb: build
 	@tools/prepare package
 	@tools/package deb
 
+## make wheel       the Python package, .build/wheel/martlet-*.whl, with the shared library and the program inside
+wheel:
+	@tools/prepare build
+	@tools/prepare wheel
+	@SWIFT="$(SWIFT)" tools/build --library
+	@tools/wheel
+
 ## make test        unit, simulation, end-to-end and integration tests; for one layer, tools/test LAYER
 test:
 	@tools/prepare package
@@ -46,10 +53,11 @@ test:
 test-quick:
 	tools/test quick
 
-## make test-apps   published applications, against a server and a cluster
-test-apps: build
+## make test-apps   published applications and Spark, against a server and a cluster
+test-apps: wheel
 	IntegrationTests/run applications --all --isolated
 	IntegrationTests/run applications --all --isolated --cluster
+	IntegrationTests/run python --spark
 
 ## make soak        the random tests at full length and the slowest checks, for hours
 soak:

@@ -29,6 +29,12 @@ jobs:
           name: debian-packages
           path: .build/*.deb
           include-hidden-files: true
+      - run: make wheel
+      - uses: actions/upload-artifact@v4
+        with:
+          name: wheel
+          path: .build/wheel/*.whl
+          include-hidden-files: true
 
   image:
     runs-on: ubuntu-24.04
