@@ -16,7 +16,7 @@ PROJECT = Path(ROOT, "IntegrationTests")
 HOME = Path(ROOT, ".build", "python")
 GROUPS = tomllib.loads((PROJECT / "pyproject.toml").read_text())["dependency-groups"]
 # Only `make test-apps` needs these groups.
-LARGE = {"cartography", "cognee", "graphdatascience", "graphio", "graphrag", "memory", "retrieval"}
+LARGE = {"cartography", "cognee", "graphdatascience", "graphio", "graphrag", "memory", "retrieval", "spark"}
 # Clients bring a hundred packages with them, which pip needs minutes for.
 INSTALLER = ["uv==0.13.15", "setuptools==83.0.0"]
 # Indirect dependencies are those of this day.

@@ -31,6 +31,9 @@ class Program:
             words = shlex.split(text, comments=True)
         except ValueError:
             words = text.split()
+        # Only the wheel has this command, and `IntegrationTests/run python` tries it.
+        if words[:1] == ["parquet"]:
+            return None
         known = ()
         while len(known) < len(words) and re.fullmatch("[a-z-]+", words[len(known)]):
             if self.help((*known, words[len(known)])) is None:

@@ -76,6 +76,25 @@ bare_system() {
         mount -t proc proc "$root/proc" && mount --rbind /dev "$root/dev"
 }
 
+# Before the package, so that the system has only the libraries that Python brings.
+runs_wheel() {
+    local wheel
+    wheel=$(tools/wheel "$root/tmp") &&
+        DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -y --no-install-recommends python3-venv &&
+        chroot "$root" python3 -m venv /tmp/venv &&
+        chroot "$root" /tmp/venv/bin/pip install --no-index "${wheel#"$root"}" || return 1
+    chroot "$root" /tmp/venv/bin/python - <<'END' || return 1
+import martlet
+db = martlet.open("/tmp/people.db")
+db.query("CREATE FULLTEXT INDEX names FOR (n:Person) ON EACH [n.name] OPTIONS {indexConfig: {`fulltext.analyzer`: 'english'}}")
+db.query("CREATE (:Person {name: 'running', born: datetime('2020-01-01T00:00[Europe/Berlin]')})")
+db.query("CALL db.awaitIndexes()")
+born = db.query("CALL db.index.fulltext.queryNodes('names', 'runs') YIELD node RETURN node.born").value()
+assert born.tzinfo.key == "Europe/Berlin"
+END
+    chroot "$root" /tmp/venv/bin/martlet shell --path /tmp/people.db -c 'MATCH (n) RETURN n.name' | grep running
+}
+
 install_package() {
     cp .build/martlet_*.deb "$root/tmp/" &&
         DEBIAN_FRONTEND=noninteractive chroot "$root" sh -c 'apt-get install -y --no-install-recommends /tmp/martlet_*.deb'
@@ -365,6 +384,7 @@ if [ "${2:-}" = system ]; then
 fi
 check "a bare Debian 12" bare_system
 [ "$failed" -eq 0 ] || finish
+check "the wheel runs there" runs_wheel
 rm -f .build/martlet*.deb
 check "the package is made" tools/package deb
 check "it is installed with what it depends on" install_package

@@ -69,7 +69,7 @@ def everything() -> list[Stage]:
     ]
     # The longest first.
     integration = [
-        *map(suite, ["web", "operation"]),
+        *map(suite, ["web", "operation", "python"]),
         suite("backups", "-k", f"not ({LONG_BACKUPS})"),
         suite("releases", "--brief"),
         suite("databases", "-k", "not test_rare"),
@@ -99,6 +99,7 @@ def soak() -> list[Stage]:
     groups = [
         suite("package"),
         suite("containers"),
+        suite("python", MARTLET_ROUNDS="3000", MARTLET_FROM_GIT="1"),
         suite("releases", "upgrade"),
         suite("backups", "-k", LONG_BACKUPS),
         suite("transactions", "-k", LONG_TRANSACTIONS),
