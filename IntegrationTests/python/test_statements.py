@@ -190,13 +190,16 @@ def test_a_streamed_write_is_committed_before_its_first_row(db):
     assert count(db) == 70000
 
 
-def test_a_transaction_takes_no_statement_while_it_streams(db):
+def test_a_transaction_takes_no_statement_until_its_stream_is_read_or_closed(db):
     with db.transaction() as transaction:
         transaction.query("CREATE ()")
         stream = transaction.stream("UNWIND range(1, 10000) AS i RETURN i, $text", text="x" * 2000)
         with pytest.raises(martlet.TransactionError, match="still streams"):
             transaction.query("RETURN 1")
         assert sum(1 for _ in stream) == 10000
+        with transaction.stream(MANY) as abandoned:
+            next(abandoned)
+        assert count(transaction) == 1
     assert count(db) == 1
 
 

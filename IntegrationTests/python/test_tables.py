@@ -117,6 +117,7 @@ def test_a_column_that_cannot_be_stored_is_refused_by_name_before_anything_is_wr
     ("people", "knows", "message"),
     [
         ({"id": [1, None]}, KNOWS, 'column "id", row 1: a key cannot be null'),
+        ({"id": [float("nan")]}, KNOWS, "a key cannot be NaN"),
         ({"number": [1]}, KNOWS, 'no column "id": the table has number'),
         ({"id": [1, 2]}, KNOWS, 'column "b".*no node has .* 3'),
         ({"id": ["1", "2", "3"]}, KNOWS, 'column "a".*no node has .* 1'),

@@ -71,7 +71,7 @@ class Transaction(ABC):
         return Result(self._run(text, _merged(parameters, more), 0))
 
     def stream(self, text: str, parameters: Parameters = None, /, **more: Any) -> Stream:
-        """Read it to its end before the next statement. Closing it earlier may roll a write transaction back."""
+        """Read it to its end, or close it, before the next statement."""
         return Stream(self._run(text, _merged(parameters, more), STREAM))
 
     def arrow_schema(self, text: str, parameters: Parameters = None, /, **more: Any) -> pyarrow.Schema:

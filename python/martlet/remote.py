@@ -121,9 +121,8 @@ class _DriverCursor(Cursor):
         if self._all is not None:
             return super().arrow_reader(schema, is_exact)
         parts = iter(self.next_rows, [])
-        first = self._converted(itertools.islice(parts, _SURVEYED_ROW_COUNT // _FETCH_SIZE)).arrow_reader(
-            schema, is_exact
-        )
+        surveyed = itertools.islice(parts, _SURVEYED_ROW_COUNT // _FETCH_SIZE) if schema is None else []
+        first = self._converted(surveyed).arrow_reader(schema, is_exact)
         rest = (batch for part in parts for batch in self._converted([part]).arrow_reader(first.schema, is_exact))
         return optional("pyarrow", "arrow").RecordBatchReader.from_batches(first.schema, itertools.chain(first, rest))
 

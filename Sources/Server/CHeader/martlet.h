@@ -207,7 +207,8 @@ martlet_error *martlet_result_to_arrow(martlet_result *result, const struct Arro
 martlet_error *martlet_result_add_rows(martlet_result **result, const martlet_value *columns, const martlet_value *rows,
                                        uint32_t flags);
 
-// Ends a statement that still streams. Another thread may read the result meanwhile, and gets an error.
+// Ends a statement that still streams, but not its transaction.
+// Another thread may read the result meanwhile, and gets an error.
 void martlet_result_cancel(martlet_result *result);
 
 // Cancels it too, unless an Arrow stream still reads it.

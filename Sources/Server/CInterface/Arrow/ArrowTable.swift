@@ -36,6 +36,10 @@ struct ArrowTable {
         func key(_ column: Int) throws(GraphError) -> Value {
             let key = try property(column)
             if key.isNull { throw located(GraphError(.argumentError, "a key cannot be null"), column) }
+            // It would not even find its own node.
+            if case .float(let number) = key, number.isNaN {
+                throw located(GraphError(.argumentError, "a key cannot be NaN"), column)
+            }
             return key
         }
 

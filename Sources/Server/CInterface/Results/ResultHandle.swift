@@ -63,7 +63,7 @@ final class ResultHandle: @unchecked Sendable {
 
     deinit { cancel() }
 
-    func cancel() { if let pipe, !pipe.isFinished { pipe.cancel() } }
+    func cancel() { pipe?.abandon() }
 
     private var isStillSent: Bool { pipe != nil && ended == nil }
 

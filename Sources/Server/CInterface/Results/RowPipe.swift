@@ -9,6 +9,7 @@ final class RowPipe: Sendable {
         var columns: [String]?
         var chunks: [Chunk] = []
         var hasSent: Bool = false
+        var isAbandoned: Bool = false
         var outcome: Result<ChunkCollector, GraphError>?
     }
 
@@ -62,6 +63,17 @@ final class RowPipe: Sendable {
     func cancel(because reason: GraphError = .cancelled) {
         control.cancel(because: reason)
         state.change { _ in }
+    }
+
+    /// Whether the caller has given up the rest of its rows. Only a statement that changes nothing sends any before its end.
+    var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
+
+    func abandon() {
+        let isRunning = state.withLock { state in
+            if state.outcome == nil { state.isAbandoned = true }
+            return state.outcome == nil
+        }
+        if isRunning { cancel() }
     }
 
     /// Waits for the first rows, and gives their columns; nil when the statement has ended without sending any.

@@ -104,12 +104,21 @@ final class TransactionHandle: @unchecked Sendable {
             if let brief { return .answered(brief) }
             database.chooseLane(for: statement.text, control)
             let pipe = owner.start(control) { [statement] pipe throws(GraphError) in
-                try await detached.run(control, isRepeatable: { !pipe.hasSent }) { transaction throws(GraphError) in
-                    try database.attending(control) { () throws(GraphError) in
-                        let collector = ChunkCollector(delivery, pipe, isInOpenTransaction: true)
-                        return try database.run(statement, collector, in: transaction)
-                    }
+                let makeCollector: @Sendable () -> ChunkCollector = {
+                    ChunkCollector(delivery, pipe, isInOpenTransaction: true)
                 }
+                let outcome = try await detached.run(control, isRepeatable: { !pipe.hasSent }) {
+                    transaction throws(GraphError) -> Result<ChunkCollector, GraphError> in
+                    let outcome = Result { () throws(GraphError) in
+                        try database.attending(control) { () throws(GraphError) in
+                            try database.run(statement, makeCollector(), in: transaction)
+                        }
+                    }
+                    // A step that throws ends the transaction.
+                    if !pipe.isAbandoned { _ = try outcome.get() }
+                    return outcome
+                }
+                return try outcome.get()
             }
             return .running(pipe)
         }
@@ -122,8 +131,8 @@ final class TransactionHandle: @unchecked Sendable {
             guard pipe.isFinished || pipe.control.isCancelled else {
                 throw GraphError(.transactionConfined, "a result of this transaction still streams: read it to its end")
             }
-            // The engine has rolled back a write transaction whose stream has failed, or was given up.
-            if case .failure(let error) = pipe.waitForEnd(), case .writes? = work {
+            // The engine has rolled back a write transaction whose stream has failed.
+            if case .failure(let error) = pipe.waitForEnd(), case .writes? = work, !pipe.isAbandoned {
                 failure = error
                 end()
             }
