@@ -302,3 +302,25 @@ def test_a_served_database_has_the_web_page_and_outlives_a_port_that_is_taken(em
         assert count(connected) == 1
     with pytest.raises(martlet.ClientError, match="served already"):
         embedded.serve(bolt_port=0, http_port=0)
+
+
+def test_settings_of_a_server_hold_without_one(tmp_path):
+    log = tmp_path / "log"
+    settings = {
+        "initial.dbms.default_database": "films",
+        "martlet.query.log_threshold": "1ms",
+        "martlet.log.file": str(log),
+    }
+    slow = "UNWIND range(1, 1000000) AS i WITH rand() AS x RETURN sum(x)"
+    with martlet.open(settings=settings) as db:
+        db.query(slow)
+        assert db.query("SHOW DEFAULT DATABASE YIELD name").value() == "films"
+    assert f"slow query: {slow}" in log.read_text()
+
+
+def test_a_program_that_asks_for_no_log_gets_only_warnings(capfd):
+    with martlet.open() as db:
+        db.serve(bolt_port=0, http_port=0)
+    output, errors = capfd.readouterr()
+    assert output == ""
+    assert {line.split()[1] for line in errors.splitlines()} == {"warning"}

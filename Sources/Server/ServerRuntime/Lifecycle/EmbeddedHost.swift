@@ -24,6 +24,8 @@ package final class EmbeddedHost: Sendable {
     private let settings: [(key: String, value: String)]
     private let configuration: Configuration
     private let log: ProcessLog
+    /// Works until a server takes over with its own.
+    private let changes: ChangeLogKeeper
     /// For a store in memory: takes the files of its server.
     private let scratchPath: Mutex<String?> = Mutex(nil)
     private let isInMemory: Bool
@@ -31,21 +33,31 @@ package final class EmbeddedHost: Sendable {
 
     /// Where a program differs from a server, unless it says otherwise.
     private static let defaults: [(key: String, value: String)] = [
-        (Settings.logLevel.name, "warning"), (Settings.backupEnabled.name, "false"),
-        (Settings.secureEnabled.name, "false"),
+        (Settings.backupEnabled.name, "false"), (Settings.secureEnabled.name, "false"),
     ]
+
+    /// A program that asks for no log gets only warnings.
+    private static func quietness(_ configuration: Configuration) -> [(key: String, value: String)] {
+        let wantsLog =
+            configuration.isSet(Settings.logLevel) || configuration.value(Settings.logFile) != nil
+            || configuration.isSet(Settings.slowQueryThreshold)
+        return wantsLog ? [] : [(Settings.logLevel.name, "warning")]
+    }
 
     /// - Parameter path: nil for a store in memory.
     package init(path: String?, _ own: [(key: String, value: String)]) throws(GraphError) {
         isInMemory = path == nil
         let location = path.map(Configuration.normalized) ?? "memory"
-        settings = Self.defaults + own
+        settings = Self.defaults + Self.quietness(try Self.configuration(own, at: location)) + own
         configuration = try Self.configuration(settings, at: location)
         log = try ProcessLog(configuration, otherwise: .error)
         do throws(GraphError) { database = try Self.open(configuration, isInMemory, log.logger("database")) } catch {
             log.close()
             throw error
         }
+        database.context.databases.nameDefault(configuration.value(Settings.databaseName))
+        SlowQueryLog.attach(to: database, configuration, log.logger("database"))
+        changes = ChangeLogKeeper(database.pipeline, log.logger("database"))
     }
 
     private static func configuration(_ settings: [(key: String, value: String)], at location: String)
@@ -122,6 +134,7 @@ package final class EmbeddedHost: Sendable {
         do throws(GraphError) {
             let server = try await startServer(try Self.configuration(settings + more, at: try serverLocation()))
             serving.withLock { $0.server = server }
+            changes.close()
             return Ports(bolt: server.boltPort, http: server.httpPort)
         } catch {
             serving.withLock { $0.isClaimed = false }
@@ -157,6 +170,7 @@ package final class EmbeddedHost: Sendable {
     /// Call it once, when no other call runs.
     package func close() async {
         await serving.withLock { $0.server.take() }?.stop()
+        changes.close()
         await database.close()
         if let path = scratchPath.withLock({ $0 }) { try? POSIXFileSystem().removeTree(path) }
         log.close()

@@ -68,7 +68,7 @@ extension Server {
             }
         }
         database?.setDrained(configuration.value(Settings.drained))
-        if let database { logSlowQueries(of: database, configuration) }
+        if let database { SlowQueryLog.attach(to: database, configuration, logger) }
         let changes = configuration.changes(since: earlier)
         if changes.isEmpty { logger.info("the configuration has not changed") }
         for (key, text) in changes {

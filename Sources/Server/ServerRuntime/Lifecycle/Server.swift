@@ -105,7 +105,7 @@ public final class Server: Sendable {
                 logger.warning("\($0)")
             }
         }
-        logSlowQueries(of: database, configuration)
+        SlowQueryLog.attach(to: database, configuration, logger)
         let keeper: (any DatabaseKeeping)?
         do throws(GraphError) { keeper = try several.open(beside: database, assembly) } catch {
             await attempt("stopping", assembly.beforeListenerCloses)

@@ -3,13 +3,13 @@ internal import FileSystem
 internal import GraphModel
 internal import QueryEngine
 
-extension Server {
+enum SlowQueryLog {
     /// Logs queries that take longer than configured, from now on.
-    func logSlowQueries(of database: Database, _ configuration: Configuration) {
+    static func attach(to database: Database, _ configuration: Configuration, _ logger: Logger) {
         let threshold = configuration.value(Settings.slowQueryThreshold).rawValue
         let showsParameters = configuration.value(Settings.slowQueryParameters)
         database.engine.running.slow.tell(afterNanoseconds: threshold == 0 ? nil : threshold &* 1_000_000) {
-            [logger, weak database] query in
+            [weak database] query in
             var metadata = ["ms": "\(query.nanoseconds / 1_000_000)"]
             let queried = try? database?.context.databases.resolve(query.origin?.database)
             if let plan = try? queried?.plan(of: query.text, dialect: query.dialect) { metadata["plan"] = plan }
@@ -23,7 +23,7 @@ extension Server {
     }
 
     /// Longest text of a parameter that is shown whole, in characters.
-    private static let shownCharacterCount = 200
+    private static let shownCharacterCount: Int = 200
 
     private static func text(_ value: Value) -> String {
         switch value {
