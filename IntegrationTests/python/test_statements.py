@@ -2,6 +2,7 @@
 
 import datetime
 import pickle
+import resource
 import urllib.request
 
 import martlet
@@ -324,3 +325,22 @@ def test_a_program_that_asks_for_no_log_gets_only_warnings(capfd):
     output, errors = capfd.readouterr()
     assert output == ""
     assert {line.split()[1] for line in errors.splitlines()} == {"warning"}
+
+
+def test_a_batch_outlives_a_large_result_whose_memory_is_returned(embedded):
+    def resident():
+        with open("/proc/self/statm") as pages:
+            return int(pages.read().split()[1]) * resource.getpagesize()
+
+    # The texts get longer, so that buffers outgrow the size that the batch before suggests.
+    statement = "UNWIND range(0, 599999) AS i RETURN i, left($text, i / 6000) + toString(i) AS text"
+    sizes = []
+    for place in range(2, 8):
+        batches = embedded.query(statement, text="x" * 100).to_arrow().to_batches()
+        whole = sum(batch.nbytes for batch in batches)
+        batch = batches[place]
+        del batches
+        assert batch["text"].to_pylist() == ["x" * (i // 6000) + str(i) for i in batch["i"].to_pylist()]
+        del batch
+        sizes.append(resident())
+    assert sizes[-1] - sizes[0] < whole

@@ -1,14 +1,24 @@
-internal import Glibc
-
 /// Bytes that grow while an array is built, and stay in place once it is exported.
 final class ArrowBuffer: @unchecked Sendable {
     // Safety: only the thread that builds an array writes, and it has finished before any other gets the buffer.
+    /// One giant value says nothing about the next rows.
+    private static let guessedByteCountMaximum: Int = 8 << 20
+
     private var block: Block
     private(set) var byteCount: Int = 0
 
     var start: UnsafeMutableRawPointer { block.start }
 
-    init(capacity: Int = 0) { block = Block(capacity: capacity) }
+    init() { block = Block(capacity: 0) }
+
+    /// - Parameters:
+    ///   - model: an earlier buffer of this thread that is probably as large.
+    ///   - sharesPages: whether both will probably be freed together.
+    init(like model: ArrowBuffer, sharesPages: Bool) {
+        let margin = model.byteCount / 16
+        let guess = min(model.byteCount + margin, Self.guessedByteCountMaximum)
+        block = Block(capacity: guess, after: sharesPages ? model.block : nil)
+    }
 
     deinit { block.free() }
 
@@ -46,30 +56,38 @@ final class ArrowBuffer: @unchecked Sendable {
     }
 }
 
-/// A large block is a mapping of its own. So it leaves the process when it is freed, whatever the program's allocator
-/// would keep, and gets all its pages in one call instead of a fault for each.
+/// The memory of a buffer: from the allocator if it is small, else from a ``Mapping``.
 private struct Block {
     private static let mappedByteCountMinimum: Int = 128 << 10
     /// Arrow asks for 8. With more than 16 the allocator would take its slow way.
     private static let alignment: Int = 16
+    /// At least so many fit a mapping that they share. Whoever keeps one of them keeps the memory of all.
+    private static let sharerCountMinimum: Int = 4
 
     let start: UnsafeMutableRawPointer
     let capacity: Int
-    private let isMapped: Bool
+    private let mapping: Mapping?
 
-    init(capacity wanted: Int) {
+    /// - Parameter neighbour: a block with which it may share huge pages.
+    init(capacity wanted: Int, after neighbour: Block? = nil) {
         capacity = max(wanted, Self.alignment)
-        let mapping = capacity >= Self.mappedByteCountMinimum ? Self.map(capacity) : nil
-        start = mapping ?? .allocate(byteCount: capacity, alignment: Self.alignment)
-        isMapped = mapping != nil
+        let place = capacity >= Self.mappedByteCountMinimum ? Self.place(for: capacity, after: neighbour) : nil
+        start = place?.start ?? .allocate(byteCount: capacity, alignment: Self.alignment)
+        mapping = place?.mapping
     }
 
-    private static func map(_ byteCount: Int) -> UnsafeMutableRawPointer? {
-        let start = mmap(nil, byteCount, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0)
-        return start == MAP_FAILED ? nil : start
+    private static func place(for byteCount: Int, after neighbour: Block?)
+        -> (mapping: Mapping, start: UnsafeMutableRawPointer)?
+    {
+        if let shared = neighbour?.mapping, let start = shared.take(byteCount: byteCount) { return (shared, start) }
+        let isShared = neighbour != nil
+        let mapping = Mapping(
+            byteCount: isShared ? sharerCountMinimum * byteCount : byteCount, prefersHugePages: isShared)
+        guard let mapping, let start = mapping.take(byteCount: byteCount) else { return nil }
+        return (mapping, start)
     }
 
-    func free() { if isMapped { munmap(start, capacity) } else { start.deallocate() } }
+    func free() { if mapping == nil { start.deallocate() } }
 }
 
 /// A bit for each row, the first in the lowest place. It has no buffer while all bits are set.

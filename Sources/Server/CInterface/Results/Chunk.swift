@@ -35,11 +35,17 @@ struct ChunkColumn: Sendable {
     private let text: ArrowBuffer
     private var data: [Datum] = []
 
-    /// - Parameter model: a column that is probably as large.
-    init(like model: ChunkColumn? = nil) {
-        func capacity(_ buffer: ArrowBuffer?) -> Int { buffer.map { $0.byteCount + $0.byteCount / 16 } ?? 0 }
-        words = ArrowBuffer(capacity: capacity(model?.words))
-        text = ArrowBuffer(capacity: capacity(model?.text))
+    init() {
+        words = ArrowBuffer()
+        text = ArrowBuffer()
+    }
+
+    /// - Parameters:
+    ///   - model: the same column of the chunk before.
+    ///   - isKept: whether the chunks stay together until the result is freed.
+    init(like model: ChunkColumn, isKept: Bool) {
+        words = ArrowBuffer(like: model.words, sharesPages: isKept)
+        text = ArrowBuffer(like: model.text, sharesPages: isKept)
     }
 
     init(_ data: [Datum]) {

@@ -85,7 +85,8 @@ struct ChunkCollector: ResultConsumer, Sendable {
         let isFull = openRowCount >= Self.rowCountMaximum || openByteCount >= Self.byteCountMaximum
         let isLate = pipe != nil && monotonicNanoseconds() - lastSent > Self.pauseNanoseconds
         guard isFull || isLate, let chunk = try closeChunk(in: transaction) else { return }
-        open = chunk.columns.map { ChunkColumn(like: $0) }
+        let isKept = pipe == nil && survey == nil
+        open = chunk.columns.map { ChunkColumn(like: $0, isKept: isKept) }
     }
 
     mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {
