@@ -25,7 +25,8 @@ def test_printed_addresses_and_commands_work(tmp_path):
     output = run('./martlet cluster run --detach --free-ports --no-proxy --dir "it\'s mine"')
     try:
         printed = dict(re.findall(r"^([A-Z][a-z ]+): +(.*)$", output, re.M))
-        program = re.search(r"```python\n(.*?)```", pathlib.Path(ROOT, "README.md").read_text(), re.S)[1]
+        programs = re.findall(r"```python\n(.*?)```", pathlib.Path(ROOT, "README.md").read_text(), re.S)
+        (program,) = [one for one in programs if "GraphDatabase.driver" in one]
         assert "neo4j://127.0.0.1:7687" in program
         assert "Charles" in run(sys.executable, program.replace("neo4j://127.0.0.1:7687", printed["Drivers"]))
         assert "42" in run(printed["Shell"], "RETURN 6 * 7;")
