@@ -132,7 +132,10 @@ serves() {
 
 # The pages that start three members, load data, put HAProxy in front, kill the master, back up, restore and upgrade.
 follows_manual() {
-    DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -y --no-install-recommends curl haproxy make openssl python3 &&
+    # The runner fetches pytest from this machine's package index, so it trusts whom this machine trusts.
+    local authorities=/etc/ssl/certs/ca-certificates.crt
+    DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -y --no-install-recommends curl haproxy make openssl python3-venv &&
+        cp "$authorities" "$root$authorities" &&
         mkdir "$root/manual" && cp -r README.md Makefile cluster-configs docs IntegrationTests "$root/manual" &&
         chroot "$root" /manual/IntegrationTests/run manual --program /usr/bin/martlet README.md using/import operating/{load-balancer,backup,upgrade} &&
         chroot "$root" dpkg --purge haproxy
