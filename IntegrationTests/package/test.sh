@@ -20,6 +20,7 @@ fi
 export PATH=$PATH:/usr/sbin LC_ALL=C
 work=$(mktemp -d)
 root=$work/root
+wheel_root=$work/wheel
 # The first process of the system once that is booted, and its control group.
 init=""
 group=""
@@ -30,6 +31,7 @@ clean_up() {
         find "$group" -depth -type d -exec rmdir {} +
     fi 2>/dev/null
     umount --recursive --lazy "$root/proc" "$root/dev" 2>/dev/null
+    umount --recursive --lazy "$wheel_root/proc" "$wheel_root/dev" 2>/dev/null
     rm -rf --one-file-system "$work"
 }
 trap clean_up EXIT
@@ -76,10 +78,11 @@ bare_system() {
         mount -t proc proc "$root/proc" && mount --rbind /dev "$root/dev"
 }
 
-# Before the package, so that the system has only the libraries that Python brings.
+# In a system of its own, so that neither the wheel nor the package finds libraries that the other brought.
 runs_wheel() {
-    local wheel
-    wheel=$(tools/wheel "$root/tmp") &&
+    local root=$wheel_root wheel
+    bare_system &&
+        wheel=$(tools/wheel "$root/tmp") &&
         DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -y --no-install-recommends python3-venv &&
         chroot "$root" python3 -m venv /tmp/venv &&
         chroot "$root" /tmp/venv/bin/pip install --no-index "${wheel#"$root"}" || return 1
