@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import Glibc
 
 /// Memory for large buffers, straight from the kernel. It leaves the process with the last buffer in it, whatever the
@@ -24,7 +25,7 @@ final class Mapping {
         guard let start = mapped, start != MAP_FAILED else { return nil }
         whole = UnsafeMutableRawBufferPointer(start: start, count: size)
         next = Self.roundedUp(Int(bitPattern: start), to: unit) - Int(bitPattern: start)
-        if prefersHugePages { madvise(start, size, MADV_HUGEPAGE) }
+        if prefersHugePages { preferHugePages(start, byteCount: size) }
     }
 
     deinit { munmap(whole.baseAddress, whole.count) }
