@@ -10,13 +10,8 @@ extension MemberCore {
 
     // MARK: After a start
 
-    /// A member that starts keeps the promises of its state file, and the silence that it may owe a master. The initializer sees
-    /// to that; only the broken rule changes anything here.
-    mutating func keepPromisesOfBefore(_ now: Instant) {
-        guard breaks(.forgetsPromise) else { return }
-        hard.promised = .zero
-        silentUntil = now
-    }
+    /// A member that starts keeps the promises of its state file, and the silence that it may owe a master.
+    var keepsPromisesOfBefore: Bool { !breaks(.forgetsPromise) }
 
     /// A member counts in elections only if its log has all that it acknowledged.
     func mayCount(_ hasAllItAcknowledged: Bool) -> Bool { hasAllItAcknowledged || breaks(.votesWithoutCatchingUp) }

@@ -140,7 +140,10 @@ public struct MemberCore: ~Copyable, Sendable {
         electionAt = now + options.leaseTime
         pullAt = now
         (placement.profiles[options.member.id], placement.needsTwoZones) = (options.profile, options.needsTwoZones)
-        keepPromisesOfBefore(now)
+        if !keepsPromisesOfBefore {
+            hard.promised = .zero
+            silentUntil = now
+        }
         // A log that ends before what was once acknowledged has lost entries: it must not speak for them.
         if log.durable < hard.acknowledged { hard.isComplete = false }
         if !hasStore { hard.isComplete = false }

@@ -218,7 +218,7 @@ import Testing
         let world = try World(seed: 1)
         for size in 1...70 {
             let (floats, codes) = (
-                (world.vector(size) + world.vector(size)).map(Float.init),
+                (world.vector(size) + world.vector(size)).map { Float($0) },
                 (0..<128 * size).map { _ in UInt8(world.below(128)) }
             )
             let results = (0...2).map(martlet_distance_kernels).map { kernels in

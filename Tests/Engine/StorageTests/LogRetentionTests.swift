@@ -5,11 +5,12 @@ import Testing
 
 /// `keep_logical_logs`, each form at its edge.
 @Suite struct LogRetentionTests {
-    @Test(arguments: [
-        ("true", LogRetention.all), ("FALSE", .none), ("10 files", .files(10)), ("300M size", .bytes(300 << 20)),
-        ("1G size", .bytes(1 << 30)), ("500k txs", .transactions(500_000)), ("2M txs", .transactions(2_000_000)),
-        ("12 hours", .age(12 * 3_600_000)), ("  7   days ", .age(7 * 86_400_000)),
-    ])
+    @Test(
+        arguments: [
+            ("true", LogRetention.all), ("FALSE", .none), ("10 files", .files(10)), ("300M size", .bytes(300 << 20)),
+            ("1G size", .bytes(1 << 30)), ("500k txs", .transactions(500_000)), ("2M txs", .transactions(2_000_000)),
+            ("12 hours", .age(12 * 3_600_000)), ("  7   days ", .age(7 * 86_400_000)),
+        ] as [(String, LogRetention)])
     func forms(text: String, expected: LogRetention) { #expect(LogRetention(text) == expected) }
 
     @Test(arguments: [

@@ -16,7 +16,7 @@ import Testing
         return try Configuration(file: nil, environment: [:], overrides: overrides)
     }
 
-    @Test(arguments: [
+    static let refused: [([String], String)] = [
         ([chosen], "firm.audience is missing"),
         ([chosen, oidc + "audience=us", oidc + "issuer=them"], "well_known_discovery_uri is missing"),
         (complete + [oidc + "jwks_uri=http://firm.invalid/keys"], "https://"),
@@ -31,7 +31,9 @@ import Testing
             "ldaps://host:port"
         ),
         (["martlet.security.role.own.max_transactions=0"], "1 to 1000000"),
-    ])
+    ]
+
+    @Test(arguments: refused)
     func whatCannotBeObeyedEndsTheStart(lines: [String], reason: String) throws {
         let error = try #require(throws: GraphError.self) { try load(lines) }
         #expect(error.code == .configuration && error.message.contains(reason), "\(error.message)")

@@ -51,7 +51,7 @@ package enum Normalizer {
         func combiningClass(_ code: Int32) -> Int16 { utf8proc_get_property(code).pointee.combining_class }
         var start = 0
         while start < codes.count {
-            let end = codes[start...].firstIndex { combiningClass($0) == 0 } ?? codes.count
+            let end: Int = codes[start...].firstIndex { combiningClass($0) == 0 } ?? codes.count
             if end - start > 1 {
                 let sorted = codes[start..<end].sorted { combiningClass($0) < combiningClass($1) }
                 codes.replaceSubrange(start..<end, with: sorted)

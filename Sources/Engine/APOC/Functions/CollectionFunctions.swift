@@ -284,6 +284,7 @@ enum CollectionFunctions {
         guard index >= 0, index <= list.count - min(count, 1), !new.contains(where: \.isNull) else {
             return arguments[0]
         }
-        return .list(Array(list[..<index]) + new + list[index...].dropFirst(count))
+        let rest: ArraySlice<Value> = list[index...].dropFirst(count)
+        return .list(Array(list[..<index]) + new + Array(rest))
     }
 }

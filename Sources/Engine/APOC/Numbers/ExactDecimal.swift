@@ -45,7 +45,7 @@ struct ExactDecimal {
         let padded = scale < 0 ? Self.shifted(digits, by: -scale) : digits
         let all = padded.reversed().map { String($0) }.joined().padded(to: max(scale, 0) + 1, with: "0")
         let fraction = scale > 0 ? "." + all.suffix(scale) : ""
-        return (isNegative ? "-" : "") + all.dropLast(max(scale, 0)) + fraction
+        return (isNegative ? "-" : "") + String(all.dropLast(max(scale, 0))) + fraction
     }
 
     /// nil if that is too large.

@@ -61,5 +61,8 @@ struct StoredZone: Hashable {
         if bytes[4] > 0 { name = String(decoding: bytes[5...].prefix(Int(bytes[4])), as: UTF8.self) }
     }
 
-    var bytes: [UInt8] { withUnsafeBytes(of: offset, Array.init) + [UInt8(name?.utf8.count ?? 0)] + (name ?? "").utf8 }
+    var bytes: [UInt8] {
+        let nameBytes: [UInt8] = Array((name ?? "").utf8)
+        return withUnsafeBytes(of: offset, Array.init) + [UInt8(nameBytes.count)] + nameBytes
+    }
 }

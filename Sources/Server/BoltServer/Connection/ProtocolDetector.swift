@@ -64,7 +64,7 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
         try security.secure(context.channel)
         let bytes = received
         received = ByteBuffer()
-        context.pipeline.fireChannelRead(bytes)
+        context.pipeline.syncOperations.fireChannelRead(NIOAny(bytes))
         context.pipeline.fireChannelReadComplete()
     }
 

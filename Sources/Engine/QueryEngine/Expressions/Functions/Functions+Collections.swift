@@ -43,6 +43,6 @@ extension Function {
         guard index <= list.count - count else {
             throw arguments.invalid("index \(index) is beyond a list of \(list.count)")
         }
-        return .list(Array(list[..<index]) + new + list[(index + count)...])
+        return .list(Array(list[..<index]) + new + Array(list[(index + count)...]))
     }
 }
