@@ -381,10 +381,17 @@ if environment["MARTLET_BENCH"] != nil {
     ]
 }
 
-var dependencies: [Package.Dependency] = [
-    .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    .package(url: "https://github.com/apple/swift-log", from: "1.6.0"),
+/// Whether `tools/toolchain --packages` has put Debian's older copies in the place of those on GitHub.
+let hasDebiansPackages = FileManager.default.fileExists(atPath: "/usr/local/lib/debian-swift/packages")
+
+func applePackage(_ name: String, from version: Version, inDebian: Version) -> Package.Dependency {
+    .package(url: "https://github.com/apple/\(name)", from: hasDebiansPackages ? inDebian : version)
+}
+
+var dependencies = [
+    applePackage("swift-nio", from: "2.101.2", inDebian: "2.65.0"),
+    applePackage("swift-argument-parser", from: "1.8.2", inDebian: "1.4.0"),
+    applePackage("swift-log", from: "1.6.0", inDebian: "1.5.4"),
 ]
 
 // MARK: Partial builds

@@ -1,0 +1,1 @@
+"""What tools/toolchain is made of."""
