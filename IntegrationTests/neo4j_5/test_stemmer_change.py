@@ -1,6 +1,7 @@
 """A server that finds another Snowball than its indexes were built with rebuilds them."""
 
 import os
+import shutil
 import subprocess
 
 from harness import PROGRAM, Instance, until
@@ -16,7 +17,10 @@ SEARCH = "CALL db.index.fulltext.queryNodes($index, 'huizen') YIELD node RETURN 
 def test_only_indexes_that_stem_by_snowball_are_rebuilt(tmp_path):
     library = str(tmp_path / "stemmer.so")
     subprocess.run(
-        ["clang", "-shared", "-fPIC", "-xc", "-", "-o", library], input=OTHER_SNOWBALL, text=True, check=True
+        [shutil.which("cc") or "clang", "-shared", "-fPIC", "-xc", "-", "-o", library],
+        input=OTHER_SNOWBALL,
+        text=True,
+        check=True,
     )
     server = Instance(PROGRAM, str(tmp_path / "server"))
     with server:

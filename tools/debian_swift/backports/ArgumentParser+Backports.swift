@@ -21,3 +21,8 @@ extension Option where Value == String? {
 extension ArgumentDefinition {
     var valueSynopsis: String { help.defaultAsFlag == nil ? "<\(valueName)>" : "[<\(valueName)>]" }
 }
+
+extension String {
+    /// As in Foundation, which is not imported.
+    func replacingOccurrences(of old: String, with new: String) -> String { replacing(old, with: new) }
+}
