@@ -7,13 +7,10 @@ MARTLET_WHEEL names a wheel that is packed already. MARTLET_ROUNDS is the number
 MARTLET_FROM_GIT=1 also lets pip install the last commit from a git URL, which builds it from the start.
 """
 
-import os
-import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
-from harness import ROOT, environments
+from harness import environments, wheel
 
 
 def main(arguments: list[str]) -> int:
@@ -21,16 +18,7 @@ def main(arguments: list[str]) -> int:
         print(__doc__)
         return 0
     group = "spark" if "--spark" in arguments else "python"
-    with tempfile.TemporaryDirectory(prefix="martlet-python.") as directory:
-        wheel = os.environ.get("MARTLET_WHEEL")
-        if not wheel:
-            wheel = subprocess.check_output([f"{ROOT}/tools/wheel", directory], text=True).strip()
-        site = f"{directory}/site"
-        uv = Path(environments.installer()).with_name("uv")
-        install = ["pip", "install", "-q", "--no-cache", "--no-index", "--target", site, wheel]
-        subprocess.run([uv, *install, "--python", environments.python_for(group)], check=True)
-        os.environ["MARTLET_WHEEL"] = os.path.abspath(wheel)
-        os.environ["PYTHONPATH"] = os.pathsep.join([site, os.environ["PYTHONPATH"]])
+    with wheel.installed(group):
         chosen = [argument for argument in arguments if argument != "--spark"]
         if group == "spark":
             return environments.run_pytest("python/spark", chosen, group)

@@ -9,6 +9,8 @@ from harness import Instance, Members, until
 
 from .upgrade import old_program
 
+# The release whose full-text indexes have only the first analyzers.
+EARLY_VERSION = [0, 3, 0]
 TEXTS = ["Die Häuser der Stadt", "Der Hund und die Katze", "Müller"]
 # How many texts Lucene finds.
 LUCENE_COUNTS = {"die Katze": 1, "Hund AND eine AND Katze": 1, "mueller": 1, "Haus": 1, "/m@/": 1}

@@ -6,6 +6,8 @@ from harness import Instance
 
 from .upgrade import old_program
 
+# The first release with several databases.
+FIRST_VERSION = [0, 4, 0]
 COUNT = "MATCH (n:Kept) RETURN count(n)"
 
 

@@ -22,9 +22,9 @@ def _rows(server: Server, statement: str) -> list[Any]:
         return client.rows(client.ask(statement, {}))
 
 
-def _ask(case: Any, server: Server, when: str) -> list[str]:
+def _ask(case: Any, server: Server, when: str, questions: str = QUERIES) -> list[str]:
     found = []
-    for question in case.release.json(QUERIES):
+    for question in case.release.json(questions):
         try:
             given = json.dumps(_rows(server, question["query"]))
         except BoltError as error:
@@ -34,27 +34,31 @@ def _ask(case: Any, server: Server, when: str) -> list[str]:
     return found
 
 
-def _check(case: Any, store: str) -> list[str]:
-    """The answers stay when this build has put files of its own on top of the release's."""
+def _check(case: Any, store: str, file: str) -> list[str]:
+    """The answers stay when this build has put files of its own on top of the release's.
+
+    The questions for NAME-store and NAME-backup are in NAME-queries.json.
+    """
+    questions = file.partition("-")[0] + "-queries.json"
     run(case.program, "check", store)
     with Server(case.program, store) as server:
-        found = _ask(case, server, "as it was")
+        found = _ask(case, server, "as it was", questions)
         _rows(server, CHANGE)
         _rows(server, CHECKPOINT)
     with Server(case.program, store) as server:
-        found += _ask(case, server, "after a checkpoint")
+        found += _ask(case, server, "after a checkpoint", questions)
     run(case.program, "check", store)
     return found
 
 
 def store(case: Any, file: str) -> list[str]:
-    return _check(case, case.release.unpack(file, case.directory))
+    return _check(case, case.release.unpack(file, case.directory), file)
 
 
 def backup(case: Any, file: str) -> list[str]:
     restored = os.path.join(case.directory, "restored.db")
     run(case.program, "restore", "--from", case.release.unpack(file, case.directory), "--to", restored)
-    return _check(case, restored)
+    return _check(case, restored, file)
 
 
 def record(case: Any, to: str) -> list[str]:

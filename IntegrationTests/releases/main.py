@@ -23,6 +23,7 @@ from . import (
     bucket,
     databases,
     exports,
+    installations,
     interfaces,
     large,
     library,
@@ -44,7 +45,6 @@ CHECKS = {
     "CSV": exports.csv,
     "Cypher statements": exports.cypher,
     "cluster after a kill": stores.cluster,
-    "a second database": databases.there_and_back,
     "upgrade in order": upgrade.in_order,
     "upgrade behind HAProxy": balanced.upgrade,
     "upgrade there and back": upgrade.there_and_back,
@@ -59,6 +59,12 @@ OF_FILES = {
     ("backup-", ".tar.xz"): stores.backup,
     (large.STORE, ".tar.xz"): large.store,
     (large.BACKUP, ".tar.xz"): large.backup,
+    ("analyzers-store", ".tar.xz"): large.store,
+    ("analyzers-backup", ".tar.xz"): large.backup,
+    ("databases-after-kill", ".tar.xz"): installations.server,
+    ("databases-backup", ".tar.xz"): installations.backup,
+    ("databases-cluster-after-kill", ".tar.xz"): installations.cluster,
+    ("databases-cluster-backup", ".tar.xz"): installations.backup,
     (accounts.NAME, ".tar.xz"): accounts.check,
     (bucket.NAME, ".tar.xz"): bucket.check,
     (bolt.NAME, ".json"): bolt.check,
@@ -71,9 +77,12 @@ def _checks(release):
     for (start, end), check in OF_FILES.items():
         for file in release.files(start, end):
             found[file[: -len(end)].replace("-", " ")] = functools.partial(check, file=file)
-    # Releases with a large store have full-text indexes.
-    if release.files(large.STORE, ".tar.xz"):
+    if release.version() == analyzers.EARLY_VERSION:
         found["upgrade of analyzers"] = analyzers.upgrade
+    if release.version() < databases.FIRST_VERSION:
+        found["a second database"] = databases.there_and_back
+    else:
+        found["databases there and back"] = functools.partial(installations.way_back, file=installations.KILLED)
     if release.version() >= modes.FIRST_VERSION:
         found["upgrade in read-only mode"] = modes.read_only
     return found

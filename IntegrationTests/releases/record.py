@@ -9,6 +9,7 @@ import tarfile
 
 from faults.checks import settle
 from faults.cluster import Cluster, wait_until
+from harness import ROOT, environments, wheel
 
 from . import accounts, bolt, bucket, exports, interfaces, large, library
 from .common import Failed, Server, ask, run
@@ -38,6 +39,7 @@ def record(case, to):
     _services(case, to)
     _cluster(case, to)
     _library(case, to)
+    _python_and_c(to)
     # As it is installed: its symbols are of no use here, and most of it.
     program = os.path.join(case.directory, "martlet")
     run("strip", "-o", program, case.program)
@@ -147,6 +149,14 @@ def _cluster(case, to):
         if not os.path.isdir(path):
             os.remove(path)
     _pack(to, directory)
+
+
+def _python_and_c(to):
+    """IntegrationTests/python/test_released.py compares these."""
+    shutil.copy(f"{ROOT}/Sources/Server/CHeader/martlet.h", to)
+    script = f"{ROOT}/IntegrationTests/python/public_api.py"
+    with wheel.installed("python"):
+        _write(to, "python-api.json", run(environments.python_for("python"), script))
 
 
 def _library(case, to):

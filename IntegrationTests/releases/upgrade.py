@@ -176,7 +176,7 @@ def _under_load(case, coordinators, steps, with_tls=False):
         load.stop()
         checks.settle(cluster)
         watch.stop()
-        found += _lost(offered, _offered(cluster))
+        found += _lost(offered, _offered(cluster)) + _raised_version(offered, _offered(cluster))
         cluster.expect_https_certificates()
         found += load.history.violations[:10] + watch.violations() + checks.check_contents(cluster, load.history)
         found += checks.check_registers(cluster, load.history)
@@ -210,6 +210,12 @@ def _lost(before, after):
         lost = interfaces.lost_fields(status, after[role][0]) + interfaces.lost_metrics(metrics, after[role][1])
         found += [f"/hastatus and /metrics of a {role}: {text}" for text in lost]
     return found
+
+
+def _raised_version(before, after):
+    """A higher version of the protocol ends the way back, so only an operator may ask for one."""
+    was, now = (statuses["master"][0].get("cluster_version") for statuses in (before, after))
+    return [] if was in (None, now) else [f"the upgrade has raised cluster_version from {was} to {now}"]
 
 
 def _go_on(cluster, history):
