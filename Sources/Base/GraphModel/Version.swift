@@ -1,7 +1,7 @@
 internal import CMartlet
 
 /// The product's version.
-public let martletVersion = "0.4.0"
+public let martletVersion = "0.5.0"
 
 /// The first digits of the commit that the program was built from; nil where that is not known.
 public let martletCommit: String? = {

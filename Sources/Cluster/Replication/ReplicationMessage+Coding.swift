@@ -6,6 +6,7 @@ internal import Storage
 // Frame: `UInt8` protocol version, `UInt32` member id of the sender, `UInt8` tag, fields. Little-endian.
 extension ReplicationMessage {
     /// Versions 3 to 6 add to what a store may hold, and 6 also brings further databases. See ``LogContent``.
+    /// Version 6 is released, and so is closed: the next new format or message begins version 7.
     public static let protocolVersion: UInt8 = 6
     /// The oldest version that is still spoken.
     public static let oldestProtocolVersion: UInt8 = 1
