@@ -44,6 +44,27 @@ import Testing
         #expect(code { try open { $0.addFunction(name, parameters: parameters) { _ in 1 } } } == .argumentError)
     }
 
+    /// A name that a release adds must never join those that are refused: a program may have taken it before.
+    @Test func onlyTheBuiltInNamesOfVersion04AreRefused() throws {
+        let db = try GraphDatabase.inMemory()
+        defer { db.close() }
+        func names(_ kind: String) throws -> [String] {
+            try db.query("SHOW \(unsafe: kind) YIELD name WHERE name CONTAINS '.' RETURN collect(DISTINCT name)")
+                .single()
+        }
+        func isRefused(_ add: (inout CypherExtensions) -> Void) -> Bool {
+            var extensions = CypherExtensions()
+            add(&extensions)
+            return code { try extensions.makeCatalog() } != nil
+        }
+        let procedures = try names("PROCEDURES").filter { name in
+            isRefused { $0.addProcedure(name, needs: .read) { _ in [] } }
+        }
+        let functions = try names("FUNCTIONS").filter { name in isRefused { $0.addFunction(name) { _ in 1 } } }
+        #expect(procedures.count == 80 && procedures.contains("db.labels"))
+        #expect(functions.count == 39 && functions.contains("point.distance"))
+    }
+
     @Test func aProgramKeepsItsOwnPartsOfAPOC() throws {
         let db = try open {
             $0.addFunction("apoc.text.random", parameters: []) { _ in "own" }

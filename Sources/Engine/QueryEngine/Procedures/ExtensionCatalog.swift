@@ -3,7 +3,8 @@ package import ProcedureAPI
 
 /// The procedures and functions that a program adds to one engine. Their names have a namespace.
 ///
-/// One with a name of APOC or GDS replaces the built-in one. So a program that has filled a gap still starts when a release closes it.
+/// One with a built-in name replaces the built-in one, unless the name is among the ``ReservedNames``. So a program that has
+/// filled a gap still starts when a release closes it.
 package final class ExtensionCatalog: Sendable {
     package static let empty = ExtensionCatalog()
 
@@ -15,18 +16,18 @@ package final class ExtensionCatalog: Sendable {
 
     /// Throws `.argumentError` for a name that is taken or has no namespace.
     package init(_ procedures: [UserProcedure], _ functions: [UserFunction]) throws(GraphError) {
-        self.procedures = try Self.table(procedures.map { ($0.name, Procedure($0)) }, builtIn: Procedure.find)
-        self.functions = try Self.table(functions.map { ($0.name, Function($0, .added)) }) { Function.all[$0] }
+        self.procedures = try Self.table(procedures.map { ($0.name, Procedure($0)) }, ReservedNames.procedures)
+        self.functions = try Self.table(functions.map { ($0.name, Function($0, .added)) }, ReservedNames.functions)
     }
 
-    private static func table<T>(_ entries: [(String, T)], builtIn: (String) -> T?) throws(GraphError) -> [String: T] {
+    private static func table<T>(_ entries: [(String, T)], _ reserved: Set<Substring>) throws(GraphError) -> [String: T]
+    {
         var table: [String: T] = [:]
         for (name, entry) in entries {
             guard name.contains(".") else {
                 throw GraphError(.argumentError, "`\(name)` needs a namespace, as in app.\(name)")
             }
-            let isFree =
-                builtIn(name.lowercased()) == nil || ["apoc.", "gds."].contains(where: name.lowercased().hasPrefix)
+            let isFree = !reserved.contains(Substring(name.lowercased()))
             guard isFree, table.updateValue(entry, forKey: name.lowercased()) == nil else {
                 throw GraphError(.argumentError, "`\(name)` is defined already: choose another name")
             }
