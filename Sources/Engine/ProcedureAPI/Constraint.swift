@@ -33,7 +33,12 @@ package struct Constraint {
     }
     package var rules: [SchemaRule] { [rule] + (partner.map { [$0] } ?? []) }
 
+    /// Those that hold, or are about to. One that has failed must not be shown without its ``state``.
     package static func all(in transaction: Transaction) -> [Constraint] {
+        allWithFailed(in: transaction).filter { !$0.hasFailed }
+    }
+
+    package static func allWithFailed(in transaction: Transaction) -> [Constraint] {
         let rules = transaction.schemaRules
         let keys = rules.filter { $0.kind == .uniqueness }.map { rule in
             Constraint(rule: rule, partner: rules.first { $0.isPartner(of: rule) })
@@ -43,8 +48,10 @@ package struct Constraint {
         return (keys + others.map { Constraint(rule: $0, partner: nil) }).sorted { $0.rule.id < $1.rule.id }
     }
 
+    package var hasFailed: Bool { rules.contains { $0.state == .failed } }
+
     package var state: String {
-        if rules.contains(where: { $0.state == .failed }) { return "FAILED" }
+        if hasFailed { return "FAILED" }
         return rules.allSatisfy { $0.state == .online } ? "ONLINE" : "POPULATING"
     }
 

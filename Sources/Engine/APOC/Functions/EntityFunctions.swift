@@ -140,7 +140,9 @@ enum EntityFunctions {
             try context.require(.read)
             return .boolean(
                 context.transaction.schemaRules.contains { rule in
-                    guard rule.entity == entity, rule.kind != (kind == "index" ? .existence : .index) else {
+                    guard rule.entity == entity, rule.state != .failed,
+                        rule.kind != (kind == "index" ? .existence : .index)
+                    else {
                         return false
                     }
                     let text = RuleText(rule, context.transaction)

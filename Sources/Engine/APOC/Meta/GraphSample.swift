@@ -168,7 +168,7 @@ private struct SampledRules {
     private let rules: [(rule: SchemaRule, name: String)]
 
     init(_ transaction: Transaction) {
-        rules = transaction.schemaRules.map {
+        rules = transaction.schemaRules.filter { $0.state != .failed }.map {
             ($0, transaction.name($0.entity == .node ? .label : .relationshipType, $0.token))
         }
     }

@@ -125,7 +125,7 @@ private struct PropertyCensus {
     {
         let transaction = context.transaction
         let rules = transaction.schemaRules.filter {
-            $0.entity == entity && $0.kind == .existence && $0.variant == .plain
+            $0.entity == entity && $0.kind == .existence && $0.variant == .plain && $0.state != .failed
         }
         return groups.sorted { $0.key.joined().lexicographicallyPrecedes($1.key.joined()) }.flatMap {
             tokens, group -> [[Value]] in

@@ -34,7 +34,7 @@ extension PlanContext {
         if request.command.ending != .names, let argument = call.arguments?.first {
             throw fail("\(request.command.verb) \(request.command.noun) takes no names", at: argument.offset)
         }
-        return TableCommand.procedure(for: request)
+        return TableCommand.procedure(for: request, yielding: Set(call.yields?.map(\.field) ?? []))
     }
 
 }

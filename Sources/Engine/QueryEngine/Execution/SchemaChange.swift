@@ -151,7 +151,7 @@ private struct SchemaChanges {
 
     /// Drops an index or a constraint; of a key both rules.
     func drop(_ rule: SchemaRule) throws(GraphError) {
-        let constraint = Constraint.all(in: frame.transaction).first { $0.rule.id == rule.id }
+        let constraint = Constraint.allWithFailed(in: frame.transaction).first { $0.rule.id == rule.id }
         for rule in constraint?.rules ?? [rule] { try frame.transaction.dropSchemaRule(rule.id) }
         if rule.kind == .index {
             frame.statistics.indexesRemoved += 1

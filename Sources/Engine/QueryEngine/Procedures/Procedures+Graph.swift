@@ -128,7 +128,7 @@ extension Procedure {
             }
             return [[.list(nodes), .list(relationships)]]
         }
-        let constraints = TableCommand.constraintRows(frame)
+        let constraints = TableCommand.constraintRows(frame, withFailed: false)
         let indexes = TableCommand.indexRows(frame).filter { $0["owningConstraint"]?.isNull ?? true }
         var nodes: [TokenID: NodeID] = [:]
         var shown: [Value] = []

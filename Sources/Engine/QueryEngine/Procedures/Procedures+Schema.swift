@@ -22,7 +22,7 @@ extension Procedure {
                 "properties": .strings, "state": .string, "failureMessage": .string,
             ],
             "All constraints and how far they have come. SHOW CONSTRAINTS says more."
-        ) { frame, _ in values(TableCommand.constraintRows(frame), "db.constraints") },
+        ) { frame, _ in values(TableCommand.constraintRows(frame, withFailed: true), "db.constraints") },
         Procedure(
             "db.awaitIndexes", [Parameter("timeOutSeconds", .integer, byDefault: .integer(300))], gives: [:],
             "Waits until all indexes can be used."

@@ -30,6 +30,8 @@ struct TableCommand: Sendable {
     let privilege: Privilege
     /// Which rows the words before the noun leave, such as VECTOR; nil for words that mean nothing here.
     let selection: @Sendable (_ words: String) -> Selection?
+    /// Whether a row would mislead a statement that names only these fields after YIELD.
+    let isHidden: @Sendable (Row, _ yielded: Set<String>) -> Bool
     /// The rows; with names only those that are named.
     let rows: @Sendable (Frame, _ names: [String]?) throws(GraphError) -> [Row]
 
@@ -41,6 +43,7 @@ struct TableCommand: Sendable {
         gives fields: KeyValuePairs<String, SignatureType>, earlier: KeyValuePairs<String, SignatureType> = [:],
         needs privilege: Privilege,
         selection: @escaping @Sendable (_ words: String) -> Selection? = { _ in nil },
+        isHidden: @escaping @Sendable (Row, _ yielded: Set<String>) -> Bool = { _, _ in false },
         rows: @escaping @Sendable (Frame, _ names: [String]?) throws(GraphError) -> [Row]
     ) {
         self.verb = verb
@@ -51,6 +54,7 @@ struct TableCommand: Sendable {
             Field.list(fields) + earlier.map { Field(name: $0.key, type: $0.value, visibility: .named) }
         self.privilege = privilege
         self.selection = selection
+        self.isHidden = isHidden
         self.rows = rows
     }
 
@@ -99,7 +103,7 @@ struct TableCommand: Sendable {
     }
 
     /// The request as something to call. Its argument has the names that are not words; null for none.
-    static func procedure(for request: Request) -> Procedure {
+    static func procedure(for request: Request, yielding yielded: Set<String>) -> Procedure {
         let command = request.command
         return Procedure(
             "\(command.verb) \(command.noun)", [Parameter("names", .any, byDefault: .null)], command.fields, .dbms,
@@ -107,7 +111,7 @@ struct TableCommand: Sendable {
             .rows { frame, arguments throws(GraphError) in
                 var names = request.name.map { [$0] }
                 if !arguments[0].isNull { names = try Self.names(arguments[0], command) }
-                let rows = try command.rows(frame, names)
+                let rows = try command.rows(frame, names).filter { !command.isHidden($0, yielded) }
                 return rows.filter { request.selection?($0) ?? true }.map { row in
                     command.fields.map { row[$0.name] ?? .null }
                 }

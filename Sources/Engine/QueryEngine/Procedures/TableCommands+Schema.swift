@@ -33,11 +33,14 @@ extension TableCommand {
             guard let kinds = constraintKinds(words) else { return nil }
             return { row in kinds.contains { $0 == row["kind"].map { Converting.text($0) } } }
         },
-        rows: { frame, _ in constraintRows(frame) })
+        isHidden: { row, yielded in
+            row["state"] == .string("FAILED") && !yielded.contains("state") && !yielded.contains("failureMessage")
+        },
+        rows: { frame, _ in constraintRows(frame, withFailed: true) })
 
     static func indexRows(_ frame: Frame) -> [Row] {
         let transaction = frame.transaction
-        let keyNames = Set(Constraint.all(in: transaction).filter(\.isKey).map(\.rule.id))
+        let keyNames = Set(Constraint.allWithFailed(in: transaction).filter(\.isKey).map(\.rule.id))
         return transaction.schemaRules.filter { $0.kind != .existence }.map { rule in
             let schema = RuleText(rule, transaction)
             let isOwned = rule.kind == .uniqueness
@@ -64,9 +67,11 @@ extension TableCommand {
         }
     }
 
-    static func constraintRows(_ frame: Frame) -> [Row] {
+    /// - Parameter withFailed: only for a client that gets their state.
+    static func constraintRows(_ frame: Frame, withFailed: Bool) -> [Row] {
         let transaction = frame.transaction
-        return Constraint.all(in: transaction).map { constraint in
+        let constraints = withFailed ? Constraint.allWithFailed(in: transaction) : Constraint.all(in: transaction)
+        return constraints.map { constraint in
             let rule = constraint.rule
             let schema = RuleText(rule, transaction)
             let hasIndex = rule.kind != .existence
