@@ -85,7 +85,7 @@ extension Database {
     /// The result of a try if its client may be told now that it has succeeded. Otherwise the write must be continued, by
     /// ``query(_:after:_:)`` or ``DetachedTransaction/commit(after:)``.
     package func acknowledged<R>(_ begun: BegunWrite<R>) -> (value: R, transactionID: TransactionID?)? {
-        guard case .done(let value, let transactionID, nil) = begun.attempt else { return nil }
+        guard case .done(let value, let transactionID, nil, nil) = begun.attempt else { return nil }
         guard let transactionID else {
             begun.session.release()
             return (value, nil)

@@ -300,6 +300,8 @@ extension Database {
                 transaction.hasHiddenSchemaChanges = true
             }
             if !transaction.isReadOnly { transaction.author = control.origin }
+            // Drivers and mappers expect a duplicate key to fail its statement, not the commit.
+            if transaction.locks?.isInteractive == true { try transaction.checkUniqueness(since: firstChange) }
             try consumer.end(statistics, in: transaction)
             note(query, control, nil)
             return consumer

@@ -1,6 +1,6 @@
-package import GraphModel
+internal import GraphModel
 package import Security
-package import Storage
+internal import Storage
 
 extension Database.RequestOptions {
     /// What the sender of the request may do.
@@ -29,7 +29,7 @@ extension Access {
     }
 
     /// Throws unless the client still may do what its open transaction has done.
-    package func requireCommit(of transaction: Transaction) throws(GraphError) {
+    func requireCommit(of transaction: Transaction) throws(GraphError) {
         try require(transaction.usedPrivilege, or: transaction.usedNeeds, at: .commit)
         try requireDetails(of: transaction, at: .commit)
     }

@@ -177,12 +177,16 @@ struct UpsertQueue: UpsertSink {
 
     /// A key that is unique is found fast, and two imports at once cannot make two nodes of it.
     mutating func requireIndex(_ key: UpsertRequest.Key) async throws(GraphError) {
+        progress.update(stage: "indexes \(key)", part: 0, rowCount: nil)
         do throws(GraphError) {
             _ = try await client.run(
                 "CREATE CONSTRAINT ON (n:\(key.label.cypherName)) ASSERT n.\(key.property.cypherName) IS UNIQUE")
         } catch  where error.code == .schemaRuleExists {
             // An index alone may be there; with it nodes are found as fast.
+        } catch  where error.code == .constraintCreationFailed {
+            throw GraphError(.constraintViolation, "\(key) is not unique in the graph: \(error.message)")
         } catch { throw error }
+        // Another import may have created the constraint, and still wait for it.
         let question =
             "CALL db.constraints() YIELD labelsOrTypes, properties, state, failureMessage WHERE labelsOrTypes = [$l] AND properties = [$p] RETURN state, failureMessage"
         var parameters = Array("{\"l\": ".utf8)

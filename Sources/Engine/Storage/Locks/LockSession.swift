@@ -51,6 +51,7 @@ public final class LockSession: Sendable {
         /// Set when it defers its locks.
         var name: String?
         var isolation = IsolationLevel.snapshot
+        var isInteractive = false
     }
 
     public let manager: LockManager
@@ -95,6 +96,12 @@ public final class LockSession: Sendable {
 
     package var name: String? { state.withLock { $0.name } }
     package var defersLocks: Bool { name != nil }
+
+    /// Whether a client sends the statements of the transaction one by one, and sees the outcome of each.
+    package var isInteractive: Bool {
+        get { state.withLock { $0.isInteractive } }
+        set { state.withLock { $0.isInteractive = newValue } }
+    }
 
     /// The level of the session's transaction, in all its tries.
     package var isolation: IsolationLevel {

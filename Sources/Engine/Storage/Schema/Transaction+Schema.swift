@@ -5,10 +5,11 @@ extension Transaction {
     /// All indexes and constraints that this transaction sees, including its own changes, sorted by id.
     public var schemaRules: [SchemaRule] { (writes?.schema ?? view.schema.schema).rules }
 
-    /// The rules of its snapshot; nil unless it has created a constraint.
-    package var rulesBeforeNewConstraint: [SchemaRuleID]? {
-        writes?.schema?.rules.contains { $0.kind != .index && view.schema.schema.rule($0.id) == nil } == true
-            ? view.schema.schema.rules.map(\.id) : nil
+    /// The constraints that it has created, and that must be in force before its client hears of the commit.
+    package var awaitedConstraintNames: [String] {
+        guard let writes, let schema = writes.schema else { return [] }
+        let new = schema.rules.filter { $0.kind != .index && view.schema.schema.rule($0.id) == nil }
+        return new.filter { !writes.backgroundConstraints.contains($0.id) }.map(\.name)
     }
 
     /// The index or constraint with this name; nil when there is none.
@@ -38,27 +39,35 @@ extension Transaction {
     /// First its index is populated in the background. Then new violations are refused, and existing nodes are checked.
     /// If these violate the constraint, it ends as ``SchemaRule/State/failed`` with a message that names them.
     public func createUniquenessConstraint(label: String, keys: [String], name: String? = nil) throws(GraphError) {
-        try create(.uniqueness, .node, label, keys, name)
+        try createInBackground(.uniqueness, .node, label, keys, name)
     }
 
     /// The same for relationships of a type.
     public func createUniquenessConstraint(
         relationshipType: String, keys: [String], name: String? = nil
     ) throws(GraphError) {
-        try create(.uniqueness, .relationship, relationshipType, keys, name)
+        try createInBackground(.uniqueness, .relationship, relationshipType, keys, name)
     }
 
     /// Creates a constraint: every node with a label must have these properties. Existing nodes are checked in the
     /// background. If one lacks a property, the constraint ends as ``SchemaRule/State/failed``.
     public func createExistenceConstraint(label: String, keys: [String], name: String? = nil) throws(GraphError) {
-        try create(.existence, .node, label, keys, name)
+        try createInBackground(.existence, .node, label, keys, name)
     }
 
     /// The same for relationships of a type.
     public func createExistenceConstraint(
         relationshipType: String, keys: [String], name: String? = nil
     ) throws(GraphError) {
-        try create(.existence, .relationship, relationshipType, keys, name)
+        try createInBackground(.existence, .relationship, relationshipType, keys, name)
+    }
+
+    /// Creates a constraint that the commit does not wait for, as the calls above promise.
+    private func createInBackground(
+        _ kind: SchemaRule.Kind, _ entity: SchemaRule.EntityKind, _ tokenName: String, _ keys: [String], _ name: String?
+    ) throws(GraphError) {
+        let rule = try create(kind, entity, tokenName, keys, name)
+        writes?.backgroundConstraints.append(rule.id)
     }
 
     /// Drops an index or a constraint. Throws `.schemaRuleNotFound` when it does not exist.

@@ -34,6 +34,8 @@ final class Writes {
     var newNames: [WriteSet.NewName] = []
     /// Those of the new names that are committed even if no command uses them.
     var declaredNames: [WriteSet.NewName] = []
+    /// The new constraints that its commit does not wait for.
+    var backgroundConstraints: [SchemaRuleID] = []
     /// The provisional numbers of new names, by kind and UTF-8 bytes of the name.
     private var newNumbers: [[[UInt8]: TokenID]] = [[:], [:], [:]]
     private var lately = RecentNames()

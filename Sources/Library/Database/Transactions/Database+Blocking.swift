@@ -71,6 +71,8 @@ extension Database {
             } catch {
                 // Ids that ran out here are those of a mastership that ended meanwhile.
                 guard case .failed(let error) = error else { continue }
+                // This one comes after the commit, so the request is known by now.
+                if error.code == .constraintCreationFailed { throw error }
                 try requireNew(requestID)
                 if let wait = PopulationWait(after: error, self, session.cancellation) {
                     session.release()
@@ -93,7 +95,7 @@ extension Database {
         }
     }
 
-    /// Commits what is ready, releases its locks, and tells the handlers.
+    /// Commits what is ready, releases its locks, tells the handlers, and waits until what it has created is in force.
     func commitBlocking(_ ready: ReadyTransaction, _ session: LockSession) throws(GraphError) -> TransactionID {
         defer { ready.releaseMemory() }
         let transactionID: TransactionID
@@ -116,6 +118,7 @@ extension Database {
         if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
         ready.events?.afterCommit(transactionID)
         if let entries = ready.events?.catalogEntries, !entries.isEmpty { try putIntoForce(entries) }
+        try ready.constraints?.block(in: self, session.waiting)
         return transactionID
     }
 

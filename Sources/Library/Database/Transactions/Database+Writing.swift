@@ -100,7 +100,7 @@ extension Database {
     }
 
     enum Attempt<R: Sendable>: Sendable {
-        case done(R, TransactionID?, PendingEvents?)
+        case done(R, TransactionID?, PendingEvents?, ConstraintWait?)
         /// The try has left nothing behind, and the next one can follow at once.
         case runsAgain
         case waitsForLock
@@ -135,7 +135,7 @@ extension Database {
             let (value, ready) = try work()
             guard let ready else {
                 writingTransactions.commit(session)
-                return done(.done(value, nil, nil))
+                return done(.done(value, nil, nil, nil))
             }
             // The transaction has ended. The thread that orders its commit cannot use the memory that this one has freed.
             if mayBlock, ready.writeSet.count >= Store.greatEntryByteCount { returnFreeMemory() }
@@ -144,6 +144,7 @@ extension Database {
                 openCommitCount.add(1, ordering: .relaxed).oldValue == 0 && mayBlock && workers.idleCoreCount > 0
             // But this thread would keep a large write set while it applies the entry.
             let callerWaits = isAlone && ready.writeSet.count <= Self.awaitedByteCountMaximum
+            let constraints = ready.constraints
             let request = CommitRequest(ready.writeSet, under: session.authority, callerWaits: callerWaits) {
                 [self, memory = ready.memory, audit = ready.audit, events = ready.events] outcome in
                 openCommitCount.subtract(1, ordering: .relaxed)
@@ -154,7 +155,7 @@ extension Database {
                     session.release()
                     writingTransactions.commit(session)
                     audit?(nil)
-                    done(.done(value, transactionID, events))
+                    done(.done(value, transactionID, events, constraints))
                 case .failure(let error):
                     audit?(error)
                     done(.lost(error, events))
@@ -179,11 +180,12 @@ extension Database {
         value: R, transactionID: TransactionID?
     ) {
         switch attempt {
-        case .done(let value, let transactionID, let pending):
+        case .done(let value, let transactionID, let pending, let constraints):
             guard let transactionID else { return (value, nil) }
             if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
             await tell(pending) { $0.afterCommit(transactionID) }
             if let entries = pending?.catalogEntries, !entries.isEmpty { try await putIntoForceAside(entries) }
+            try await constraints?.suspend(in: self)
             return (value, transactionID)
         case .lost(let error, let pending):
             await tell(pending) { $0.ended(error) }
@@ -218,6 +220,7 @@ package struct BegunWrite<R: Sendable>: Sendable {
 struct ReadyTransaction {
     let writeSet: [UInt8]
     let events: PendingEvents?
+    let constraints: ConstraintWait?
     /// Gets the error of the commit, or nil when it has succeeded.
     let audit: (@Sendable (GraphError?) -> Void)?
     /// For ordering and applying the write set.
@@ -289,13 +292,13 @@ extension Database {
     }
 
     /// A write transaction of the current snapshot. Where ids run out it waits for more, and goes on.
-    func beginWrite(_ session: LockSession, _ requestID: RequestID?, isInteractive: Bool = false) throws(GraphError)
+    func beginWrite(_ session: LockSession, _ requestID: RequestID?) throws(GraphError)
         -> Transaction
     {
         var writeOptions = WriteOptions()
         let isolation = session.isolation
         writeOptions.isSerializable = isolation == .serializable
-        writeOptions.tracksReads = isolation == .serializable || isolation == .snapshot && isInteractive
+        writeOptions.tracksReads = isolation == .serializable || isolation == .snapshot && session.isInteractive
         writeOptions.requestID = requestID
         let options = sharedOptions
         writeOptions.serverName = options.all.serverName
@@ -357,10 +360,13 @@ extension Database {
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {
             let audit = auditOfHiddenChanges(in: transaction)
+            let constraints = ConstraintWait(after: transaction, in: self)
             let locked = try lockForCommit(transaction, hasLocks: hasLocks)
             let writeSet = try locked.finish()
             if let error = transaction.locks?.cancellation?.cancellationError { throw error }
-            return ReadyTransaction(writeSet: writeSet, events: pending, audit: audit, memory: locked.commitMemory)
+            return ReadyTransaction(
+                writeSet: writeSet, events: pending, constraints: constraints, audit: audit, memory: locked.commitMemory
+            )
         } catch {
             pending?.ended(error)
             throw error

@@ -1,6 +1,7 @@
 internal import FileSystem
 public import GraphModel
 package import QueryEngine
+package import Security
 public import Storage
 internal import Synchronization
 
@@ -79,8 +80,26 @@ public final class DetachedTransaction: Sendable {
         try await commit(nil, body)
     }
 
-    /// With a control, `body` runs statements, and may run again. Without, that of an interactive transaction only checks.
+    /// Commits for a client, who must still be allowed to do all that the transaction has done.
+    ///
+    /// - Parameter control: with one, `body` runs statements, and may run again.
     package func commit<R: Sendable>(
+        by client: Access, _ control: ExecutionControl?,
+        _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
+    ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
+        let access = database.access(of: client)
+        return try await commit(control) { transaction throws(GraphError) -> R in
+            try access.requireCommit(of: transaction)
+            return try body(transaction)
+        }
+    }
+
+    /// Commits for the program that holds the database. `control` ends its waits.
+    package func commit(endedBy control: ExecutionControl) async throws(GraphError) -> TransactionID? {
+        try await commit(nil) { $0.locks?.cancellation = control }.transactionID
+    }
+
+    private func commit<R: Sendable>(
         _ control: ExecutionControl?, _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try claim()
@@ -199,12 +218,12 @@ public final class DetachedTransaction: Sendable {
     ///
     /// - Parameter done: is called once, on any thread. The caller must pass its argument to ``acknowledged(_:)``.
     package func commitBriefly(
-        in batch: CommitBatch, _ check: (Transaction) throws(GraphError) -> Void,
-        done: @escaping @Sendable (BegunWrite<Void>) -> Void
+        by client: Access, in batch: CommitBatch, done: @escaping @Sendable (BegunWrite<Void>) -> Void
     ) -> Bool {
         guard isQuickToCommit, database.commitsAtOnce, (try? claim()) != nil else { return false }
+        let access = database.access(of: client)
         database.attemptHere(session, mayBlock: false, in: batch) { () throws(TryFailure) in
-            try makeReady(nil) { runner throws(GraphError) in try runner.execute(check) }
+            try makeReady(nil) { runner throws(GraphError) in try runner.execute(access.requireCommit) }
         } done: { [session] attempt in
             done(BegunWrite(session: session, deadline: .max, attempt: attempt))
         }
@@ -214,14 +233,15 @@ public final class DetachedTransaction: Sendable {
     /// Ends the transaction if its commit may be acknowledged now, and returns the id of that. Otherwise
     /// ``commit(after:)`` must follow.
     package func acknowledged(_ begun: BegunWrite<Void>) -> TransactionID? {
-        guard case .done(_, .some, _) = begun.attempt, let transactionID = database.acknowledged(begun)?.transactionID
+        guard case .done(_, .some, _, _) = begun.attempt,
+            let transactionID = database.acknowledged(begun)?.transactionID
         else { return nil }
         end()
         release()
         return transactionID
     }
 
-    /// Brings a commit to its end that ``commitBriefly(in:_:done:)`` has begun. Returns nil when nothing was written.
+    /// Brings a commit to its end that ``commitBriefly(by:in:done:)`` has begun. Returns nil when nothing was written.
     package func commit(after begun: BegunWrite<Void>) async throws(GraphError) -> TransactionID? {
         defer {
             end()
@@ -292,7 +312,7 @@ public final class DetachedTransaction: Sendable {
             var runner =
                 if let begun = state.runner.take() { begun } else {
                     StatementRunner(
-                        database, session, try database.beginWrite(session, requestID, isInteractive: listed != nil))
+                        database, session, try database.beginWrite(session, requestID))
                 }
             defer {
                 listed?.snapshot = Snapshot(of: runner.transaction)
@@ -336,6 +356,7 @@ extension Database {
         let session = try makeDetachedSession(request.requestID, request.isolation)
         let listed = list(session, origin: request.origin)
         session.deferLocks(name: listed.name)
+        session.isInteractive = true
         return DetachedTransaction(self, session, request.requestID, listed: listed)
     }
 

@@ -59,9 +59,7 @@ extension BoltConnection {
     func commitBriefly(_ detached: DetachedTransaction, snapshot: TransactionID?) -> Bool {
         guard lastStep == nil else { return false }
         joinsBatches = true
-        let access = database.access(of: identity.access)
-        return detached.commitBriefly(in: batch.openCommits(to: database), access.requireCommit) {
-            [self] begun in
+        return detached.commitBriefly(by: identity.access, in: batch.openCommits(to: database)) { [self] begun in
             batch.deliver { [self] in answerCommit(of: detached, begun, snapshot: snapshot) }
         }
     }

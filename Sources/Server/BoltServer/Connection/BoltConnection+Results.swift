@@ -53,8 +53,8 @@ extension BoltConnection {
             let control = database.makeControl(statement.request)
             statement.control = control
             return start(control, queryID: nil, keepsWritten: true) {
-                [database, statement] pipe, makeEncoder throws(GraphError) in
-                try await database.whenEnforced(try await database.query(statement, makeEncoder), pipe)
+                [database, statement] _, makeEncoder throws(GraphError) in
+                try await database.query(statement, makeEncoder)
             }
         }
         guard let ready = try runAtOnce(statement, queryID: nil) else { return .done }
@@ -70,7 +70,7 @@ extension BoltConnection {
             // The statement has run, so the failure of its commit answers PULL.
             if begun?.hasRun == true, let plan = ready.plan { pipe.begin(ResultSummary(plan)) }
             do throws(GraphError) {
-                return try await database.whenEnforced(try await database.query(ready, after: begun, makeEncoder), pipe)
+                return try await database.query(ready, after: begun, makeEncoder)
             } catch  where error.meansThatAdministrationHasMoved {
                 return try await runInSystem(ready.statement, after: error, makeEncoder)
             }
@@ -277,17 +277,5 @@ extension BoltConnection {
             }
         }
         return .done
-    }
-}
-
-extension Database {
-    /// Waits, after a change of the schema, until what it has created is in force.
-    fileprivate func whenEnforced(
-        _ run: BoltConnection.Run, _ pipe: RecordPipe
-    ) async throws(GraphError) -> BoltConnection.Run {
-        if run.transactionID != nil, run.consumer.summary.kind == .changesSchema {
-            try await untilEnforced(newSince: run.consumer.summary.schemaRules, pipe.control)
-        }
-        return run
     }
 }

@@ -23,8 +23,6 @@ struct OpenTransaction {
     var hasRun = false
     /// The last transaction that it has seen.
     private(set) var snapshot: TransactionID?
-    /// The rules of the schema before it changed that; nil while it has not.
-    private(set) var schemaRules: [SchemaRuleID]?
 
     init(_ work: Work, deadline: UInt64?, _ origin: QueryOrigin) {
         self.work = work
@@ -42,7 +40,6 @@ struct OpenTransaction {
 
     mutating func note(_ summary: ResultSummary) {
         snapshot = max(snapshot ?? summary.snapshot, summary.snapshot)
-        if summary.kind == .changesSchema, schemaRules == nil { schemaRules = summary.schemaRules }
     }
 }
 
@@ -243,15 +240,12 @@ extension BoltConnection {
             answerCommit(transaction.snapshot ?? (try? database.snapshot())?.beginRead().snapshotTransactionID)
             return .done
         }
-        if transaction.schemaRules == nil, commitBriefly(detached, snapshot: transaction.snapshot) { return nil }
+        if commitBriefly(detached, snapshot: transaction.snapshot) { return nil }
         let lastStep = lastStep.take()
         Task(executorPreference: executor) { [self] in
             await lastStep?.value
             do throws(GraphError) {
-                let result = try await detached.commit(database.access(of: identity.access).requireCommit)
-                if let known = transaction.schemaRules, result.transactionID != nil {
-                    try await database.untilEnforced(newSince: known, database.makeControl(.init()))
-                }
+                let result = try await detached.commit(by: identity.access, nil) { _ in }
                 answerCommit(result.transactionID ?? transaction.snapshot)
                 ended(.done)
             } catch {

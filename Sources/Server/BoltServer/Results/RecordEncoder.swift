@@ -55,7 +55,6 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         summary.snapshot = transaction.snapshotTransactionID
         firstChange = transaction.changeCount
         summary.notifications.removeAll { !$0.subject.holds(in: transaction) }
-        if summary.kind == .changesSchema { summary.schemaRules = transaction.schemaRules.map(\.id) }
         isKept = pipe == nil || !transaction.isReadOnly && (keepsWritten || summary.kind != .reads)
         pipe?.begin(summary)
         if !isKept { lastSent = monotonicNanoseconds() }
@@ -101,8 +100,6 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         summary.statistics = statistics
         summary.notifications += statistics.notifications
         summary.hasSystemUpdates = changesSystem && transaction.changeCount > firstChange
-        // Drivers and mappers expect the statement to fail, not the COMMIT of an explicit transaction.
-        if !keepsWritten { try transaction.checkUniqueness(since: firstChange) }
         try flush()
         if keepsWritten, !transaction.isReadOnly { try pipe?.waitForDemand() }
     }

@@ -1,6 +1,5 @@
 package import GraphModel
 package import QueryEngine
-package import Storage
 
 /// What a client is told of a query beside its rows.
 package struct ResultSummary: Sendable {
@@ -15,8 +14,6 @@ package struct ResultSummary: Sendable {
     package var statistics = QueryStatistics()
     /// The last transaction that it has seen.
     package var snapshot = TransactionID.zero
-    /// For a change of the schema: the rules before it.
-    package var schemaRules: [SchemaRuleID] = []
     /// The transaction that it made.
     package var transactionID: TransactionID?
 

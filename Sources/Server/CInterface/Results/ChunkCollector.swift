@@ -19,15 +19,9 @@ struct ChunkCollector: ResultConsumer, Sendable {
     private(set) var survey: Survey?
     private(set) var statistics: QueryStatistics = QueryStatistics()
     private var notifications: [QueryNotification] = []
-    /// For a change of the schema: the rules before it.
-    private(set) var earlierRules: [SchemaRuleID]?
 
     private var pipe: RowPipe?
     private let isSurvey: Bool
-    private let isInOpenTransaction: Bool
-    private var changesSchema: Bool = false
-    /// How many changes the transaction had before this statement.
-    private var firstChange: Int = 0
     private var detacher: Detacher = Detacher(in: nil)
     private var open: [ChunkColumn] = []
     private var openRowCount: Int = 0
@@ -36,15 +30,13 @@ struct ChunkCollector: ResultConsumer, Sendable {
     private var lastSent: UInt64 = 0
 
     /// - Parameter pipe: nil for a run on the caller's thread.
-    init(_ delivery: Delivery, _ pipe: RowPipe?, isInOpenTransaction: Bool) {
+    init(_ delivery: Delivery, _ pipe: RowPipe?) {
         self.pipe = delivery == .stream ? pipe : nil
         isSurvey = delivery == .survey
-        self.isInOpenTransaction = isInOpenTransaction
     }
 
     mutating func prepare(for query: PreparedQuery) {
         if query.changesGraph { pipe = nil }
-        changesSchema = query.kind == .changesSchema
         notifications = query.notifications
     }
 
@@ -52,10 +44,8 @@ struct ChunkCollector: ResultConsumer, Sendable {
         self.columns = columns
         open = columns.map { _ in ChunkColumn() }
         detacher = Detacher(in: transaction.memory)
-        firstChange = transaction.changeCount
         notifications.removeAll { !$0.subject.holds(in: transaction) }
         if isSurvey { survey = Survey(columnCount: columns.count) }
-        if changesSchema { earlierRules = transaction.schemaRules.map(\.id) }
         if pipe != nil { lastSent = monotonicNanoseconds() }
     }
 
@@ -92,8 +82,6 @@ struct ChunkCollector: ResultConsumer, Sendable {
     mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {
         self.statistics = statistics
         notifications += statistics.notifications
-        // Programs expect the statement to fail, not the commit.
-        if isInOpenTransaction { try transaction.checkUniqueness(since: firstChange) }
         // The last rows need not wait for room.
         pipe = nil
         _ = try closeChunk(in: transaction)

@@ -67,9 +67,6 @@ final class ResultHandle: @unchecked Sendable {
 
     private var isStillSent: Bool { pipe != nil && ended == nil }
 
-    /// For a change of the schema: the rules before it.
-    var earlierRules: [SchemaRuleID]? { ended?.earlierRules }
-
     func add(_ rows: [Datum]) throws(GraphError) {
         try exclusively { () throws(GraphError) in
             guard !isStream, ended == nil else {

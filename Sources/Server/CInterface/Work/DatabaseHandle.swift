@@ -94,16 +94,24 @@ final class DatabaseHandle: Sendable {
     /// Runs a statement that has no write transaction yet. A brief read with a known plan runs on the caller's thread, and
     /// gives its result at once. The caller must be admitted.
     func begin(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> BegunStatement {
+        try begin(statement, options, in: destination(of: statement))
+    }
+
+    /// Where a statement runs that begins a transaction: USE and the commands on users and databases name another one.
+    func destination(of statement: Statement) -> Database {
+        database.context.databases.destination(of: statement.text, statement.parameters, in: database)
+    }
+
+    /// The same in the database of a transaction.
+    func begin(_ statement: Statement, _ options: CallOptions, in database: Database) throws(GraphError)
+        -> BegunStatement
+    {
         let delivery = options.delivery
-        switch try database.beginAtOnce(statement, { ChunkCollector(delivery, nil, isInOpenTransaction: false) }) {
+        switch try database.beginAtOnce(statement, { ChunkCollector(delivery, nil) }) {
         case .answered(let collector): return .answered(collector)
         case .ready(let ready):
-            let pipe = start(ready.control) { [database] pipe throws(GraphError) in
-                let run = try await database.query(ready) { ChunkCollector(delivery, pipe, isInOpenTransaction: false) }
-                if run.transactionID != nil, let known = run.consumer.earlierRules {
-                    try await database.untilEnforced(newSince: known, pipe.control)
-                }
-                return run.consumer
+            let pipe = start(ready.control) { pipe throws(GraphError) in
+                try await database.query(ready) { ChunkCollector(delivery, pipe) }.consumer
             }
             return .running(pipe)
         }

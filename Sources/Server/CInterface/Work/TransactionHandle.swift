@@ -16,19 +16,26 @@ final class TransactionHandle: @unchecked Sendable {
 
     private let owner: DatabaseHandle
     private let isBusy: Atomic<Bool> = Atomic(false)
+    private let isReadOnly: Bool
+    /// The default one, unless the first statement has named another.
+    private var database: Database
+    private var hasRun: Bool = false
     /// nil once it has ended.
     private var work: Work?
     /// The statement that has ended it.
     private var failure: GraphError?
     /// Of the last statement, which may still stream.
     private var lastPipe: RowPipe?
-    /// The rules of the schema before it changed that.
-    private var earlierRules: [SchemaRuleID]?
 
     init(in owner: DatabaseHandle, isReadOnly: Bool) throws(GraphError) {
         self.owner = owner
-        let database = owner.database
-        work = try owner.admitted { () throws(GraphError) in
+        self.isReadOnly = isReadOnly
+        database = owner.database
+        work = try makeWork()
+    }
+
+    private func makeWork() throws(GraphError) -> Work {
+        try owner.admitted { () throws(GraphError) -> Work in
             if isReadOnly || database.isReadOnly {
                 let listed = ListedTransaction(in: database.engine.running, origin: nil)
                 if database.defaultIsolation != .readCommitted { listed.snapshot = try database.snapshot() }
@@ -44,13 +51,13 @@ final class TransactionHandle: @unchecked Sendable {
 
     func query(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> ResultHandle {
         try exclusively { () throws(GraphError) in
-            let work = try idleWork()
+            _ = try idleWork()
             do throws(GraphError) {
+                try follow(statement)
+                let work = try idleWork()
                 let begun = try owner.admitted { () throws(GraphError) in try begin(statement, options, in: work) }
                 if case .running(let pipe) = begun { lastPipe = pipe }
-                let result = try begun.result(options)
-                earlierRules = earlierRules ?? result.earlierRules
-                return result
+                return try begun.result(options)
             } catch {
                 failure = error
                 end()
@@ -63,15 +70,11 @@ final class TransactionHandle: @unchecked Sendable {
         try exclusively { () throws(GraphError) in
             let work = try idleWork()
             defer { end() }
-            let database = owner.database
             let pipe = try owner.admitted { () throws(GraphError) -> RowPipe? in
                 guard case .writes(let detached) = work else { return nil }
-                return owner.start(database.makeControl(.init())) { [earlierRules] pipe throws(GraphError) in
-                    let commit = try await detached.commit { _ in }
-                    if commit.transactionID != nil, let earlierRules {
-                        try await database.untilEnforced(newSince: earlierRules, pipe.control)
-                    }
-                    return ChunkCollector(.whole, nil, isInOpenTransaction: false)
+                return owner.start(database.makeControl(.init())) { pipe throws(GraphError) in
+                    _ = try await detached.commit(endedBy: pipe.control)
+                    return ChunkCollector(.whole, nil)
                 }
             }
             if let pipe { _ = try ResultHandle.awaiting(pipe, options) }
@@ -80,11 +83,25 @@ final class TransactionHandle: @unchecked Sendable {
 
     func rollBack() throws(GraphError) { try exclusively(end) }
 
+    /// The first statement may take the transaction to another database, where it begins anew. Later ones must mean the same.
+    private func follow(_ statement: Statement) throws(GraphError) {
+        if hasRun {
+            return try database.context.databases.requireDestination(
+                database, of: statement.text, statement.parameters, in: owner.database)
+        }
+        hasRun = true
+        let destination = owner.destination(of: statement)
+        if destination === database { return }
+        end()
+        database = destination
+        work = try makeWork()
+    }
+
     private func begin(_ statement: Statement, _ options: CallOptions, in work: Work) throws(GraphError)
         -> BegunStatement
     {
         var statement = statement
-        let database = owner.database
+        let database = database
         let delivery = options.delivery
         switch work {
         case .reads(let listed):
@@ -92,20 +109,20 @@ final class TransactionHandle: @unchecked Sendable {
             statement.request.snapshot = listed.snapshot
             // A termination just now would have taken the snapshot away.
             try listed.requireNotTerminated()
-            let begun = try owner.begin(statement, options)
+            let begun = try owner.begin(statement, options, in: database)
             if case .running(let pipe) = begun { listed.control = pipe.control }
             return begun
         case .writes(let detached):
             let control = database.makeControl(statement.request)
             statement.control = control
             let brief = try database.runBriefly(statement, control, in: detached) {
-                ChunkCollector(delivery, nil, isInOpenTransaction: true)
+                ChunkCollector(delivery, nil)
             }
             if let brief { return .answered(brief) }
             database.chooseLane(for: statement.text, control)
             let pipe = owner.start(control) { [statement] pipe throws(GraphError) in
                 let makeCollector: @Sendable () -> ChunkCollector = {
-                    ChunkCollector(delivery, pipe, isInOpenTransaction: true)
+                    ChunkCollector(delivery, pipe)
                 }
                 let outcome = try await detached.run(control, isRepeatable: { !pipe.hasSent }) {
                     transaction throws(GraphError) -> Result<ChunkCollector, GraphError> in

@@ -120,9 +120,6 @@ struct QueryRoutes: Sendable {
                 if let held, !runsAlone { try await work.commit(held.transaction) } else { try await work.autoCommit() }
             // Earlier requests may have committed batches after the transaction took its snapshot.
             let seen = isImplicit ? database.status.applied.transactionID : work.snapshot
-            if let known = work.earlierRules.withLock({ $0 }) {
-                try await database.untilEnforced(newSince: known, control)
-            }
             answer.transactionID = directed.header(for: committed)
             json.field("bookmarks", [directed.bookmark(after: committed ?? seen ?? directed.options.bookmark ?? .zero)])
         }

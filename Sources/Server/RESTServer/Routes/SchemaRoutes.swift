@@ -4,8 +4,7 @@ internal import JSON
 internal import Storage
 
 /// Indexes and constraints of the schema, as later versions of this API have them. A constraint is answered once it is
-/// part of the schema, and in force a little later: see decision 0010. One that the graph breaks is not shown; it can be
-/// dropped, or made anew.
+/// in force. One that has failed is not shown; it can be dropped, or made anew.
 struct SchemaRoutes: Sendable {
     func add(to table: inout RouteTable) {
         table.add(
@@ -164,11 +163,7 @@ struct SchemaRoutes: Sendable {
     private func createConstraint(_ call: Call, _ transaction: Transaction) throws(GraphError) -> Answer {
         let kind = try kind(call)
         let (label, keys) = (call.parameters[0], try keys(try call.map()))
-        if kind == .uniqueness {
-            try transaction.createUniquenessConstraint(label: label, keys: keys)
-        } else {
-            try transaction.createExistenceConstraint(label: label, keys: keys)
-        }
+        try transaction.create(kind, .node, label, keys, nil)
         return call.json(.ok) { write(kind, label, keys, &$0) }
     }
 

@@ -19,8 +19,6 @@ final class StatementBatch: Sendable {
     private let finished = Mutex<[JSONWriter]>([])
     /// Of the statements, as far as they were looked at; nil for what is no statement.
     private let plans = Mutex<[PreparedQuery?]>([])
-    /// The rules that existed before, if the transaction has created a constraint.
-    let earlierRules = Mutex<[SchemaRuleID]?>(nil)
     private let seen = Mutex<TransactionID?>(nil)
 
     init(
@@ -63,7 +61,7 @@ final class StatementBatch: Sendable {
         try await open.run(control) {
             true
         } _: { [self] transaction throws(GraphError) in
-            try run(in: transaction, isExplicit: true)
+            try run(in: transaction)
         }
     }
 
@@ -82,9 +80,8 @@ final class StatementBatch: Sendable {
 
     /// Runs the statements as the last ones of an open transaction.
     func commit(_ open: DetachedTransaction) async throws(GraphError) -> TransactionID? {
-        try await open.commit(control) { [self] transaction throws(GraphError) in
-            try database.access(of: options.access).requireCommit(of: transaction)
-            try run(in: transaction, isExplicit: true)
+        try await open.commit(by: options.access, control) { [self] transaction throws(GraphError) in
+            try run(in: transaction)
         }.transactionID
     }
 
@@ -124,13 +121,10 @@ final class StatementBatch: Sendable {
     }
 
     /// Runs all statements. May run again in another transaction.
-    ///
-    /// - Parameter isExplicit: whether the transaction spans requests. Then each statement reports its duplicate keys.
-    private func run(in transaction: Transaction, isExplicit: Bool = false) throws(GraphError) {
+    private func run(in transaction: Transaction) throws(GraphError) {
         finished.withLock { $0 = [] }
         seen.withLock { $0 = transaction.snapshotTransactionID }
         transaction.locks?.cancellation = control
-        defer { earlierRules.withLock { $0 = transaction.rulesBeforeNewConstraint } }
         try database.attending(control) { () throws(GraphError) in
             let maximum = database.queryByteCountMaximum(of: control)
             var left = maximum > 0 ? maximum : .max
@@ -141,11 +135,9 @@ final class StatementBatch: Sendable {
                 statement.control = control
                 if isReadOnly { statement.refusalToWrite = .writeInReadMode }
                 let result = makeResult(input, left)
-                let firstChange = transaction.changeCount
                 let json = try database.run(
                     statement, plan: number < plans.count ? plans[number] : nil, result, in: transaction
                 ).json
-                if isExplicit { try transaction.checkUniqueness(since: firstChange) }
                 left -= json.byteCount
                 finished.withLock { $0.append(json) }
             }
