@@ -21,6 +21,7 @@ from . import (
     balanced,
     bolt,
     bucket,
+    constraints,
     databases,
     exports,
     installations,
@@ -83,6 +84,8 @@ def _checks(release):
         found["a second database"] = databases.there_and_back
     else:
         found["databases there and back"] = functools.partial(installations.way_back, file=installations.KILLED)
+    if release.version() in constraints.VERSIONS:
+        found["a failed constraint"] = constraints.left_behind
     if release.version() >= modes.FIRST_VERSION:
         found["upgrade in read-only mode"] = modes.read_only
     return found

@@ -40,11 +40,24 @@ package enum ClusterTool {
         try await MemberDiscovery(client: client).members()
     }
 
+    /// A sentence for each constraint that any of these members names as failed.
+    static func failedConstraints(_ views: [MemberView]) -> [String] {
+        let sentences = views.flatMap { $0.list("failed_constraints") }.compactMap { constraint -> String? in
+            guard case .string(let name)? = member(constraint, "name"),
+                case .string(let database)? = member(constraint, "database")
+            else { return nil }
+            return "constraint \"\(name.text)\" of the database \(database.text) is not in force: "
+                + "CALL db.constraints() says why. Mend the graph, and create it again"
+        }
+        return Set(sentences).sorted()
+    }
+
     /// What `martlet cluster status` prints for scripts: members, coordinators, and the problems that members report.
     package static func report(_ views: [MemberView]) -> String {
         let problems = views.flatMap { view -> [String] in
             let problem = view.string("problem") ?? (view.usesHTTPS ? view.problem : nil)
-            return [problem, view.string("warning")].compactMap { $0.map { "\(view.name): \($0)" } }
+            let remarks = [problem, view.string("warning")].compactMap(\.self) + failedConstraints([view])
+            return remarks.map { "\(view.name): \($0)" }
         }
         let tables =
             member(views.first?.status, "mode") == .string("SINGLE")

@@ -21,13 +21,14 @@ package struct ClusterVerdict {
 
     /// The verdict, the tables, the findings, and the next step.
     package var text: String {
-        let warnings = (master ?? views.first { $0.status != nil })?.string("warning").map { ["warning: \($0)"] }
+        let warning = (master ?? views.first { $0.status != nil })?.string("warning")
+        let warnings = ([warning].compactMap(\.self) + ClusterTool.failedConstraints(views)).map { "warning: \($0)" }
         let nextStep = (takesWrites ? nil : stop.nextStep) ?? findings.lazy.compactMap(\.nextStep).first
         let parts = [
             [writes, reads],
             isSingle ? [] : memberLines,
             ClusterTool.coordinatorTable(views).map { [$0] } ?? [],
-            (findings.map(\.text) + (warnings ?? [])).map(Self.wrapped),
+            (findings.map(\.text) + warnings).map(Self.wrapped),
             nextStep.map { [Self.wrapped("next: \($0)")] } ?? [],
         ]
         return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")

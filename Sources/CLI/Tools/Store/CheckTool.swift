@@ -32,6 +32,10 @@ package enum CheckTool {
             "log entries     \(report.logEntryCount)",
             "graph checksum  \(report.checksum)",
         ]
+        for rule in report.failedConstraints {
+            lines.append("warning: constraint \"\(rule.name)\" is not in force: \(rule.failure)")
+        }
+        if !report.failedConstraints.isEmpty { lines.append("Mend the graph, and create these constraints again.") }
         if report.isConsistent {
             lines.append("consistent")
         } else {
@@ -62,6 +66,7 @@ package enum CheckTool {
         json.field("graph_checksum", report.checksum.description)
         json.field("consistent", report.isConsistent)
         json.field("problems", report.problems)
+        json.field("failed_constraints", report.failedConstraints.map(\.name))
         json.endObject()
         return json.text
     }

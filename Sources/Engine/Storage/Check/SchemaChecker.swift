@@ -21,6 +21,7 @@ extension Store {
         for rule in transaction.schemaRules where rule.kind != .index && rule.state == .online {
             if let problem = transaction.firstViolation(of: rule) { report.add(problem.message) }
         }
+        report.failedConstraints = transaction.schemaRules.filter { $0.state == .failed }
     }
 
     /// Checks that the entries are in order, and that each belongs to an entity with this key.

@@ -17,6 +17,8 @@ public struct CheckReport: Sendable {
     /// One line for each inconsistency. After ``problemCountMaximum`` lines further ones are dropped.
     public var problems: [String] = []
     public static let problemCountMaximum = 100
+    /// Constraints that the graph violated when they were created. They are not in force, which is no inconsistency.
+    public var failedConstraints: [SchemaRule] = []
 
     public var isConsistent: Bool { problems.isEmpty }
 

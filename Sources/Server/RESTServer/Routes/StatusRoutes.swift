@@ -128,9 +128,10 @@ struct StatusRoutes: Sendable {
     private func everything(_ call: Call) -> Answer {
         let (status, readiness) = current
         var json = JSONWriter(.manual, capacity: 1024)
-        json.object(
-            .init(status: status, readiness: readiness, isDraining: isDraining(), asksForLogin: asksForLogin),
-            StatusFields.all)
+        let report = StatusFields.Report(
+            status: status, readiness: readiness, isDraining: isDraining(), asksForLogin: asksForLogin,
+            failedConstraints: database.context.databases.all.flatMap(\.failedConstraints))
+        json.object(report, StatusFields.all)
         return Answer(.ok, .json, .bytes(json.bytes))
     }
 

@@ -11,6 +11,8 @@ enum StatusFields {
         let readiness: Readiness
         let isDraining: Bool
         let asksForLogin: Bool
+        /// Of all databases that are open here.
+        let failedConstraints: [FailedConstraint]
     }
 
     typealias Position = LogPosition
@@ -86,6 +88,16 @@ enum StatusFields {
             $0.status.problem
         },
         .text("warning", "What works now, but would not survive the loss of a zone") { $0.status.warning },
+        .list(
+            "failed_constraints",
+            "Constraints of its databases that are [not in force](../operating/repair.md#a-constraint-is-not-in-force)",
+            failedConstraint
+        ) { $0.failedConstraints },
+    ]
+
+    static let failedConstraint: [JSONField<FailedConstraint>] = [
+        .text("database", "The name of its database") { $0.database },
+        .text("name", "Its own name") { $0.name },
     ]
 
     static let obstacle: [JSONField<DatabaseStatus.Obstacle>] = [
