@@ -14,9 +14,10 @@ import zipfile
 
 import neo4j
 import pytest
-from harness import PROGRAM, ROOT, Instance
+from harness import PROGRAM, Instance
+from harness.shared import SHARED, missing
 
-PUBLIC = pathlib.Path(ROOT).parent / "shared/neo4j-store/public"
+PUBLIC = SHARED / "neo4j-store/public"
 NUMBERS = itertools.count()
 
 
@@ -28,11 +29,13 @@ def made_with_18(name, directory):
 
 
 def published(name, directory):
-    if not PUBLIC.exists():
-        pytest.skip(f"{PUBLIC} is missing")
-    if name.endswith(".dump"):
-        return PUBLIC / name
-    with zipfile.ZipFile(PUBLIC / f"{name}.zip") as archive:
+    is_dump = name.endswith(".dump")
+    path = PUBLIC / (name if is_dump else f"{name}.zip")
+    if not path.exists():
+        pytest.skip(missing(path))
+    if is_dump:
+        return path
+    with zipfile.ZipFile(path) as archive:
         archive.extractall(directory / name)
     return directory / name
 

@@ -12,10 +12,11 @@ import martlet
 import pyarrow
 import pytest
 from harness import ROOT
+from harness.shared import SHARED, missing
 from manual.markdown import Page
 
 HERE = Path(__file__).parent
-MANUAL = Path(ROOT).parent / "shared/manual"
+MANUAL = SHARED / "manual"
 WHEEL = os.environ["MARTLET_WHEEL"]
 
 
@@ -55,7 +56,7 @@ def test_the_quick_start_runs_without_any_other_package(bare):
     assert "pip install 'martlet[arrow]'" in bare.run("python", "-c", script)
 
 
-@pytest.mark.skipif(not MANUAL.exists(), reason=f"{MANUAL} is not there")
+@pytest.mark.skipif(not MANUAL.exists(), reason=missing(MANUAL))
 def test_the_examples_of_the_neo4j_manual_run(bare):
     lines = bare.run("python", HERE / "manual_examples.py", MANUAL).splitlines()
     assert lines == ["Hello graphy world!", str(list(range(100, 1200, 100))), "80"]

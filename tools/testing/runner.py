@@ -4,6 +4,7 @@ import math
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, field
 
+from . import skips
 from .groups import LOGS, ROOT, Group, Outcome
 
 
@@ -45,7 +46,8 @@ def run(stages: list[Stage], limit_seconds: float) -> int:
         if any(outcome.failed and outcome.name in steps for outcome in outcomes):
             break
     # Some CI systems show only the end of the output.
-    print("", *outcomes, *(line for outcome in outcomes if outcome.failed for line in outcome.causes()), sep="\n")
+    causes = [line for outcome in outcomes if outcome.failed for line in outcome.causes()]
+    print("", *outcomes, *skips.report(outcomes), *causes, sep="\n")
     passed, failed, skipped = map(sum, zip(*((one.passed, one.failed, one.skipped) for one in outcomes)))
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return int(failed > 0)

@@ -9,7 +9,7 @@ extension EndToEnd.UpsertTests {
     private static let types = ["APPEARED_IN", "HOMEWORLD", "OF", "PILOT"]
 
     /// A data set of ten files, as it was published: run twice, then with rows that differ and without others.
-    @Test(.enabled(if: POSIXFileSystem().exists(dataSets + "/star-wars")))
+    @Test(.enabled(if: POSIXFileSystem().exists(dataSets + "/star-wars"), "../shared/datasets/star-wars is missing"))
     func publishedDataSetIsBroughtUpToDate() throws {
         try withServer("upsert-star-wars") { directory, at, client in
             func node(_ kind: String) -> String { "/starwars.nodes.\(kind).csv" }
