@@ -51,6 +51,9 @@ def parse_options():
 def print_differences(differences):
     for difference in differences[:8]:
         print(f"    {difference.kind}: {difference.where[:WIDTH]}")
+        if difference.kind == "ended":
+            print(difference.found)
+            continue
         print(f"        Neo4j:   {json.dumps(difference.wanted)[:WIDTH]}")
         print(f"        Martlet: {json.dumps(difference.found)[:WIDTH]}")
 

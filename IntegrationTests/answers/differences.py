@@ -12,6 +12,7 @@ class Difference:
     # The statement or request, and for `fields` the place in the answer.
     where: str
     wanted: object
+    # For `ended`, the end of the server's log.
     found: object
 
 

@@ -45,6 +45,6 @@ def replay(recording, scenarios, settings):
                     if server.process.poll() is not None:
                         raise ConnectionError(f"the server has ended with {server.process.returncode}")
                 except (OSError, http.client.HTTPException) as error:
-                    differences[scenario["id"]] = [Difference("ended", repr(error), "an answer", server.log()[-1000:])]
+                    differences[scenario["id"]] = [Difference("ended", repr(error), None, server.log()[-3000:])]
                     break
     return differences
