@@ -2,8 +2,8 @@ internal import FileSystem
 internal import GraphModel
 internal import Storage
 
-/// Walks of one to four steps: the same starts, and so the same answers, as `limits/csr DATADIR rate` of the shared
-/// benchmarks, whose nodes are numbered in the order of their rows as an import numbers them.
+/// Walks of one to four steps: the same starts, and so the same answers, as `csr DIRECTORY rate` in
+/// Benchmarks/social, whose nodes are numbered in the order of their rows as an import numbers them.
 struct Hops: ~Copyable {
     private let transaction: Transaction
     private let types: [TokenID]

@@ -47,7 +47,7 @@ struct StorageBench {
         index < arguments.count ? Int(arguments[index]) ?? standard : standard
     }
 
-    /// `import STORE DATADIR [MIB]`: the graph of the shared generator, within a limit of memory.
+    /// `import STORE DATADIR [MIB]`: the graph of `gen_social.py`, within a limit of memory.
     ///
     /// Headers come from files of their own; the files' first rows are bad rows then.
     private static func importGraph(_ directory: String, _ arguments: [String]) throws {

@@ -68,10 +68,10 @@ struct SocialGraph {
         }
     }
 
-    /// The one of the benchmarks, made by their generator; nil where that, or what it needs, is not there.
+    /// The one of the benchmarks, made by their generator; nil where Python or numpy is not there.
     static func benchmark(in directory: String) throws -> SocialGraph? {
-        let generator = parentDirectory(ConfigurationSet.repository) + "/shared/bench/gen_social.py"
-        guard POSIXFileSystem().exists(generator), let python = findProgram("python3") else { return nil }
+        let generator = ConfigurationSet.repository + "/Benchmarks/social/gen_social.py"
+        guard let python = findProgram("python3") else { return nil }
         let outcome = try Program.run([generator, directory], program: python)
         guard outcome.status == 0 else { return nil }
         let bytes = try POSIXFileSystem().readAll(directory + "/friends.csv")
