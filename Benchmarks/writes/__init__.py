@@ -1,0 +1,1 @@
+"""Durable writes beside other databases: `bench_replicated` and `bench_bulk`."""
