@@ -5,6 +5,7 @@ BUILD := .build/release
 MEMBERS ?= 3
 
 .PHONY: help cluster stop build install deb wheel test test-quick test-apps soak lint format bench docs clean
+.PHONY: bench-failover bench-replicated bench-analytics bench-python
 
 help:
 	@sed -n 's/^## //p' Makefile
@@ -69,10 +70,27 @@ lint:
 format:
 	tools/lint --mend
 
-## make bench       the figures of docs/performance.md
+## make bench       writes, HTTP and import for docs/performance.md, which has the commands for its other figures
 bench:
 	tools/prepare bench
 	Benchmarks/bench
+
+## make bench-failover, bench-replicated, bench-analytics, bench-python
+##                  each repeats one of the README's figures
+bench-failover: build
+	tools/prepare bench
+	IntegrationTests/run faults failover --runs 20
+
+bench-replicated: build
+	tools/prepare bench
+	Benchmarks/bench_replicated
+
+bench-analytics: build
+	tools/prepare bench
+	Benchmarks/bench_analytics
+
+bench-python: wheel
+	Benchmarks/bench_python
 
 ## make docs        the pages that are made from the code
 docs: build
