@@ -1,9 +1,10 @@
 """Servers and clusters with several databases, users and roles, and their backups, as a release left them."""
 
+import functools
 import json
 import os
 
-from harness import Connection, Instance, Members, until
+from harness import Instance, Members, basic, until
 from harness.bolt import FAILURE, PULL, RECORD, RUN, BoltClient, message, messages, unpack
 
 from .common import run
@@ -57,6 +58,11 @@ def _settings(case):
     return case.release.json(QUESTIONS)["settings"] | WITHOUT_HTTPS
 
 
+def _operator(case):
+    """A question that has an administrator's login."""
+    return case.release.json(QUESTIONS)["questions"][0]
+
+
 def server(case, file):
     with Instance(case.program, case.release.unpack(file, case.directory), _settings(case)) as instance:
         return _ask(case, instance, ["stores"])
@@ -65,7 +71,7 @@ def server(case, file):
 def way_back(case, file):
     """The release serves the installation again after this build has had it."""
     instance = Instance(case.program, case.release.unpack(file, case.directory), _settings(case))
-    operator = case.release.json(QUESTIONS)["questions"][0]
+    operator = _operator(case)
     with instance:
         for database in ["neo4j", "sales"]:
             for text in ["CREATE (n:Passing) DELETE n", "CALL db.checkpoint()"]:
@@ -89,11 +95,15 @@ def cluster(case, file):
     secret = os.path.join(directory, "cluster.secret")
     with open(secret, "w") as output:
         output.write(os.urandom(24).hex())
-    with Members(case.program, directory, _settings(case) | {"martlet.security.secret_file": secret}) as members:
+    members = Members(case.program, directory, _settings(case) | {"martlet.security.secret_file": secret})
+    operator = _operator(case)
+    for member in members:
+        member.connect = functools.partial(member.connect, basic(operator["user"], operator["password"]))
 
-        def status(member):
-            return json.loads(Connection(member.http).ask("/hastatus")[1])
+    def status(member):
+        return json.loads(member.connect().ask("/hastatus")[1])
 
+    with members:
         until("every database counts on every member", lambda: not any(status(one)["problem"] for one in members))
         found = _ask(case, members.slave(), ["stores", "cluster"])
         versions = {status(member)["cluster_version"] for member in members}
