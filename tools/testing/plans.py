@@ -5,8 +5,6 @@ from .runner import Stage
 
 LAYERS = {path.parent.name.lower(): path.parent.name for path in sorted(ROOT.glob("Tests/*/*Tests"))}
 
-# These hold every thread of the pool, and would starve tests that wait for sockets and clocks.
-ENGINE = "StorageTests|QueryEngineTests"
 SIMULATION = "SimulationTests|LostStateModelTests"
 # Swift Testing waits for the process of an exit test for ever if another test has left a child that has ended.
 EXIT_TEST = "aPeerThatDoesNotReadCostsNoMoreThanItsQueue"
@@ -48,45 +46,61 @@ def build() -> list[Stage]:
     ]
 
 
+def serial(name: str, wanted: str, *, without: str = "", **variables: str) -> Group:
+    """One test at a time. Side by side, those that compute hold every thread of the pool and starve those that wait."""
+    arguments = ["--filter", wanted, *(["--skip", without] if without else []), "--no-parallel"]
+    return swift(name, *arguments, variables=SHORT | variables)
+
+
+def modules_of(*layers: str) -> str:
+    """A pattern for all tests of these layers."""
+    names = [path.name for layer in layers for path in sorted(ROOT.glob(f"Tests/{layer}/*Tests"))]
+    return rf"^({'|'.join(names)})\."
+
+
 def everything() -> list[Stage]:
-    others = f"{ENGINE}|{SIMULATION}|EndToEndTests|{EXIT_TEST}"
-    first = [swift("engine", "--filter", ENGINE), swift("end-to-end", "--filter", PATIENT, "--no-parallel")]
-    unit_tests = [
-        swift("modules", "--skip", others, variables=SHORT | FEW_AT_ONCE | {"MARTLET_INVARIANTS": "1"}),
-        swift("exit", "--filter", EXIT_TEST),
-    ]
+    """After the build, the time is nearly all processor time. So both stages are planned to keep two cores busy."""
     # These depend on the timeouts of their clusters, so nothing else runs at their priority.
     timed = [
-        swift("end-to-end-timed", "--filter", "EndToEndTests", "--skip", PATIENT, "--no-parallel"),
+        serial("end-to-end-timed", modules_of("EndToEnd"), without=PATIENT),
         suite("faults", "ci"),
         suite("overload", "-k", f"not ({LONG_OVERLOAD})"),
     ]
+    # These only compute, and take what the timed ones leave.
     untimed = [
-        suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5"),
+        serial("queries", r"^QueryEngineTests\."),
+        serial("simulation", SIMULATION),
+        serial("storage", r"^StorageTests\."),
+        serial("engine", modules_of("Engine"), without=r"^(QueryEngineTests|StorageTests)\."),
         suite("applications"),
-        swift("simulation", "--filter", SIMULATION),
+        suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5", "gds"),
+        suite("answers"),
         suite("from_neo4j"),
+        suite("rest_clients", "neo4jrestclient", "bulbs"),
     ]
-    # The longest first.
-    integration = [
-        *map(suite, ["web", "operation", "python"]),
-        suite("backups", "-k", f"not ({LONG_BACKUPS})"),
-        suite("releases", "--brief"),
+    # A layer that is not named above lands here.
+    other_layers = [
+        serial(name.lower() + "-layer", modules_of(name), without=f"{SIMULATION}|{EXIT_TEST}", MARTLET_INVARIANTS="1")
+        for name in sorted(set(LAYERS.values()) - {"Engine", "EndToEnd"})
+    ]
+    # These mostly wait for their servers. The longest first.
+    patient = [
+        *map(suite, ["operation", "python"]),
         suite("databases", "-k", "not test_rare"),
+        serial("end-to-end", PATIENT),
+        suite("releases", "--brief"),
+        suite("backups", "-k", f"not ({LONG_BACKUPS})"),
+        suite("web"),
         suite("transactions", "-k", f"not ({LONG_TRANSACTIONS})"),
+        *other_layers,
         suite("manual"),
         suite("access", "-k", "not test_described"),
-        suite("rest_clients", "neo4jrestclient", "bulbs"),
-        *map(suite, ["logins", "algorithms", "shell", "drivers", "neo4j_5", "library", "kubernetes", "monitoring"]),
+        *map(suite, ["logins", "neo4j_5", "monitoring", "matrix", "kubernetes", "algorithms", "shell", "drivers"]),
+        *map(suite, ["library", "tooling"]),
+        swift("exit", "--filter", EXIT_TEST),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
-    return [
-        *build(),
-        Stage(first, width=2),
-        Stage(unit_tests),
-        Stage(timed, background=untimed),
-        Stage(integration, width=3),
-    ]
+    return [*build(), Stage(timed, background=untimed, background_width=2), Stage(patient, width=5)]
 
 
 def soak() -> list[Stage]:
@@ -97,6 +111,7 @@ def soak() -> list[Stage]:
     sanitize = f"swift test -c release --sanitize=thread --scratch-path .build-tsan --filter {sanitized}"
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [
+        suite("matrix", MARTLET_POINTS="all"),
         suite("package"),
         suite("containers"),
         suite("python", MARTLET_ROUNDS="3000", MARTLET_FROM_GIT="1"),
@@ -134,8 +149,8 @@ def quick() -> list[Stage]:
 
 
 def layer(name: str, pattern: str) -> list[Stage]:
-    # The tests of Network include EXIT_TEST.
-    arguments = ["--filter", pattern or ".", *(["--no-parallel"] if name in ("EndToEnd", "Network") else [])]
+    # These wait for sockets, and Swift 6.2 ignores FEW_AT_ONCE. The tests of Network include EXIT_TEST.
+    arguments = ["--filter", pattern or ".", *(["--no-parallel"] if name in ("Data", "EndToEnd", "Network") else [])]
     needs = "test" if name == "EndToEnd" else "build"
     return [
         Stage([step("build", f"tools/prepare {needs} && tools/build --tests", MARTLET_LAYER=name)]),

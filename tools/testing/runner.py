@@ -1,6 +1,7 @@
 """Runs stages one after the other, and the groups of a stage side by side."""
 
 import math
+import time
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, field
 
@@ -14,13 +15,14 @@ class Stage:
     # How many of them run at a time. Each then gets a session: Linux shares the CPU equally among sessions (autogroups),
     # so the clients of one group do not starve the low-priority query threads of another.
     width: int = 1
-    # These run one at a time, with the CPU time that the others leave.
+    # These run with the CPU time that the others leave.
     background: list[Group] = field(default_factory=list)
+    background_width: int = 1
 
     def run(self, limit_seconds: float) -> list[Outcome]:
         outcomes = []
         print("== " + ", ".join(group.name for group in self.groups + self.background), flush=True)
-        with ThreadPoolExecutor(self.width) as front, ThreadPoolExecutor(1) as back:
+        with ThreadPoolExecutor(self.width) as front, ThreadPoolExecutor(self.background_width) as back:
             futures = [
                 front.submit(group.run, limit_seconds if group.has_tests else math.inf, False, self.width > 1)
                 for group in self.groups
@@ -40,6 +42,7 @@ def run(stages: list[Stage], limit_seconds: float) -> int:
     """Returns the exit code. A failed step, such as the build, ends the run; failed tests do not."""
     print(f"The logs are in {LOGS.relative_to(ROOT)}.")
     outcomes: list[Outcome] = []
+    began = time.monotonic()
     for stage in stages:
         outcomes += stage.run(limit_seconds)
         steps = {group.name for group in stage.groups if not group.has_tests}
@@ -47,7 +50,9 @@ def run(stages: list[Stage], limit_seconds: float) -> int:
             break
     # Some CI systems show only the end of the output.
     causes = [line for outcome in outcomes if outcome.failed for line in outcome.causes()]
-    print("", *outcomes, *skips.report(outcomes), *causes, sep="\n")
+    cpu_seconds = sum(outcome.cpu_seconds for outcome in outcomes)
+    total = f"{time.monotonic() - began:5.0f} s {cpu_seconds:5.0f} s CPU  in all"
+    print("", *outcomes, total, *skips.report(outcomes), *causes, sep="\n")
     passed, failed, skipped = map(sum, zip(*((one.passed, one.failed, one.skipped) for one in outcomes)))
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return int(failed > 0)
