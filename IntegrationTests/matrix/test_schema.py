@@ -1,5 +1,7 @@
 """Constraints and indexes."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 from handle import WRITES, promise, refused
 
 CONSTRAINTS = [*WRITES, "CONSTRAINT MANAGEMENT ON DATABASE {db}", "SHOW INDEX ON DATABASE {db}"]
@@ -26,6 +28,17 @@ def test_a_constraint_holds_when_its_transaction_is_committed(handle):
     assert handle.run(RULES) == [["one", "ONLINE"]]
     with refused("ConstraintValidationFailed"):
         handle.run("CREATE (:Item {k: 1})")
+
+
+@promise(needs=CONSTRAINTS)
+def test_a_constraint_holds_for_each_of_the_clients_that_create_it_at_once(handle):
+    def start_up(client):
+        client.run("CREATE CONSTRAINT one IF NOT EXISTS FOR (n:Item) REQUIRE n.k IS UNIQUE")
+        return client.run("SHOW CONSTRAINTS YIELD state")
+
+    clients = [handle.another_client() for _ in range(3)]
+    with ThreadPoolExecutor(len(clients)) as pool:
+        assert list(pool.map(start_up, clients)) == [[["ONLINE"]]] * len(clients)
 
 
 @promise(needs=CONSTRAINTS)

@@ -43,6 +43,18 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 2])
+    func ifNotExistsWaitsForAConstraintThatIsStillBeingChecked(copyCount: Int) throws {
+        try withDatabase { db in
+            try db.query("UNWIND range(1, $count) AS i CREATE (:Item {k: 1})", ["count": .integer(Int64(copyCount))])
+            // This call returns before the graph is checked.
+            try db.write { try $0.createUniquenessConstraint(label: "Item", keys: ["k"]) }
+            let failure = code { try db.query("CREATE CONSTRAINT IF NOT EXISTS FOR (n:Item) REQUIRE n.k IS UNIQUE") }
+            #expect(failure == (copyCount == 1 ? nil : .constraintCreationFailed))
+            #expect(try db.query(Self.states).single(as: [String].self).contains("ONLINE") == (copyCount == 1))
+        }
+    }
+
     @Test func aTaskWaitsForItsConstraintToo() async throws {
         let db = try GraphDatabase.inMemory()
         try await db.query("CREATE (:Item {k: 1}), (:Item {k: 1})")

@@ -53,13 +53,12 @@ private final class SchemaChangeOperator: Operator {
             do throws(GraphError) {
                 try changes.create(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
             } catch  where error.code == .schemaRuleExists {
-                guard let conflict = changes.conflict(rule, on: target, keys, name: name, ifNotExists: ifNotExists)
-                else {
-                    return true
+                if let conflict = changes.conflict(rule, on: target, keys, name: name, ifNotExists: ifNotExists) {
+                    let code = command.hasLegacySyntax ? error.code : conflict.code
+                    throw GraphError(code, conflict.opening + error.message)
                 }
-                let code = command.hasLegacySyntax ? error.code : conflict.code
-                throw GraphError(code, conflict.opening + error.message)
             }
+            if ifNotExists, rule != .index { try changes.awaitConstraintOfAnother(rule, on: target, keys) }
         case .drop(let name, let ifExists, let isConstraint):
             let name = try resolve(name)
             guard let rule = frame.transaction.schemaRule(named: name), (rule.kind == .index) != isConstraint else {
@@ -119,6 +118,25 @@ private struct SchemaChanges {
             return namesake.kind == .index ? .indexNamed(namesake.name) : .constraintNamed(namesake.name)
         }
         return covering?.kind == .index ? .indexOnProperties : .constraintOnProperties
+    }
+
+    /// IF NOT EXISTS may have found a constraint that another client has just created. This client counts on it too, so it
+    /// waits for the same outcome. A transaction with changes does not: the other client may need its locks.
+    fileprivate func awaitConstraintOfAnother(
+        _ rule: SchemaCommand.Rule, on target: SchemaCommand.Target, _ keys: [String]
+    ) throws(GraphError) {
+        guard !frame.transaction.hasWrites, let surroundings = frame.control.surroundings else { return }
+        let kinds: [SchemaRule.Kind] = rule == .key ? [.uniqueness, .existence] : [rule.storedKind]
+        let pending = kinds.compactMap { find($0, target, keys, inForce: true) }.filter { $0.state != .online }
+        for awaited in pending {
+            try surroundings.wait(frame.control) { latest throws(GraphError) in
+                let current = latest.schemaRules.first { $0.id == awaited.id }
+                if let current, current.state != .failed { return current.state == .online }
+                let reason = current?.failure ?? "another client began it, and it has failed or was dropped: try again"
+                throw GraphError(
+                    .constraintCreationFailed, "Unable to create constraint \"\(awaited.name)\": \(reason)")
+            }
+        }
     }
 
     /// Makes the two rules of a key (``Constraint``), as far as they are missing. Returns whether any was.
