@@ -5,6 +5,7 @@ import os
 import shutil
 from typing import Any
 
+from harness import until
 from harness.bolt import BoltClient, BoltError
 
 from .common import Failed, Server, run
@@ -34,6 +35,15 @@ def _ask(case: Any, server: Server, when: str, questions: str = QUERIES) -> list
     return found
 
 
+def _await_other_analyzers(case: Any, server: Server) -> None:
+    """An index may be built anew for one reason: the stemmer or the Unicode tables here are not those of the release."""
+    for [name] in _rows(server, "SHOW INDEXES YIELD name, state WHERE state = 'POPULATING' RETURN name"):
+        _rows(server, f"CALL db.awaitIndex('{name}')")
+        reason = f'rebuilds the full-text index "{name}": it was built with another stemmer or Unicode version'
+        until(f"the log says why {name} was built anew", lambda: reason in server.log(), 30)
+        case.note = "after a rebuild of its full-text indexes"
+
+
 def _check(case: Any, store: str, file: str) -> list[str]:
     """The answers stay when this build has put files of its own on top of the release's.
 
@@ -42,6 +52,7 @@ def _check(case: Any, store: str, file: str) -> list[str]:
     questions = file.partition("-")[0] + "-queries.json"
     run(case.program, "check", store)
     with Server(case.program, store) as server:
+        _await_other_analyzers(case, server)
         found = _ask(case, server, "as it was", questions)
         _rows(server, CHANGE)
         _rows(server, CHECKPOINT)

@@ -47,8 +47,10 @@ def read_only(case):
             _replace(member, case.program, members)
         if members.master() is not first:
             cluster("switch-master", "--to", "1")
-        if "member 3 forgets it at its next restart" not in cluster("read-only").stderr:
-            found.append("the command does not name the member that is not upgraded")
+        # Later releases keep the mode through restarts.
+        forgets = case.release.version() == FIRST_VERSION
+        if ("member 3 forgets it at its next restart" in cluster("read-only").stderr) != forgets:
+            found.append(f"the command does {'not ' if forgets else ''}warn of the member that is not upgraded")
         expect_refusals("after the command")
         # The coordinator of the release passes the mode on.
         first.end(signal.SIGKILL)
