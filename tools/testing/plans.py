@@ -78,10 +78,10 @@ def everything() -> list[Stage]:
         suite("from_neo4j"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
     ]
-    # A layer that is not named above lands here.
+    # A layer that is not named above lands here. Server takes longest.
     other_layers = [
         serial(name.lower() + "-layer", modules_of(name), without=f"{SIMULATION}|{EXIT_TEST}", MARTLET_INVARIANTS="1")
-        for name in sorted(set(LAYERS.values()) - {"Engine", "EndToEnd"})
+        for name in sorted(set(LAYERS.values()) - {"Engine", "EndToEnd"}, reverse=True)
     ]
     # These mostly wait for their servers. The longest first.
     patient = [
@@ -91,8 +91,8 @@ def everything() -> list[Stage]:
         suite("releases", "--brief"),
         suite("backups", "-k", f"not ({LONG_BACKUPS})"),
         suite("web"),
-        suite("transactions", "-k", f"not ({LONG_TRANSACTIONS})"),
         *other_layers,
+        suite("transactions", "-k", f"not ({LONG_TRANSACTIONS})"),
         suite("manual"),
         suite("access", "-k", "not test_described"),
         *map(suite, ["logins", "neo4j_5", "monitoring", "matrix", "kubernetes", "algorithms", "shell", "drivers"]),
