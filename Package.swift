@@ -91,11 +91,18 @@ func program(_ name: String, at path: String, _ imports: [String], linking: [Lin
         linkerSettings: linking)
 }
 
+/// Tests are not shipped, so the compiler need not check its own work on them. And nothing waits for their interfaces, which a
+/// second process would type-check again. Together that is a quarter of the time for an unoptimized target.
+let quickToCompile = SwiftSetting.unsafeFlags(
+    ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify", "-no-emit-module-separately-wmo"],
+    .when(configuration: .release))
+
 /// - Parameter optimized: for tests that compute much themselves. Others compile several times faster without it.
 func tests(_ path: String, _ imports: [String], exclude: [String] = [], optimized: Bool = false) -> Target {
     .testTarget(
         name: name(of: path), dependencies: imports.map(dependency) + ["CBuildInfo"], path: "Tests/\(path)",
-        exclude: exclude, swiftSettings: swiftSettings + (optimized ? [] : [.unsafeFlags(["-Onone"])]))
+        exclude: exclude,
+        swiftSettings: swiftSettings + [quickToCompile] + (optimized ? [] : [.unsafeFlags(["-Onone"])]))
 }
 
 // MARK: Targets
@@ -259,6 +266,9 @@ targets += [
     module(
         "Support/Simulation", in: "Tests",
         ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
+    module(
+        "Support/QueryTestSupport", in: "Tests",
+        ["GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
     program("crash-writer", at: "Tests/Support/CrashWriter", ["GraphModel", "FileSystem", "Storage"]),
     tests("Base/CryptographyTests", ["Cryptography"]),
     tests("Base/FileSystemTests", ["FileSystem", "TestSupport"]),
@@ -280,9 +290,16 @@ targets += [
     tests(
         "Engine/QueryEngineTests",
         [
-            "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport", "CDistance",
-            "SearchIndex", "Security",
-        ], optimized: true),
+            "GraphModel", "FileSystem", "MartletTime", "Storage", "Cypher", "QueryEngine", "TestSupport",
+            "SearchIndex", "Security", "QueryTestSupport",
+        ]),
+    tests(
+        "Engine/QueryReferenceTests",
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "CDistance", "TestSupport",
+            "QueryTestSupport",
+        ],
+        optimized: true),
     tests(
         "Engine/SearchIndexTests", ["GraphModel", "FileSystem", "SearchIndex", "TestSupport"],
         exclude: ["Lucene", "Samples"]),
@@ -415,9 +432,8 @@ if environment["MARTLET_CORE_ONLY"] != nil {
 if sanitizesThreads {
     let files = [
         "StorageTests": ["ConcurrencyTests.swift"],
-        "QueryEngineTests": [
-            "VectorTests.swift", "ParallelTests.swift", "ForumGraph.swift", "SearchModelTests.swift", "Support.swift",
-        ],
+        "QueryEngineTests": ["VectorTests.swift", "ParallelTests.swift", "ForumGraph.swift"],
+        "QueryReferenceTests": ["SearchModelTests.swift"],
         "DatabaseTests": ["BackgroundWorkTests.swift", "TestMembers.swift", "Support.swift"],
     ]
     for target in targets {

@@ -68,10 +68,10 @@ def everything() -> list[Stage]:
     ]
     # These only compute, and take what the timed ones leave.
     untimed = [
-        serial("queries", r"^QueryEngineTests\."),
-        serial("simulation", SIMULATION),
+        serial("queries", r"^Query\w+Tests\."),
+        serial("simulation", SIMULATION, MARTLET_RUN_SECONDS="9"),
         serial("storage", r"^StorageTests\."),
-        serial("engine", modules_of("Engine"), without=r"^(QueryEngineTests|StorageTests)\."),
+        serial("engine", modules_of("Engine"), without=r"^(Query\w+Tests|StorageTests)\."),
         suite("applications"),
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5", "gds"),
         suite("answers"),

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Programs parse these texts, so they are those of APOC's manual.

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Procedures that run statements, merge entities or change the schema. The batches are part of one transaction here.

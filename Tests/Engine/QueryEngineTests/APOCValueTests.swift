@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Values that programs store or compare, and that must therefore be APOC's own.

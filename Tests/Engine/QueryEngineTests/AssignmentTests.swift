@@ -1,4 +1,5 @@
 import Cypher
+import QueryTestSupport
 import Testing
 
 /// Which changes of a SET its later items see.

@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Several variables of one name.

@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// A CASE that chooses among lists works as a key, in aggregates and in UNWIND.

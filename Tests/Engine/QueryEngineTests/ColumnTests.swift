@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Operators read columns of integers and of repeated strings where the store has such. Answers must be the same as with

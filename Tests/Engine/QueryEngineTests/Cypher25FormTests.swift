@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// GROUP BY, the shorthands of Cypher 25, and the values that Neo4j coerces.

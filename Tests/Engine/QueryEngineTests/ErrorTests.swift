@@ -1,6 +1,8 @@
 import Cypher
+import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import TestSupport
 import Testing
 
@@ -150,7 +152,7 @@ import Testing
 
     /// Random words, and queries with something changed: an answer or an error, never a crash, and soon.
     /// `MARTLET_REFERENCE_SEED` is where the seeds begin.
-    @Test(arguments: (0..<4).map { (environment("MARTLET_REFERENCE_SEED").flatMap { UInt64($0) } ?? 1) &+ $0 })
+    @Test(arguments: (0..<4).map { (processEnvironment()["MARTLET_REFERENCE_SEED"].flatMap { UInt64($0) } ?? 1) &+ $0 })
     func anythingGivesAnAnswerOrAnError(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         let graph = try Graph("CREATE (:Person {name: 'x', age: 4})-[:KNOWS]->(:Person {name: 'xy'}), ()-[:T]->()")

@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// A join by a sum or a difference of both sides finds its nodes in a sorted table, and gives what a scan gives.

@@ -1,7 +1,8 @@
-import TestSupport
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
+import TestSupport
 import Testing
 
 /// Plans on a graph with several labels. They are judged by the rows that their operators make, not by time.

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Joins that no hash table serves, subqueries whose rows share keys, and conditions that join the hops of a path. Each

@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Labels and types that are chosen by `|`, `&`, `!`, `%`, or given by expressions.

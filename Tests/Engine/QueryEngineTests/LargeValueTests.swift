@@ -1,5 +1,6 @@
 import FileSystem
 import GraphModel
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@ import Cypher
 import Glibc
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Statements of thousands of clauses, as dumps have them.

@@ -1,5 +1,6 @@
 import Cypher
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Syntax that the planner gets in another form: it must mean what was written.

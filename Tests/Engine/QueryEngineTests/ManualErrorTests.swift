@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// The names that errors of the manual's language have in answers of the manual's form.

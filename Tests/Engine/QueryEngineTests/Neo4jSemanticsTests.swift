@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Names, values and error codes that programs for Neo4j 5 rely on.

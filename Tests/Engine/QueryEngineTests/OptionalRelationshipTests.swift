@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Optional relationships of the manual's language, in every place where the grammar has them.

@@ -1,6 +1,7 @@
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import Synchronization
 import TestSupport
@@ -62,7 +63,7 @@ import Testing
             #expect(try run(query, graph, visitors) == expected)
             #expect(visitors.morselCount.load(ordering: .relaxed) > 0)
         }
-        let helpers = VectorTests.Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         for _ in 0..<3 { #expect(try run(query, graph, helpers) == expected) }
     }

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// A later clause reads the parts of a list or map that WITH writes out, without that list or map.

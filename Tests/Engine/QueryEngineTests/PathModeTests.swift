@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import TestSupport
 import Testing
 

@@ -1,4 +1,5 @@
 import QueryEngine
+import QueryTestSupport
 import Storage
 import Testing
 

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// An option is obeyed, refused, or reported.

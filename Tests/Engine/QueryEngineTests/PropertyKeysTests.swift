@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// `keys(n)` and `n[key]` agree with the map of all properties.

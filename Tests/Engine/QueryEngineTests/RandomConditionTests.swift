@@ -1,3 +1,4 @@
+import QueryTestSupport
 import Testing
 
 /// A condition with `rand()` is drawn for each match. The bounds are more than seven standard deviations wide.

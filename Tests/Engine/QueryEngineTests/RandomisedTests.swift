@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

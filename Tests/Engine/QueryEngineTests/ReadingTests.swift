@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Ann (0) -KNOWS[0]-> Bob (1) -KNOWS[1]-> Cid (2) -KNOWS[2]-> Ann; Ann -LIKES[3]-> Cid; Dan (3) is alone.

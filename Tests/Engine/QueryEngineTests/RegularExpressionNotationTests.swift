@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// Java's notation of regular expressions. What is expected here is what Java 17 says.

@@ -1,3 +1,4 @@
+import QueryTestSupport
 import Testing
 
 @Suite struct RoundingTests {

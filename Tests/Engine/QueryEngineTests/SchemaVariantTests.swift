@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

@@ -1,6 +1,7 @@
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

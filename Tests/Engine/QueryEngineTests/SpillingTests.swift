@@ -2,24 +2,16 @@ import Cypher
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import Synchronization
 import Testing
-
-extension SpillDirectory {
-    static func inMemory(
-        _ disk: CrashableFileSystem = CrashableFileSystem(), limit: Int = .max, forcedByteCount: Int? = nil
-    ) throws -> SpillDirectory {
-        try disk.createDirectory("spill")
-        return SpillDirectory("spill", fileSystem: disk, byteCountMaximum: limit, forcedByteCount: forcedByteCount)
-    }
-}
 
 @Suite struct SpillingTests {
     private static let sort = "UNWIND range(1, 200000) AS i WITH 'row ' + (i * 7919 % 200000) AS s ORDER BY s RETURN s"
 
     private func control(
-        _ spill: SpillDirectory?, _ budget: MemoryBudget = MemoryBudget(), helpers: VectorTests.Helpers? = nil
+        _ spill: SpillDirectory?, _ budget: MemoryBudget = MemoryBudget(), helpers: CompetingHelpers? = nil
     ) -> ExecutionControl {
         ExecutionControl(
             statementInstant: nil, surroundings: helpers, memory: QueryMemory(budget: budget, spill: spill))
@@ -50,7 +42,7 @@ extension SpillDirectory {
         try graph.run("MATCH (a), (b) WHERE id(b) = a.k CREATE (a)-[:T]->(b)")
         var options = QueryEngine.Options()
         (options.batchRowCount, options.helpAfterNanoseconds) = (50, 0)
-        let (transaction, helpers) = (graph.store.beginRead(), VectorTests.Helpers())
+        let (transaction, helpers) = (graph.store.beginRead(), CompetingHelpers())
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
         let (expected, spill) = (

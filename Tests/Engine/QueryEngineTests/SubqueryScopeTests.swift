@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// The outer variables of a subquery stay in scope to its closing brace.

@@ -1,6 +1,7 @@
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing
@@ -67,7 +68,7 @@ import Testing
         var options = QueryEngine.Options()
         options.mergesRows = false
         let (plain, fast) = (QueryEngine(options), Self.engine(batchRowCount: [1024, 16, 3][Int(seed % 3)]))
-        let helpers = VectorTests.Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         var talliedCount = 0
         for _ in 0..<40 {

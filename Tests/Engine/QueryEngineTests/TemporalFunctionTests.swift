@@ -1,8 +1,9 @@
-import MartletTime
 import Cypher
 import FileSystem
 import GraphModel
+import MartletTime
 import QueryEngine
+import QueryTestSupport
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import Cypher
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Testing
 
 /// A statement that works while the types of its operands are unknown is never refused when they are known.

@@ -1,6 +1,7 @@
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import Synchronization
 import TestSupport
@@ -103,29 +104,12 @@ import Testing
         "WHERE ¿ RETURN percentileDisc(n.i, 0.3), percentileCont(n.f, 0.75), round(stDev(n.k), 6), min(n.m)",
     ]
 
-    /// Takes some morsels before the query's thread goes on, and competes with it for the others. From query to query these are
-    /// none, a few or all.
-    final class Helpers: QueryHelping {
-        let settings: [SettingDescription] = []
-        let servers: [ServerDescription] = []
-        let helperCountMaximum = 1
-        let hasIdleCore = true
-        let threads = Mutex<[DedicatedThread]>([])
-
-        func wait(_ control: ExecutionControl, untilSchema isMet: (Transaction) throws(GraphError) -> Bool) {}
-
-        func help(_ work: @escaping @Sendable () -> Bool) {
-            for _ in 0..<threads.withLock({ $0.count % 13 }) { _ = work() }
-            threads.withLock { $0.append(DedicatedThread(name: "helper") { while work() {} }) }
-        }
-    }
-
     @Test(arguments: 1...8 as ClosedRange<UInt64>)
     func randomExpressions(seed: UInt64) throws {
         let graph = try Self.makeGraph(isChanged: seed % 2 == 0)
         var expressions = Expressions(generator: SeededGenerator(seed: seed))
-        let helpers = Helpers()
-        func lines(_ query: String, vectorsFrom rowCount: Int, _ helpers: Helpers? = nil) throws -> [String] {
+        let helpers = CompetingHelpers()
+        func lines(_ query: String, vectorsFrom rowCount: Int, _ helpers: CompetingHelpers? = nil) throws -> [String] {
             var options = QueryEngine.Options()
             (options.vectorRowCountMinimum, options.helpAfterNanoseconds) = (rowCount, 0)
             options.batchRowCount = seed % 4 < 2 ? 40 : 150
@@ -216,7 +200,7 @@ import Testing
         let graph = try Self.makeGraph(isChanged: false)
         var options = QueryEngine.Options()
         (options.helpAfterNanoseconds, options.batchRowCount) = (0, 40)
-        let helpers = Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         let query = "MATCH (a:P) OPTIONAL MATCH (a)-[r]->(n:Q) WITH \(ending), count(*)"
         let transaction = graph.store.beginRead()
@@ -237,7 +221,7 @@ import Testing
         let graph = try Self.makeGraph(isChanged: true)
         var options = QueryEngine.Options()
         (options.helpAfterNanoseconds, options.batchRowCount) = (0, 40)
-        let helpers = Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         func lines(_ value: String) throws -> [String] {
             let transaction = graph.store.beginRead()

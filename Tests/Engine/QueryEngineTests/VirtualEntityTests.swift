@@ -1,4 +1,5 @@
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// Nodes and relationships that exist only in the result of a procedure.

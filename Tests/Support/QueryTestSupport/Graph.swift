@@ -1,42 +1,41 @@
-import Cypher
-import GraphModel
-import QueryEngine
-import Storage
-import TestSupport
-import Testing
+package import Cypher
+package import GraphModel
+package import QueryEngine
+package import Storage
+internal import TestSupport
 
 /// A small in-memory database to ask questions of.
-final class Graph {
-    let store: Store
-    let committer: LocalCommitter
-    let engine = QueryEngine()
+package final class Graph {
+    package let store: Store
+    package let committer: LocalCommitter
+    package let engine = QueryEngine()
 
-    struct Answer {
-        var columns: [String] = []
-        var rows: [[Value]] = []
-        var statistics = QueryStatistics()
+    package struct Answer {
+        package var columns: [String] = []
+        package var rows: [[Value]] = []
+        package var statistics = QueryStatistics()
 
         /// Rows as text, in a fixed order: for comparing answers that have none.
-        var sorted: [String] { rows.map { $0.map(\.text).joined(separator: " | ") }.sorted() }
+        package var sorted: [String] { rows.map { $0.map(\.text).joined(separator: " | ") }.sorted() }
         /// Rows as text.
-        var lines: [String] { rows.map { $0.map(\.text).joined(separator: " | ") } }
+        package var lines: [String] { rows.map { $0.map(\.text).joined(separator: " | ") } }
     }
 
-    init(_ store: Store) throws {
+    package init(_ store: Store) throws {
         self.store = store
         committer = try LocalCommitter(store)
     }
 
-    convenience init() throws { try self.init(try makeSmallStore()) }
+    package convenience init() throws { try self.init(try makeSmallStore()) }
 
-    convenience init(_ creation: String) throws {
+    package convenience init(_ creation: String) throws {
         try self.init()
         try run(creation)
     }
 
     /// Runs one statement in a transaction of its own and commits it.
     @discardableResult
-    func run(
+    package func run(
         _ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9,
         control: ExecutionControl = ExecutionControl(), reserve: Int = 3000
     ) throws -> Answer {
@@ -48,7 +47,7 @@ final class Graph {
         return answer
     }
 
-    static func run(
+    package static func run(
         _ prepared: PreparedQuery, _ transaction: Transaction, _ parameters: [String: Value] = [:],
         _ control: ExecutionControl = ExecutionControl()
     ) throws -> Answer {
@@ -62,17 +61,21 @@ final class Graph {
     }
 
     /// The rows as text, in the order they come.
-    func lines(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws -> [String] {
+    package func lines(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws
+        -> [String]
+    {
         try run(query, parameters, dialect: dialect).lines
     }
 
     /// The rows as text, sorted.
-    func sorted(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws -> [String] {
+    package func sorted(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws
+        -> [String]
+    {
         try run(query, parameters, dialect: dialect).sorted
     }
 
     /// The rows as text, in the order in which the plainest plan gives them.
-    func plainLines(_ query: String, _ parameters: [String: Value] = [:]) throws -> [String] {
+    package func plainLines(_ query: String, _ parameters: [String: Value] = [:]) throws -> [String] {
         var options = QueryEngine.Options()
         options.mergesRows = false
         let transaction = store.beginRead()
@@ -81,33 +84,39 @@ final class Graph {
     }
 
     /// The rows as text, in a transaction that is open.
-    func lines(in transaction: Transaction, _ query: String) throws -> [String] {
+    package func lines(in transaction: Transaction, _ query: String) throws -> [String] {
         try Self.run(engine.prepare(query, dialect: .cypher9, over: transaction), transaction).lines
     }
 
-    func sorted(in transaction: Transaction, _ query: String) throws -> [String] {
+    package func sorted(in transaction: Transaction, _ query: String) throws -> [String] {
         try lines(in: transaction, query).sorted()
     }
 
-    func value(in transaction: Transaction, _ query: String) throws -> Value {
+    package func value(in transaction: Transaction, _ query: String) throws -> Value {
         let answer = try Self.run(engine.prepare(query, dialect: .cypher9, over: transaction), transaction)
-        return try #require(answer.rows.first?.first)
+        guard let value = answer.rows.first?.first else { throw GraphError(.general, "\(query): no value") }
+        return value
     }
 
     /// The text of a plan, without its estimates.
-    func plan(_ query: String) throws -> String {
+    package func plan(_ query: String) throws -> String {
         try lines("EXPLAIN " + query).joined().replacing(/\s+\[estimated \d+\]/, with: "")
     }
 
     /// The only value of the only row.
-    func value(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws -> Value {
+    package func value(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) throws
+        -> Value
+    {
         let answer = try run(query, parameters, dialect: dialect)
-        try #require(answer.rows.count == 1 && answer.rows[0].count == 1, "\(query): \(answer.lines)")
+        guard answer.rows.count == 1, answer.rows[0].count == 1 else {
+            throw GraphError(.general, "\(query): not one value, but \(answer.lines)")
+        }
         return answer.rows[0][0]
     }
 
     /// The error that a query ends with.
-    func error(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) -> GraphError? {
+    package func error(_ query: String, _ parameters: [String: Value] = [:], dialect: Dialect = .cypher9) -> GraphError?
+    {
         do {
             try run(query, parameters, dialect: dialect)
             return nil
@@ -118,7 +127,7 @@ final class Graph {
 }
 
 extension Value {
-    var text: String {
+    package var text: String {
         switch self {
         case .null: "null"
         case .boolean(let flag): "\(flag)"

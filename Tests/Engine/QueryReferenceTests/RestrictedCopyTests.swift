@@ -1,5 +1,6 @@
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing
@@ -114,7 +115,7 @@ import Testing
         options.batchRowCount = 128
         options.helpAfterNanoseconds = 0
         let engine = QueryEngine(options)
-        let helpers = VectorTests.Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         func ask(_ statement: String, as origin: QueryOrigin?) throws -> [String] {
             let prepared = try engine.prepare(statement, dialect: .cypher9, over: whole.store.beginRead())

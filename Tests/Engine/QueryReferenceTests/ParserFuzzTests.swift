@@ -2,6 +2,7 @@ import Cypher
 import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import CDistance
 import FileSystem
 import GraphModel
+import QueryTestSupport
 import Storage
 import TestSupport
 import Testing

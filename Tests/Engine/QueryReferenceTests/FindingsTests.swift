@@ -1,5 +1,6 @@
 import Cypher
 import GraphModel
+import QueryTestSupport
 import Testing
 
 /// What the random queries have found, each as small as it became.

@@ -1,10 +1,11 @@
-import Synchronization
-import FileSystem
 import Cypher
+import FileSystem
 import GraphModel
 import QueryEngine
+import QueryTestSupport
 import Security
 import Storage
+import Synchronization
 import TestSupport
 
 /// One random graph, in dictionaries and in a store, and the ways to ask it.
@@ -225,7 +226,7 @@ struct DifferentialRun {
         let prepared: PreparedQuery
         do { prepared = try engine.prepare(text, dialect: dialect, over: transaction) } catch { return .refused(error) }
         fired.formUnion(prepared.firedRules.keys)
-        let helpers = VectorTests.Helpers()
+        let helpers = CompetingHelpers()
         defer { for thread in helpers.threads.withLock({ $0 }) { thread.join() } }
         do {
             // With every third graph, operators spill after a few rows.
