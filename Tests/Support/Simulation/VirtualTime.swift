@@ -4,10 +4,19 @@ import Replication
 struct EventQueue {
     struct Entry {
         let at: UInt64
-        let sequence: UInt64
         let event: SimulationEvent
     }
-    private var heap: [Entry] = []
+
+    /// An entry of the heap. It holds no reference, so comparing and moving it is cheap.
+    private struct Key {
+        let at: UInt64
+        let sequence: UInt64
+        let slot: Int
+    }
+
+    private var heap: [Key] = []
+    private var slots: [SimulationEvent?] = []
+    private var freeSlots: [Int] = []
     private var sequence: UInt64 = 0
 
     var isEmpty: Bool { heap.isEmpty }
@@ -15,7 +24,9 @@ struct EventQueue {
 
     mutating func schedule(_ event: SimulationEvent, at time: UInt64) {
         sequence += 1
-        heap.append(Entry(at: time, sequence: sequence, event: event))
+        let slot = freeSlots.popLast() ?? slots.count
+        if slot == slots.count { slots.append(event) } else { slots[slot] = event }
+        heap.append(Key(at: time, sequence: sequence, slot: slot))
         var child = heap.count - 1
         while child > 0 {
             let parent = (child - 1) / 2
@@ -26,24 +37,30 @@ struct EventQueue {
     }
 
     mutating func next() -> Entry? {
-        guard let first = heap.first else { return nil }
+        guard let first = heap.first, let event = slots[first.slot].take() else { return nil }
+        freeSlots.append(first.slot)
+        removeFirstKey()
+        return Entry(at: first.at, event: event)
+    }
+
+    private mutating func removeFirstKey() {
         let last = heap.removeLast()
-        if heap.isEmpty { return first }
+        if heap.isEmpty { return }
         heap[0] = last
         var parent = 0
         while true {
             var least = parent
-            for child in [2 * parent + 1, 2 * parent + 2]
+            for child in 2 * parent + 1...2 * parent + 2
             where child < heap.count && Self.precedes(heap[child], heap[least]) {
                 least = child
             }
-            if least == parent { return first }
+            if least == parent { return }
             heap.swapAt(parent, least)
             parent = least
         }
     }
 
-    private static func precedes(_ a: Entry, _ b: Entry) -> Bool { (a.at, a.sequence) < (b.at, b.sequence) }
+    private static func precedes(_ a: Key, _ b: Key) -> Bool { (a.at, a.sequence) < (b.at, b.sequence) }
 }
 
 /// Something that happens at one place of the simulated world. `incarnation` voids events of a process that is gone.
