@@ -79,7 +79,9 @@ public final class CrashableFileSystem: FileSystem {
     /// A copy of the disk as it may look after a power failure at this moment. The generator decides which unsynced
     /// data survived.
     public func crashClone(using generator: inout some RandomNumberGenerator) -> CrashableFileSystem {
-        let (durable, pending, directories) = state.withLock { ($0.durableNames, $0.pendingNames, $0.directories) }
+        let (durable, pending, directories, contents) = state.withLock {
+            ($0.durableNames, $0.pendingNames, $0.directories, Self.contents(of: $0))
+        }
         var names = durable
         // In each directory the changes of names survive up to some point.
         var survivors: [String: Int] = [:]
@@ -95,12 +97,11 @@ public final class CrashableFileSystem: FileSystem {
         var copies: [ObjectIdentifier: Node] = [:]
         var clone = State()
         for path in names.keys.sorted() {
-            guard let node = names[path] else { continue }
+            guard let node = names[path], let content = contents[ObjectIdentifier(node)] else { continue }
             if let copy = copies[ObjectIdentifier(node)] {
                 clone.names[path] = copy
                 continue
             }
-            let content = node.content.withLock { $0 }
             let copy = Node()
             let surviving = Self.survivingBytes(content, using: &generator)
             copy.content.withLock {
@@ -114,6 +115,17 @@ public final class CrashableFileSystem: FileSystem {
         // A directory exists as long as a file in it does.
         clone.directories = directories.union(clone.names.keys.map(parentDirectory))
         return CrashableFileSystem(clone)
+    }
+
+    /// Of all files that may survive a crash. Call it under the lock of the state: no operation begins meanwhile, so names and
+    /// contents are of one moment, also while other threads write.
+    private static func contents(of state: State) -> [ObjectIdentifier: Node.Content] {
+        let named = state.pendingNames.flatMap { $0.changes.compactMap(\.node) }
+        var contents: [ObjectIdentifier: Node.Content] = [:]
+        for node in Array(state.durableNames.values) + named {
+            contents[ObjectIdentifier(node)] = node.content.withLock { $0 }
+        }
+        return contents
     }
 
     private static func survivingBytes(
