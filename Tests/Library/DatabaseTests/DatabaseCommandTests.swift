@@ -11,6 +11,14 @@ import Testing
     private static let show = "SHOW DATABASES YIELD name, requestedStatus, currentStatus, access"
     private static let count = "MATCH (n) RETURN count(n)"
 
+    @Test(arguments: ["SHOW DATABASE west.shop", "SHOW DATABASES `west`.shop", "SHOW DATABASE `west.shop`"])
+    func aNameWithDotsIsShownAsItWasCreated(command: String) async throws {
+        try await TestInstallation.with { server in
+            for name in ["west", "west.shop"] { try server.run("CREATE DATABASE \(name)") }
+            #expect(try server.run(command + " YIELD name") == ["west.shop"])
+        }
+    }
+
     @Test func aCreatedDatabaseCanBeUsedAtOnce() async throws {
         try await TestInstallation.with { server in
             try server.run("CREATE DATABASE $name", ["name": .string("Shop.EU-1")])

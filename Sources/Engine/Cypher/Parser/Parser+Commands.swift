@@ -22,6 +22,10 @@ extension Parser {
         while table == nil, current.kind == .word || current.kind == .quotedName, !isAtRows {
             // Behind the noun of a later command, a word is a variable.
             if !isFirst, words.count == 2 { break }
+            if words.count == 2, words[1].uppercased().hasPrefix("DATABASE"), isNext(.dot, 1) {
+                words.append(try dottedName())
+                continue
+            }
             words.append(Literals.name(current, source))
             position += 1
         }

@@ -166,7 +166,7 @@ extension Parser {
         return Expression(.literal(.string(name)), at: offset)
     }
 
-    private mutating func dottedName() throws(GraphError) -> String {
+    mutating func dottedName() throws(GraphError) -> String {
         var name = try symbolicName("the name of a database")
         while accept(.dot) { name += "." + (try symbolicName("the name of a database")) }
         return name
