@@ -44,6 +44,13 @@ import Tools
                 """)
     }
 
+    @Test func aWarningOfOneMemberIsShownAndOneOfAllOnce() throws {
+        let (common, own) = (#", "warning": "one zone""#, #", "warning": "one zone; a stray store""#)
+        let verdict = try verdict(master + common, slave + common, slave + own)
+        #expect(verdict.isWell)
+        #expect(verdict.text.hasSuffix("\n\nwarning: one zone\nwarning: member 3: a stray store"))
+    }
+
     @Test func aMemberThatIsAwayFailsTheCheckWhileWritesGoOn() throws {
         let verdict = try verdict(master, slave, nil)
         #expect(!verdict.isWell && verdict.text.hasPrefix("writes: accepted"))

@@ -21,8 +21,7 @@ package struct ClusterVerdict {
 
     /// The verdict, the tables, the findings, and the next step.
     package var text: String {
-        let warning = (master ?? views.first { $0.status != nil })?.string("warning")
-        let warnings = ([warning].compactMap(\.self) + ClusterTool.failedConstraints(views)).map { "warning: \($0)" }
+        let warnings = (memberWarnings + ClusterTool.failedConstraints(views)).map { "warning: \($0)" }
         let nextStep = (takesWrites ? nil : stop.nextStep) ?? findings.lazy.compactMap(\.nextStep).first
         let parts = [
             [writes, reads],
@@ -95,6 +94,18 @@ package struct ClusterVerdict {
             + silentCoordinators.map { address in
                 Finding(text: "coordinator \(address) does not answer", nextStep: "start the coordinator at \(address)")
             }
+    }
+
+    /// That of the master, and what the other members say beyond it.
+    private var memberWarnings: [String] {
+        let common = (master ?? views.first { $0.status != nil })?.string("warning")
+        let separator = "; "
+        let known = Set(common?.split(separator: separator) ?? [])
+        let further = views.compactMap { view -> String? in
+            let own = (view.string("warning") ?? "").split(separator: separator).filter { !known.contains($0) }
+            return own.isEmpty ? nil : "\(view.name): \(own.joined(separator: separator))"
+        }
+        return [common].compactMap(\.self) + further
     }
 
     private func findings(of view: View) -> [Finding] {
