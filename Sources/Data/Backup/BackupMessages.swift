@@ -46,7 +46,7 @@ package enum BackupProtocol {
 /// What a client asks for: the first frame that it sends, and the only one but for a ``CopySelection``.
 package struct BackupRequest: Equatable, Sendable {
     package enum Kind: UInt8, Sendable {
-        /// Role, position and lag.
+        /// Role, position and lag in the default database.
         case status = 1
         /// A copy of the whole store.
         case full = 2
@@ -56,6 +56,8 @@ package struct BackupRequest: Equatable, Sendable {
         case resumed = 4
         /// The databases of the server.
         case databases = 5
+        /// Role, position and lag in ``BackupRequest/database``. Members of 0.4.0 refuse it.
+        case databaseStatus = 6
     }
     package var kind: Kind
     /// Whether the member may compress content.

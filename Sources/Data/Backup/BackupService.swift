@@ -55,14 +55,18 @@ public final class BackupService: Sendable {
         let store: @Sendable (DatabaseID) throws(GraphError) -> Store
         /// The member to pass a copy on to; nil for a database that is here.
         let holder: @Sendable (DatabaseID) -> MemberID?
+        /// Role and lag in a database that is here.
+        let member: @Sendable (DatabaseID) -> Member
 
         /// All are called on a thread of the service.
         package init(
             holder: @escaping @Sendable (DatabaseID) -> MemberID? = { _ in nil },
+            member: @escaping @Sendable (DatabaseID) -> Member = { _ in Member(role: .master) },
             list: @escaping @Sendable () -> [ServedDatabase],
             store: @escaping @Sendable (DatabaseID) throws(GraphError) -> Store
         ) {
             self.holder = holder
+            self.member = member
             self.list = list
             self.store = store
         }
@@ -200,12 +204,14 @@ public final class BackupService: Sendable {
             let request = try BackupRequest(decoding: frame)
             try checkCluster(request)
             switch request.kind {
-            case .status: return .last(.status(status))
+            case .status: return .last(.status(status(of: try? store(), as: member())))
             case .databases: return .last(.databases(try offered.list()))
-            case .full, .incremental, .resumed:
+            case .databaseStatus, .full, .incremental, .resumed:
                 let holder = mayPassOn && request.database != .default ? try offered.holder(request.database) : nil
                 if let holder { return .elsewhere(holder) }
-                return .copy(try beginCopy(request))
+                guard request.kind == .databaseStatus else { return .copy(try beginCopy(request)) }
+                let (store, member) = try held(request.database)
+                return .last(.status(status(of: store, as: member)))
             }
         } catch {
             if error.code == .network { throw error }
@@ -233,13 +239,19 @@ public final class BackupService: Sendable {
         }
     }
 
-    private var status: BackupStatus {
-        let member = member()
+    /// The store of a database, and what this member is to that database. Both come from here, so that they fit each other.
+    private func held(_ database: DatabaseID) throws(GraphError) -> (Store, Member) {
+        if database == .default { return (try store(), member()) }
+        let databases = try offered
+        return (try databases.store(database), databases.member(database))
+    }
+
+    private func status(of store: Store?, as member: Member) -> BackupStatus {
         var status = BackupStatus(
             storeID: .none, role: member.role, isAvailable: false, applied: .zero,
             lagTransactions: member.lagTransactions, lag: member.lag, clusterName: clusterName ?? "")
         // No store is an answer too.
-        if let store = try? store() {
+        if let store {
             status.storeID = store.storeID
             status.isAvailable = true
             status.applied = store.applied
@@ -253,7 +265,7 @@ public final class BackupService: Sendable {
                 .overloaded,
                 "as many copies as allowed are under way (\(slots.maximum)): try again later, or ask another member")
         }
-        let store = request.database == .default ? try store() : try offered.store(request.database)
+        let (store, member) = try held(request.database)
         guard request.storeID == .none || request.storeID == store.storeID else {
             throw GraphError(
                 .foreignStore, "this member has store \(store.storeID), the copy is to be of store \(request.storeID)")
@@ -262,7 +274,7 @@ public final class BackupService: Sendable {
             request.kind == .incremental
             ? try store.beginLogCopy(after: request.position) : store.beginCopy(bringsChanges: request.bringsChanges)
         return CopyStream(
-            source, role: member().role, slot: slot, isResumed: request.kind == .resumed,
+            source, role: member.role, slot: slot, isResumed: request.kind == .resumed,
             compresses: request.compresses,
             yields: request.yields)
     }

@@ -93,15 +93,12 @@ extension BackupTool {
     /// Asks all at once, so that hosts that are down cost their time-out only once.
     private func askForStatus(_ hosts: [HostPort]) -> [Result<BackupStatus, GraphError>] {
         let answers = SharedAnswers(hosts.count)
-        let (clusterName, security, timeout) = (clusterName, options.security, options.statusTimeout)
+        var client = clientOptions
+        client.connectTimeout = options.statusTimeout
+        client.silenceTimeout = options.statusTimeout
         let threads = hosts.enumerated().map { index, host in
-            DedicatedThread(name: "martlet-status") {
-                answers.set(
-                    index,
-                    Result { () throws(GraphError) in
-                        try BackupClient.statusBlocking(
-                            of: host, clusterName: clusterName, security: security, timeout: timeout)
-                    })
+            DedicatedThread(name: "martlet-status") { [client] in
+                answers.set(index, Result { () throws(GraphError) in try BackupClient.status(of: host, client) })
             }
         }
         for thread in threads { thread.join() }

@@ -1,5 +1,6 @@
 internal import FileSystem
 package import GraphModel
+internal import Transport
 
 /// A database of a server, as backups know it.
 package struct ServedDatabase: Equatable, Sendable {
@@ -38,9 +39,13 @@ package struct ServedDatabase: Equatable, Sendable {
 extension BackupTool {
     /// Asks the first member that answers. A server that knows only one database has the default one.
     package static func databases(of options: Options) throws(GraphError) -> [ServedDatabase] {
+        try databases(of: options, at: options.source.hosts)
+    }
+
+    static func databases(of options: Options, at hosts: [HostPort]) throws(GraphError) -> [ServedDatabase] {
         let tool = BackupTool(options, POSIXFileSystem())
         let request = BackupRequest(kind: .databases, clusterName: tool.clusterName, storeID: .none)
-        return try tool.firstOf(Candidates(hosts: options.source.hosts), { _ in }) { host throws(CopyFailure) in
+        return try tool.firstOf(Candidates(hosts: hosts), { _ in }) { host throws(CopyFailure) in
             do throws(CopyFailure) {
                 return try BackupClient.exchange(request, with: host, tool.clientOptions) {
                     answer, _ throws(CopyFailure) in

@@ -47,6 +47,7 @@ import Testing
             BackupRequest(kind: .incremental, clusterName: "", storeID: StoreID(3), position: Self.position),
             BackupRequest(kind: .resumed, clusterName: "a", storeID: .none),
             BackupRequest(kind: .databases, clusterName: "", storeID: .none),
+            BackupRequest(kind: .databaseStatus, clusterName: "", storeID: .none),
         ] {
             #expect(try BackupRequest(decoding: request.encode()) == request)
         }

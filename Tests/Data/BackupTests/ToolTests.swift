@@ -40,7 +40,7 @@ import Transport
         let status = BackupStatus(storeID: source.storeID, role: .slave, isAvailable: true, applied: source.target)
         return try await FakeMember { request in
             switch request.kind {
-            case .status: frame(BackupAnswer.status(status).encode())
+            case .status, .databaseStatus: frame(BackupAnswer.status(status).encode())
             case .databases: frame(BackupAnswer.databases([]).encode())
             case .full, .incremental, .resumed:
                 frame(BackupAnswer.header(header).encode())

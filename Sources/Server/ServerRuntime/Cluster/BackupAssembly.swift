@@ -54,6 +54,18 @@ struct BackupStoreCopier: StoreCopier {
     }
 }
 
+extension BackupService.Member {
+    init(_ status: DatabaseStatus) {
+        let role: BackupRole =
+            switch status.servingRole {
+            case .master: .master
+            case .slave: .slave
+            case .pending: .pending
+            }
+        self.init(role: role, lagTransactions: status.lagTransactions, lag: status.lag)
+    }
+}
+
 /// The backup service of a server, in either mode.
 struct BackupAssembly: Sendable {
     private let service: BackupService
@@ -72,16 +84,7 @@ struct BackupAssembly: Sendable {
         let service = BackupService(
             clusterName: clusterName, options: options, group: MultiThreadedEventLoopGroup.singleton,
             store: { () throws(GraphError) -> Store in try pipeline.readableStore() },
-            member: {
-                let status = pipeline.status
-                let role: BackupRole =
-                    switch status.servingRole {
-                    case .master: .master
-                    case .slave: .slave
-                    case .pending: .pending
-                    }
-                return .init(role: role, lagTransactions: status.lagTransactions, lag: status.lag)
-            })
+            member: { BackupService.Member(pipeline.status) })
         let host = configuration.backupHost
         let wanted = HostPort(host: host, port: configuration.value(Settings.backupPort))
         do throws(GraphError) {

@@ -117,6 +117,9 @@ struct SeveralDatabases {
             guard registry.clusterKeeper?.hasStore(of: id) == false, let entry = registry.catalog[id], entry.holdsName
             else { return nil }
             return registry.holder(of: entry.name)
+        } member: { id in
+            guard let keeper = registry.clusterKeeper else { return BackupService.Member(role: .master) }
+            return keeper.status(of: id).map { BackupService.Member($0) } ?? BackupService.Member(role: .pending)
         } list: {
             let named = registry.listed.map(\.entry).filter { entry in
                 entry.id == .system ? registry.system != nil : entry.id == .default || entry.holdsName

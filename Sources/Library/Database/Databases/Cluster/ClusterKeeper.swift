@@ -129,6 +129,9 @@ package final class ClusterKeeper: DatabaseKeeping {
     /// Also of a database that clients cannot name yet, because other members copy it.
     package func store(of id: DatabaseID) throws(GraphError) -> Store? { try group.member(of: id)?.readableStore() }
 
+    /// As this member sees a database, also one that clients cannot name yet; nil if it is not open here.
+    package func status(of id: DatabaseID) -> DatabaseStatus? { group.member(of: id)?.status }
+
     package func hasStore(of id: DatabaseID) -> Bool { (try? store(of: id)) != nil }
 
     /// Whether this member has further databases, and has not yet taken part in all that it can open.
