@@ -3,6 +3,7 @@
 import functools
 import json
 import os
+import subprocess
 
 from harness import Instance, Members, basic, until
 from harness.bolt import FAILURE, PULL, RECORD, RUN, BoltClient, message, messages, unpack
@@ -88,6 +89,22 @@ def backup(case, file):
     run(case.program, "restore", "--all-databases", "--from", kept, "--to", instance.store)
     with instance:
         return _ask(case, instance, [])
+
+
+def backup_from_members(case):
+    """This build's tool learns how far the release's members are with a created database, which is behind the default one."""
+    with Members(old_program(case), case.directory, WITHOUT_HTTPS) as members:
+        client = members.master().connect()
+        client.rows("CREATE DATABASE sales")
+        for text in ["USE sales CREATE ()"] + ["CREATE ()"] * 5:
+            client.rows(text)
+        source = "ha://" + ",".join(f"127.0.0.1:{member.backup}" for member in members)
+        words = ["--full", "--database", "sales", "--json", "--from", source, "--to", f"{case.directory}/sales"]
+        made = subprocess.run([case.program, "backup", *words], capture_output=True, text=True, timeout=120)
+    if made.returncode != 0 or "no member has" in made.stderr:
+        return [made.stderr]
+    summary = json.loads(made.stdout)
+    return [] if summary["nodes"] == 1 and summary["omits_users"] else [made.stdout]
 
 
 def cluster(case, file):

@@ -84,6 +84,7 @@ def _checks(release):
         found["a second database"] = databases.there_and_back
     else:
         found["databases there and back"] = functools.partial(installations.way_back, file=installations.KILLED)
+        found["a backup of its created database"] = installations.backup_from_members
     if release.version() in constraints.VERSIONS:
         found["a failed constraint"] = constraints.left_behind
     if release.version() >= modes.FIRST_VERSION:

@@ -211,9 +211,29 @@ struct BackupCommand: ParsableCommand {
         } else if allDatabases {
             try backUpAll(options)
         } else {
-            try judge([backUp(options, of: nil)])
+            return try backUpOne(options)
         }
-        return allDatabases || database != nil ? 0 : warnOfOtherDatabases(options)
+        return 0
+    }
+
+    /// Returns how many databases it has left out without being told to.
+    private func backUpOne(_ options: BackupTool.Options) throws -> Int {
+        let summary = try Self.make(options)
+        var omissions: BackupOmissions?
+        do throws(GraphError) { omissions = try BackupOmissions(of: summary, options) } catch {
+            StandardStream.error.writeLine(
+                "martlet: warning: it is not known whether the server has further databases: \(error.message)")
+        }
+        let text = ([summary.text] + [omissions?.text].compactMap(\.self)).joined(separator: "; ")
+        output.writeLine(json ? Self.json(summary, omissions: omissions) : text)
+        let omittedCount = database == nil ? omissions?.databases.count ?? 0 : 0
+        if omittedCount > 0 {
+            StandardStream.error.writeLine(
+                "martlet: warning: this is one of \(omittedCount + 1) databases, without the users. --all-databases copies all into a directory or a bucket, and --database one"
+            )
+        }
+        try judge([summary])
+        return omittedCount
     }
 
     private func followLog(_ options: BackupTool.Options) throws(GraphError) {
@@ -229,17 +249,19 @@ struct BackupCommand: ParsableCommand {
         try follower.run()
     }
 
-    /// - Parameter name: of the database, in a backup of all.
-    private func backUp(_ options: BackupTool.Options, of name: String?) throws(GraphError) -> BackupTool.Summary {
-        let summary = try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
-        let text = name.map { "database        \($0)\n\(summary.text)\n" } ?? summary.text
-        (to == OffsiteOptions.pipe ? StandardStream.error : .output).writeLine(json ? Self.json(summary, name) : text)
-        return summary
+    /// Where summaries go.
+    private var output: StandardStream { to == OffsiteOptions.pipe ? .error : .output }
+
+    private static func make(_ options: BackupTool.Options) throws(GraphError) -> BackupTool.Summary {
+        try BackupDisplay.showing { show throws(GraphError) in try BackupTool.run(options, report: show) }
     }
 
     private func backUpAll(_ options: BackupTool.Options) throws {
         let outcomes = try InstallationBackup.run(options) { database, options throws(GraphError) in
-            try backUp(options, of: database.name)
+            let summary = try Self.make(options)
+            let text = "database        \(database.name)\n\(summary.text)\n"
+            output.writeLine(json ? Self.json(summary, database: database.name) : text)
+            return summary
         }
         var failures: [GraphError] = []
         for case (let database, .failure(let error)) in outcomes {
@@ -248,17 +270,6 @@ struct BackupCommand: ParsableCommand {
         guard let first = failures.first else { return try judge(outcomes.compactMap { try? $0.result.get() }) }
         let reasons = failures.map(\.message).joined(separator: "; ")
         throw GraphError(first.code, "\(failures.count) of \(outcomes.count) databases have no new backup: \(reasons)")
-    }
-
-    /// Returns their number.
-    private func warnOfOtherDatabases(_ options: BackupTool.Options) -> Int {
-        guard options.source.mode == .single, let count = try? BackupTool.databases(of: options).count, count > 1 else {
-            return 0
-        }
-        StandardStream.error.writeLine(
-            "martlet: warning: this is one of \(count) databases, without the users. --all-databases copies all, and --database one"
-        )
-        return count - 1
     }
 
     /// Throws the exit code for backups that are made, but not to be relied on.
@@ -272,7 +283,9 @@ struct BackupCommand: ParsableCommand {
         }
     }
 
-    private static func json(_ summary: BackupTool.Summary, _ database: String?) -> String {
+    private static func json(_ summary: BackupTool.Summary, database: String? = nil, omissions: BackupOmissions? = nil)
+        -> String
+    {
         var json = JSONWriter(.manual)
         json.beginObject()
         if let database { json.field("database", database) }
@@ -300,6 +313,10 @@ struct BackupCommand: ParsableCommand {
             json.field(key, number)
         }
         json.writeCheck(summary.check)
+        if let omissions {
+            json.field("omitted_databases", omissions.databases.map(\.name))
+            json.field("omits_users", omissions.includesUsers)
+        }
         json.endObject()
         return json.text
     }
