@@ -166,12 +166,13 @@ var targets: [Target] = [
     module("Cluster/Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
     module("Cluster/EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),
     module("Cluster/Replication", ["GraphModel", "FileSystem", "Storage", "Coordination"], exclude: ["DESIGN.md"]),
+    module("Cluster/Reconciliation", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication"]),
 
     module(
         "Library/Database",
         [
             "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "DataScience", "QueryEngine", "Coordination",
-            "Replication",
+            "Replication", "Reconciliation",
         ]),
     module(
         "Library/Martlet",
@@ -265,7 +266,7 @@ targets += [
     module("Support/TestSupport", in: "Tests", ["GraphModel", "FileSystem", "Security", "Storage", "Authentication"]),
     module(
         "Support/Simulation", in: "Tests",
-        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
+        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "Reconciliation", "TestSupport"]),
     module(
         "Support/QueryTestSupport", in: "Tests",
         ["GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
@@ -315,6 +316,7 @@ targets += [
     tests(
         "Cluster/EtcdCoordinationTests",
         ["GraphModel", "FileSystem", "JSON", "Coordination", "EtcdCoordination", "TestSupport"]),
+    tests("Cluster/ReconciliationTests", ["GraphModel", "FileSystem", "Storage", "Replication", "Reconciliation"]),
     tests(
         "Cluster/ReplicationTests",
         ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),

@@ -126,3 +126,13 @@ public struct RegisterReply: Sendable, Equatable {
         }
     }
 }
+
+extension RegisterReply {
+    /// Whether the register has ended, by this request or an earlier one.
+    package var saysRetired: Bool {
+        switch outcome {
+        case .written(let register), .conflict(let register): register.isRetired
+        default: false
+        }
+    }
+}

@@ -1,10 +1,9 @@
-internal import Coordination
-internal import GraphModel
+package import GraphModel
 internal import Replication
-internal import Storage
+package import Storage
 
 /// The changes of allocations that need no command.
-struct AllocationRepair: Sendable {
+package struct AllocationRepair: Sendable {
     let members: [Allocator.Member]
     let heard: Set<MemberID>
 
@@ -37,7 +36,7 @@ struct AllocationRepair: Sendable {
 
 extension Allocation {
     /// Whether these members are enough of its primaries to acknowledge a write.
-    func hasMajority(among members: Set<MemberID>) -> Bool {
+    package func hasMajority(among members: Set<MemberID>) -> Bool {
         primaries.count(where: members.contains) >= Quorum.write(primaries.count)
     }
 }

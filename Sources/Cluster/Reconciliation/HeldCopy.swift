@@ -1,5 +1,3 @@
-internal import Coordination
-internal import FileSystem
 internal import GraphModel
 internal import Replication
 internal import Storage
@@ -17,30 +15,20 @@ struct HeldCopy {
     private(set) var passesOn: Bool = false
     private var vacatingSince: Instant?
 
-    /// What it goes by.
-    struct Situation {
-        let ownID: MemberID
-        let hasWholeStore: Bool
-        let syncSet: [MemberID]
-        /// The members that are heard, and do not serve the database.
-        let unready: Set<MemberID>
-        /// Whether a query runs in it, or a transaction is open.
-        let hasClients: Bool
-        /// Within this time the other members learn that it takes no requests.
-        let noticeTime: Milliseconds
-    }
-
-    /// - Parameter situation: is asked only for an allocated database.
-    mutating func follow(_ allocation: Allocation?, now: Instant, _ situation: () -> Situation) {
+    mutating func follow(_ allocation: Allocation?, of database: OpenDatabase, in cluster: ClusterState, now: Instant) {
         guard let allocation else { return self = HeldCopy() }
-        let situation = situation()
-        let isReplaced =
-            !allocation.contains(situation.ownID) && allocation.primaries.allSatisfy(situation.syncSet.contains)
-            && situation.unready.isDisjoint(with: allocation.members)
+        // One that is not heard is not waited for.
+        let isServedByOthers = allocation.members.allSatisfy { member in
+            cluster.presences[member].map { $0.reports[database.identity.id]?.isServing == true } ?? true
+        }
+        let hasItsPrimaries = allocation.primaries.allSatisfy(database.syncSet.contains)
+        let isReplaced = !allocation.contains(cluster.ownID) && hasItsPrimaries && isServedByOthers
+        let hasWholeStore = database.hasStore && !database.isCopying && database.hasJoined
         vacatingSince = isReplaced ? vacatingSince ?? now : nil
-        passesOn = isReplaced || !situation.hasWholeStore
+        passesOn = isReplaced || !hasWholeStore
         let isVacated = vacatingSince.map { since in
-            let isIdle = now >= since + situation.noticeTime && !situation.hasClients
+            // Within a lease the other members learn that it takes no requests.
+            let isIdle = now >= since + cluster.leaseTime && !database.hasClients
             return isIdle || now >= since + Self.vacatingTimeMaximum
         }
         assignment = Assignment(allocation, isVacated: isVacated ?? false)

@@ -1,5 +1,5 @@
 /// One rule of the protocol that tests switch off, to prove that the simulator notices. The functions that ask for it are all
-/// in `MemberCore+Rules.swift`, except for the coordinators' two, which are in `RaftCore.Options`.
+/// in `MemberCore+Rules.swift`, except for the coordinators' two, which are in `RaftCore.Options`, and the reconciler's.
 package enum BrokenRule: String, CaseIterable, Sendable {
     /// The candidate makes itself master without comparing log positions.
     case electionIgnoresPositions
@@ -97,4 +97,14 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case commitsWithoutCatalog
     /// A member gives up its copy of a database while it is in the sync set.
     case leavesSyncSet
+    /// A member founds a created database although its catalog may be of a history that has ended.
+    case foundsWithoutCatalog
+    /// The reconciler opens a database without a store, although its catalog may be of a history that has ended.
+    case copiesWithoutCatalog
+    /// The reconciler takes the files under an id for those of the database that has this id now.
+    case ignoresIdentity
+    /// The reconciler removes a store whose id the catalog has passed, and does not know.
+    case removesUnknownStores
+    /// A new database gets the catalog's next id, whatever the register of that id says.
+    case takesIDFromCatalog
 }

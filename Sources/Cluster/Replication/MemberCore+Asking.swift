@@ -154,6 +154,12 @@ extension MemberCore {
         return nil
     }
 
+    /// Whether it is master, or has found that what it has applied is its master's too. A branched log follows until then.
+    package var hasMastersLog: Bool {
+        if case .slave(let slave) = role { return slave.isVerified }
+        return isMaster
+    }
+
     var followedEpoch: Epoch? {
         if case .slave(let slave) = role { return slave.epoch }
         return nil

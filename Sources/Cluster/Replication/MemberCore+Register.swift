@@ -207,6 +207,7 @@ extension MemberCore {
         own.isSlaveOnly = standsAsSlaveOnly
         own.protocolVersion = agreedVersion(in: register)
         if register.storeID == .none {
+            guard mayFoundByCatalog(now) else { return }
             if store != .open { own.storeID = .none }
             own.position = log.durable
         } else {

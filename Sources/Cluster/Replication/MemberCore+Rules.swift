@@ -174,6 +174,12 @@ extension MemberCore {
     /// Nor does it commit to a database that only some members hold.
     var needsCatalogLease: Bool { !breaks(.commitsWithoutCatalog) }
 
+    /// Nor does it take part in founding a created database. The id may be another one's by now, which would get its store.
+    func mayFoundByCatalog(_ now: Instant) -> Bool {
+        guard options.database >= .firstCreated, let catalogLeaseEnd else { return true }
+        return now < catalogLeaseEnd || breaks(.foundsWithoutCatalog)
+    }
+
     /// A member gives up its copy only once no commit rests on it.
     func mayLeave(_ register: ClusterRegister, as entry: ClusterRegister.Member) -> Bool {
         entry.isSlaveOnly && !register.syncSet.contains(id) && register.master != id || breaks(.leavesSyncSet)

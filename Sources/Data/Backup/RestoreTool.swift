@@ -154,7 +154,8 @@ public struct RestoreTool: Sendable {
     }
 
     private func requireFree() throws(GraphError) {
-        let occupied = try occupied()
+        // That file is still there when a store is lost, and has no data.
+        let occupied = try occupied().filter { $0 != target + InstallationLayout.identitySuffix }
         if !occupied.isEmpty, !options.replaces {
             throw GraphError(
                 .storageIO,
@@ -173,7 +174,7 @@ public struct RestoreTool: Sendable {
 
     private func putInPlace(_ store: String) throws(GraphError) -> [(from: String, to: String)] {
         try requireFree()
-        let aside = target + ".before-" + BackupTime.text(wallClockMilliseconds(), compact: true)
+        let aside = target + InstallationLayout.replacedSuffix + BackupTime.text(wallClockMilliseconds(), compact: true)
         let occupied = try occupied()
         do throws(FileError) {
             var moved: [(from: String, to: String)] = []

@@ -69,8 +69,8 @@ package protocol ServerAdministration: AnyObject, Sendable {
     func access(of user: Access, in id: DatabaseID, named name: String) -> Access
     /// Whether the server has done what an entry of the catalog asks for.
     func isInForce(_ entry: DatabaseEntry) -> Bool
-    /// An id above those of all files, which a restored catalog may not know.
-    func firstUnusedID() throws(GraphError) -> DatabaseID
+    /// An id that no database has had, also none that the catalog has lost in a restore or a take-over. May block.
+    func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID
     /// Throws `.argumentError` unless a database can begin as a copy of what is at this address.
     func requireSeed(_ address: String) throws(GraphError)
 }

@@ -15,7 +15,7 @@ extension Database {
     /// Returns once the coordinators have recorded it, and no transaction of before can commit any more. Only the master can.
     package func setClusterReadOnly(_ isOn: Bool) async throws(GraphError) {
         try await requireMember().change(.readOnly(isOn))
-        try await context.databases.clusterKeeper?.group.confirmReadOnly(isOn)
+        try await context.databases.ofMember?.group.confirmReadOnly(isOn)
     }
 
     /// Keeps a member drained through its restarts, or no longer. Only the master can.

@@ -20,7 +20,8 @@ extension Database: QuerySurroundings {
             own.address = boltAddress
             own.isWriter = status.isWritableMaster
             own.isOnline = status.isReadable
-            own.problem = status.problem ?? ""
+            // Without the problems of other databases.
+            own.problem = pipeline.status.problem ?? ""
             return [own]
         }
         return status.members.map { member in

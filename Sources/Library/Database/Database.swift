@@ -179,7 +179,7 @@ public final class Database: Sendable {
 
     public var status: DatabaseStatus {
         var status = pipeline.status
-        if clusterMember != nil { context.databases.clusterKeeper?.complete(&status, of: id) }
+        context.databases.ofServer?.complete(&status, of: id)
         if isAccessReadOnly { status.isReadOnly = true }
         if sharedOptions.all.isReadOnly {
             status.isReadOnly = true

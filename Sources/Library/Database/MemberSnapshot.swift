@@ -71,6 +71,8 @@ struct MemberSnapshot: Sendable {
     var mayCommit: Bool = false
     /// Whether its copy of the database is needed no more.
     var hasLeft: Bool = false
+    /// See ``MemberCore/hasMastersLog``.
+    var hasMastersLog: Bool = false
     var removed: [MemberID] = []
     var coordinators: [String] = []
     /// The ``SharedConditions/membershipNumber`` that it has acted on.
@@ -122,6 +124,7 @@ struct MemberSnapshot: Sendable {
         isWaking = core.isWaking(now: now)
         mayCommit = core.isMaster && (!engine.refusesWrites || engine.hasOrders)
         hasLeft = core.hasLeft
+        hasMastersLog = core.hasMastersLog
         removed = core.register?.removed ?? []
         coordinators = engine.coordinators
         lockSite = engine.lockSite(now: now)

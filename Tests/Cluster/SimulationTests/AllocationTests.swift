@@ -18,6 +18,7 @@ import Testing
             schedule.database = .firstCreated
             schedule.topology = Allocation.Topology(primaryCount: 1, secondaryCount: 0)
             schedule.brokenRules = rules
+            schedule.syncTimeout = 4000
         }
         cluster.replaceDatabase(primaries: primaries)
         cluster.advance(milliseconds: 6000)
@@ -94,9 +95,29 @@ import Testing
         if !isBroken { #expect(cluster.finishWithCatalog() == nil) }
     }
 
-    @Test func leavingTheSyncSetAtOnceDoesHarm() throws {
+    @Test(arguments: seeds) func theEndOfADatabaseIsKeptForAMemberThatIsAway(seed: UInt64) throws {
+        let cluster = try held(seed, by: [1, 2, 3])
+        cluster.crashForGood(1)
+        cluster.replaceDatabase(primaries: [2], destroys: true)
+        cluster.advance(milliseconds: 10_000)
+        #expect(cluster.unforgottenCount == 1)
+        #expect(cluster.finishWithCatalog() == nil)
+        #expect(cluster.strayCount(at: 1) == 0)
+    }
+
+    /// The only primary that is to stay lacks the last writes, and is cut off from those that have them.
+    @Test(arguments: [false, true]) func leavingTheSyncSetAtOnceDoesHarm(isBroken: Bool) throws {
+        let cluster = try held(1, by: [1, 2, 3], breaking: isBroken ? [.leavesSyncSet] : [])
+        cluster.cut([3], from: [1, 2])
+        cluster.write(at: 1)
+        cluster.allocate(primaries: [3])
+        cluster.advance(milliseconds: 10_000)
+        #expect((cluster.finishWithCatalog() != nil) == isBroken)
+    }
+
+    @Test func chanceFindsAReconcilerThatRemovesWhatItDoesNotKnow() throws {
         let caught = (1...300).first {
-            SimulatedCluster(.placing($0, brokenRules: [.leavesSyncSet])).runWithCatalog() != nil
+            SimulatedCluster(.placing($0, brokenRules: [.removesUnknownStores])).runWithCatalog() != nil
         }
         let seed = try #require(caught)
         #expect(SimulatedCluster(.placing(seed)).runWithCatalog() == nil)
@@ -108,7 +129,7 @@ import Testing
         let alone = environment["MARTLET_SEED"].flatMap { UInt64($0) }
         let count = max(20, (environment["MARTLET_SCHEDULES"].flatMap { UInt64($0) } ?? 20_000) / 10)
         let limit = RunLimit()
-        var (runCount, databaseCount, departureCount, commitCount) = (0, 0, 0, 0)
+        var (runCount, databaseCount, departureCount, lostEndCount, commitCount) = (0, 0, 0, 0, 0)
         for seed in alone.map({ $0...$0 }) ?? 1...count where limit.allowsMore(after: runCount, atLeast: 20) {
             let cluster = SimulatedCluster(.placing(seed))
             cluster.keepsTrace = alone != nil
@@ -118,11 +139,13 @@ import Testing
             runCount += 1
             databaseCount += cluster.catalogCounts.databases
             departureCount += cluster.catalogCounts.departures
+            lostEndCount += cluster.catalogCounts.lostEnds
             commitCount += cluster.committedCount
         }
         print(
-            "\(runCount) schedules: \(databaseCount) databases, \(departureCount) copies given up, \(commitCount) commits"
+            "\(runCount) schedules: \(databaseCount) databases, \(departureCount) copies given up, \(lostEndCount) lost ends, \(commitCount) commits"
         )
+        #expect(alone != nil || lostEndCount > 0)
         #expect(alone != nil || databaseCount > runCount && departureCount > runCount && commitCount > 20 * runCount)
     }
 }

@@ -11,7 +11,8 @@ import Testing
         .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
         .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
         .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
-        .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet,
+        .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
+        .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

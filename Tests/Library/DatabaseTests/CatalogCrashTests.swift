@@ -102,7 +102,7 @@ import Testing
         let restarted = try TestInstallation(on: disk)
         defer { restarted.close() }
         try restarted.keepUp()
-        // The keeper's own thread may be at a creation. This waits for it.
+        // The server's own thread may be at a creation. This waits for it.
         for entry in restarted.databases.catalog.entries where entry.state == .creating {
             try restarted.run("START DATABASE \(entry.name)")
         }

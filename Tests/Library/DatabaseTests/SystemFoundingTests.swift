@@ -140,6 +140,36 @@ import Testing
         }
     }
 
+    @Test func aStoreWithTheIdentityOfAnotherDatabaseIsSetAsideAndNamed() async throws {
+        try await withSite { site in
+            try site.move(site.others + "/2", to: site.aside)
+            for suffix in ["", ".member.identity"] {
+                try site.move(site.others + "/3" + suffix, to: site.others + "/2" + suffix)
+            }
+            let server = try site.start()
+            defer { server.close() }
+            try server.keepUp()
+            #expect(server.failure(of: "RETURN 1", in: "shop") == .unavailable)
+            let name = try #require(try POSIXFileSystem().list(site.others).first { $0.hasPrefix("foreign-2-") })
+            #expect(Store.exists(site.others + "/" + name))
+            #expect(server.home.status.warning?.hasSuffix(name) == true)
+            #expect(server.home.status.problem == "the database shop is not open here, staff is not open here")
+        }
+    }
+
+    @Test func aDropRemovesAnInterruptedSeedAndKeepsWhatARestoreHasReplaced() async throws {
+        try await withSite { site in
+            let disk = POSIXFileSystem()
+            for name in ["2.restoring/store", "2.before-1"] { try Store.open(site.others + "/" + name).close() }
+            try disk.replace(site.others + "/2.before-1.member", with: [1])
+            let server = try site.start()
+            defer { server.close() }
+            try server.run("DROP DATABASE shop DESTROY DATA")
+            try server.keepUp()
+            #expect(try disk.list(site.others).filter { $0.hasPrefix("2") } == ["2.before-1", "2.before-1.member"])
+        }
+    }
+
     @Test func filesThatTheCatalogDoesNotKnowAreNeitherUsedNorRemoved() async throws {
         try await withSite { site in
             try Store.open(site.others + "/4").close()

@@ -12,7 +12,7 @@ final class TestInstallation: Sendable {
     let disk: any FileSystem
     let location: String
     let home: Database
-    let keeper: DatabaseKeeper
+    let others: StandaloneDatabases
     let notes = Notes()
     private let lead = Monitor<Int64>(0)
 
@@ -38,14 +38,14 @@ final class TestInstallation: Sendable {
         hosting.note = { [notes] in notes.note($1) }
         hosting.clock = { [lead] in wallClockMilliseconds() + lead.withLock { $0 } }
         let directories = DatabaseDirectories(beside: location, fileSystem: disk, options: storeOptions)
-        do throws(GraphError) { keeper = try DatabaseKeeper(beside: home, directories, hosting) } catch {
+        do throws(GraphError) { others = try StandaloneDatabases(beside: home, directories, hosting) } catch {
             home.closeBlocking()
             throw error
         }
     }
 
     func close() {
-        keeper.close()
+        others.close()
         home.closeBlocking()
     }
 
@@ -70,7 +70,7 @@ final class TestInstallation: Sendable {
         try keepUp()
     }
 
-    func keepUp() throws(GraphError) { while try keeper.keepUp() {} }
+    func keepUp() throws(GraphError) { while try others.keepUp() {} }
 
     /// The names within the directory of the other databases. Disks in memory list no directories.
     var directories: [String] {

@@ -1,5 +1,6 @@
 import Coordination
 import GraphModel
+import Reconciliation
 import Replication
 import Storage
 
@@ -32,6 +33,9 @@ struct Invariants {
         seen[node.index] = nil
         if disk { promised[node.index] = nil }
     }
+
+    /// The coordinators begin anew, and count revisions again.
+    mutating func forgetRegisters() { registers = [:] }
 
     /// A client was told that its transaction is committed.
     mutating func acknowledge(
@@ -100,7 +104,7 @@ struct Invariants {
                     applied[transaction] = position.checksum
                     if position.epoch > highestCommittedEpoch {
                         highestCommittedEpoch = position.epoch
-                        if let problem = checkLeases(of: node.database, cluster) { return problem }
+                        if let problem = checkLeases(beside: node, cluster) { return problem }
                     }
                 }
             }
@@ -121,8 +125,8 @@ struct Invariants {
     }
 
     /// Once an epoch has committed nobody may still believe to rule an older one: a linearizable read there would miss it.
-    private func checkLeases(of database: DatabaseID, _ cluster: SimulatedCluster) -> String? {
-        for node in cluster.nodes where node.database == database {
+    private func checkLeases(beside committing: SimulatedNode, _ cluster: SimulatedCluster) -> String? {
+        for node in cluster.nodes where node.identity == committing.identity {
             guard let engine = node.engine, let epoch = engine.core.masterEpoch, epoch < highestCommittedEpoch,
                 epoch != node.epochOfOldLease, engine.core.leaseEnd(now: node.now) != nil
             else { continue }

@@ -87,6 +87,8 @@ package struct Schedule: Sendable {
     package var topology: Allocation.Topology?
     /// Mean time between two commands on the catalog; 0 is none.
     package var commandIntervalMilliseconds: UInt64 = 0
+    /// Whether take-overs cut the end off the catalog now and then.
+    package var losesCatalogEnds = false
 
     package init(seed: UInt64) { self.seed = seed }
 
@@ -230,7 +232,8 @@ extension Schedule {
         // These do harm only while a fault lasts, or in a script.
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
             .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
-            .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet:
+            .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
+            .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .overtakesLockHolders:

@@ -1,66 +1,95 @@
 import GraphModel
+import Reconciliation
 import Replication
 import Storage
 
-/// What the database `system` says of one name. Its own replication is not simulated: a member learns a change some time after it
-/// is made, and only while it reaches a majority of the members.
+/// What the database `system` says, and all that has happened to its databases. Its own replication is not simulated: a member
+/// learns a change some time after it is made, and only while it reaches a majority of the voters.
 struct SimulatedCatalog {
-    struct Entry {
-        let database: DatabaseID
-        var allocation: Allocation
-        var isCreating: Bool
+    struct Version {
+        var catalog = Catalog()
+        /// Goes back when a take-over cuts off the end.
+        var transaction = TransactionID.zero
+        /// Never goes back.
+        var serial = 0
     }
 
-    /// Each change adds one.
-    var history: [Entry] = []
-    /// For each dropped database, when its DROP has returned.
-    var droppedAt: [DatabaseID: UInt64] = [:]
+    private(set) var latest = Version()
+    /// The machines that a take-over has given up, until they have read the catalog again.
+    var givenUp: Set<Int> = []
+    /// The databases that have been online, in any history.
+    private(set) var everOnline: [StoreIdentity] = []
+    /// Those whose end has been committed, in any history.
+    private(set) var destroyed: Set<StoreIdentity> = []
+    /// For each database that does not run, since when no member may go by a catalog in which it does.
+    var droppedAt: [StoreIdentity: UInt64] = [:]
     /// Where and when each client's write was sent.
-    var writes: [UInt64: (database: DatabaseID, sentAt: UInt64)] = [:]
-    /// How many copies were given up.
+    var writes: [UInt64: (database: StoreIdentity, sentAt: UInt64)] = [:]
+    /// The database as which each store was first offered.
+    var owners: [StoreID: StoreIdentity] = [:]
+    /// How many copies were given up after a move.
     var departureCount = 0
+    private(set) var lostEndCount = 0
+    var hasLostRegisters = false
 
-    var latest: Entry { history[history.count - 1] }
+    /// All databases have the same name, so at most one runs.
+    var running: DatabaseEntry? { latest.catalog.entries.first(where: \.isRunning) }
 
-    /// The last entry of each database that was online.
-    var databases: [Entry] {
-        let online = history.filter { !$0.isCreating }
-        return Dictionary(online.map { ($0.database, $0) }) { $1 }.values.sorted { $0.database < $1.database }
+    mutating func commit(_ changes: [CatalogEdit.Change]) throws(GraphError) {
+        if changes.isEmpty { return }
+        for change in changes {
+            switch change {
+            case .forget(let id): latest.catalog.forget(id)
+            case .set(let entry):
+                try latest.catalog.set(entry)
+                if entry.state == .destroyed { destroyed.insert(entry.identity) }
+                if entry.state == .online, !everOnline.contains(entry.identity) { everOnline.append(entry.identity) }
+            }
+        }
+        latest.transaction = TransactionID(latest.transaction.rawValue + 1)
+        advance()
     }
-}
 
-/// A member's part, which `ClusterKeeper` plays in a server. All but the lease is on its disk.
-struct SimulatedKeeper {
-    /// Its place in ``SimulatedCatalog/history``.
-    var version = 0
-    var lease = CatalogLease(leaseTime: 1000)
-    var inTouchAt: UInt64 = 0
-    var isRunning = false
-    var withFiles: Set<DatabaseID> = []
-    /// How often it has removed the files of a database. The next ones get other names.
-    var removalCounts: [DatabaseID: Int] = [:]
+    /// A take-over goes on from what its survivor has.
+    mutating func goBack(to version: Version) {
+        latest.catalog = version.catalog
+        latest.transaction = version.transaction
+        lostEndCount += 1
+        advance()
+    }
+
+    private mutating func advance() {
+        latest.serial += 1
+        if let running { droppedAt[running.identity] = nil }
+    }
 }
 
 /// The invariants of each database, by the one that a member has open.
 struct DatabaseInvariants {
-    private var byDatabase: [DatabaseID: Invariants] = [:]
+    private var byDatabase: [StoreIdentity: Invariants] = [:]
 
     /// A crash also takes what was not synced of the databases that are closed.
     mutating func forget(_ node: SimulatedNode, disk: Bool = false) {
-        for database in byDatabase.keys { byDatabase[database]?.forget(node, disk: disk && database == node.database) }
+        for database in byDatabase.keys { byDatabase[database]?.forget(node, disk: disk && database == node.identity) }
     }
+
+    mutating func forgetFiles(of database: StoreIdentity, at node: SimulatedNode) {
+        byDatabase[database]?.forget(node, disk: true)
+    }
+
+    mutating func forgetRegisters() { for database in byDatabase.keys { byDatabase[database]?.forgetRegisters() } }
 
     mutating func acknowledge(_ transactionID: TransactionID, by node: SimulatedNode, _ cluster: SimulatedCluster)
         -> String?
     {
-        byDatabase[node.database, default: Invariants()].acknowledge(transactionID, by: node, cluster)
+        byDatabase[node.identity, default: Invariants()].acknowledge(transactionID, by: node, cluster)
     }
 
     mutating func check(_ node: SimulatedNode, _ cluster: SimulatedCluster) -> String? {
-        byDatabase[node.database, default: Invariants()].check(node, cluster)
+        byDatabase[node.identity, default: Invariants()].check(node, cluster)
     }
 
     mutating func checkGraph(_ node: SimulatedNode) -> String? {
-        byDatabase[node.database, default: Invariants()].checkGraph(node)
+        byDatabase[node.identity, default: Invariants()].checkGraph(node)
     }
 }

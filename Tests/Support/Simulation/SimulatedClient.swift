@@ -107,7 +107,7 @@ extension SimulatedCluster {
     /// Begins the client's next operation at a member, if that can serve it now.
     func ask(_ node: SimulatedNode, for client: SimulatedClient) {
         let index = client.index
-        guard !node.isPaused, !node.isBlocked, isOffered(at: node) else { return }
+        guard !node.isPaused, !node.isBlocked, schedule.topology == nil || node.site.serves else { return }
         guard let engine = node.awakeEngine, let store = engine.store else { return }
         defer { if schedule.database != .default { settle(node) } }
         client.begin(
@@ -145,7 +145,7 @@ extension SimulatedCluster {
             return
         }
         guard let writeSet = try? transaction.finish() else { return }
-        if schedule.topology != nil { catalog.writes[client.mark] = (node.database, now) }
+        if schedule.topology != nil { catalog.writes[client.mark] = (node.identity, now) }
         client.pendingNode = node.index
         client.pendingIncarnation = node.incarnation
         client.lock = session.map { CounterLock(number: 0, session: $0) }

@@ -1,6 +1,7 @@
 import Coordination
 import FileSystem
 import GraphModel
+import Reconciliation
 package import Replication
 import Storage
 import TestSupport
@@ -27,20 +28,29 @@ extension Schedule {
         // Some outlast the lease on the catalog.
         if generator.below(4) == 0 { schedule.outageMilliseconds = 20_000 }
         if generator.below(4) == 0 { schedule.bulkByteCount = 100 }
+        schedule.losesCatalogEnds = generator.below(2) == 0
         return schedule
     }
 }
 
-// Commands on one name, and members that follow them. Each database of that name has its own register, files and invariants.
+// Commands on one name, take-overs that undo some of them, and members that follow the catalog by the real reconciler.
 extension SimulatedCluster {
     private static let stepNanoseconds: UInt64 = 100_000_000
+    /// For how long a dropped database is kept, in milliseconds.
+    static let keepTimes: (none: Int64, brief: Int64, endless: Int64) = (0, 2000, 1 << 50)
 
     func beginCatalog() {
         guard let topology = schedule.topology else { return }
-        let allocation = drawAllocation(topology, from: nil)
-        catalog.history = [.init(database: schedule.database, allocation: allocation, isCreating: true)]
+        commit([.set(newEntry(schedule.database, drawAllocation(topology, from: nil)))])
+        // So that no take-over goes back to a catalog without any database.
+        for node in members { node.site.known = catalog.latest }
         schedule(.catalogStep, in: Self.stepNanoseconds)
         if schedule.commandIntervalMilliseconds > 0 { schedule(.command, in: 3_000_000_000) }
+    }
+
+    func commit(_ changes: [CatalogEdit.Change]) {
+        if !changes.isEmpty { trace("CATALOG \(catalog.latest.serial + 1): \(changes)") }
+        do throws(GraphError) { try catalog.commit(changes) } catch { impossible(error.message) }
     }
 
     // MARK: Commands
@@ -48,18 +58,19 @@ extension SimulatedCluster {
     func runCommand() {
         guard !isCalm else { return }
         schedule(.command, in: (1 + random.below(2 * schedule.commandIntervalMilliseconds)) * 1_000_000)
-        // The steward gives a new database other members while too few of them are heard.
-        guard !catalog.latest.isCreating else {
-            return allocate(drawAllocation(catalog.latest.allocation.topology, from: nil))
+        if schedule.losesCatalogEnds, random.below(5) == 0 {
+            let positions = members.map { ($0.site.known.transaction, $0.index) }
+            return loseCatalogEnd(survivor: (positions.min { $0 < $1 }?.1 ?? 0) + 1)
         }
+        guard let entry = catalog.running, entry.state == .online else { return }
         let primaryCount = 1 + Int(random.below(3))
         let topology = Allocation.Topology(
             primaryCount: primaryCount,
             secondaryCount: Int(random.below(UInt64(min(2, members.count - primaryCount) + 1))))
-        let former = catalog.latest.allocation
+        let keepTime = random.pick([Self.keepTimes.none, Self.keepTimes.brief, Self.keepTimes.endless])
         switch random.below(5) {
-        case 0: replaceDatabase(drawAllocation(topology, from: nil))
-        case 1, 2: allocate(drawAllocation(topology, from: former))
+        case 0, 1: _ = replaceDatabase(drawAllocation(topology, from: nil), keepTime: keepTime)
+        case 2, 3: allocate(drawAllocation(topology, from: entry.allocation))
         default: allocate(drawAllocation(topology, from: nil))
         }
     }
@@ -82,194 +93,153 @@ extension SimulatedCluster {
     }
 
     private func allocate(_ allocation: Allocation) {
-        var entry = catalog.latest
+        guard var entry = catalog.running else { return }
         entry.allocation = allocation
-        change(to: entry)
+        commit([.set(entry)])
     }
 
-    private func replaceDatabase(_ allocation: Allocation) {
-        let last = catalog.history.map(\.database.rawValue).max() ?? 0
-        change(to: .init(database: DatabaseID(last + 1), allocation: allocation, isCreating: true))
+    private func newEntry(_ id: DatabaseID, _ allocation: Allocation) -> DatabaseEntry {
+        var entry = DatabaseEntry(id, name: "tenant", .creating)
+        entry.createdAt = nodes[0].entryTimestamp() + Int64(catalog.latest.serial)
+        entry.allocation = allocation
+        return entry
     }
 
-    private func change(to entry: SimulatedCatalog.Entry) {
-        trace("CATALOG \(catalog.history.count): \(entry)")
-        catalog.history.append(entry)
-        catalog.droppedAt[entry.database] = nil
+    /// DROP DATABASE, for the one that runs.
+    func dropping(keepTime: Int64) -> [CatalogEdit.Change] {
+        guard var entry = catalog.running else { return [] }
+        entry.state = keepTime > 0 && entry.state == .online ? .dropped : .destroyed
+        entry.keptUntil = nodes[0].entryTimestamp() + keepTime
+        return [.set(entry)]
+    }
+
+    /// CREATE OR REPLACE DATABASE. Returns false if the coordinators have no majority.
+    private func replaceDatabase(_ allocation: Allocation, keepTime: Int64) -> Bool {
+        let coordinators = nodes.compactMap(\.coordinator)
+        let reconciler = Reconciler(brokenRules: schedule.brokenRules)
+        let id = reconciler.firstUnusedID(from: catalog.latest.catalog.nextID) { id in
+            guard coordinators.count >= Quorum.write(coordinatorAddresses.count) else { return nil }
+            return coordinators.map { $0.newest(of: id) }.max { $0.revision < $1.revision }
+        }
+        guard let id else { return false }
+        commit(dropping(keepTime: keepTime) + [.set(newEntry(id, allocation))])
+        return true
+    }
+
+    /// The members that have more of the catalog than the survivor die, and an operator has it take over. They come back later.
+    package func loseCatalogEnd(survivor: Int) {
+        let version = nodes[survivor - 1].site.known
+        // One with the catalog of an ended history has a branched store, and cannot take over.
+        guard version.serial != catalog.latest.serial, !catalog.givenUp.contains(survivor - 1) else { return }
+        trace("CATALOG goes back to \(version.serial) at member \(survivor)")
+        for node in members where node.site.known.serial > version.serial {
+            catalog.givenUp.insert(node.index)
+            guard node.isUp else { continue }
+            crash(node)
+            if schedule.losesCatalogEnds {
+                schedule(.start(node: node.index), in: (20 + random.below(5000)) * 1_000_000)
+            }
+        }
+        catalog.goBack(to: version)
     }
 
     // MARK: Members
 
     func takeCatalogStep() {
         schedule(.catalogStep, in: Self.stepNanoseconds)
-        for node in members where node.isUp && !node.isPaused && !node.isBlocked { keep(node) }
-        let silence = CatalogLease(leaseTime: 1000).silenceMinimum.rawValue * 1_000_000
-        for dropped in Set(catalog.history.map(\.database)).subtracting([catalog.latest.database]) {
-            let isInForce = members.allSatisfy { node in
-                catalog.history[node.keeper.version].database != dropped && node.database != dropped
-                    && !catalog.history[node.keeper.version...].contains { $0.database == dropped }
-                    || now >= node.keeper.inTouchAt + silence
-            }
-            if isInForce, catalog.droppedAt[dropped] == nil { catalog.droppedAt[dropped] = now }
-        }
+        for node in members where node.isUp && !node.isPaused && !node.isBlocked { follow(at: node) }
+        noteDropsInForce()
     }
 
-    private func reachesMajority(_ node: SimulatedNode) -> Bool {
-        let reachedCount = members.count { other in
+    private func reached(from node: SimulatedNode) -> [SimulatedNode] {
+        members.filter { other in
             other.isUp && !other.isPaused && !network.isBlocked(node.index, other.index)
                 && !network.isBlocked(other.index, node.index)
         }
-        return reachedCount >= Quorum.write(members.count)
     }
 
-    private func keep(_ node: SimulatedNode) {
-        let newest = catalog.history.count - 1
-        node.knowsCatalog = reachesMajority(node)
+    private func follow(at node: SimulatedNode) {
+        guard let id = node.memberID else { return }
+        let reached = reached(from: node)
+        let reachedVoterCount = reached.count { !catalog.givenUp.contains($0.index) }
+        let isInTouch = reachedVoterCount >= Quorum.write(members.count - catalog.givenUp.count)
+        node.knowsCatalog = isInTouch && !node.site.isCatalogHeldBack
         if node.knowsCatalog {
-            node.keeper.inTouchAt = now
-            if random.below(3) == 0 { node.keeper.version = newest }
+            node.site.inTouchAt = now
+            if random.below(3) == 0 {
+                node.site.known = catalog.latest
+                catalog.givenUp.remove(node.index)
+            }
         }
-        node.keeper.lease.note(isInTouch: node.knowsCatalog, isCurrent: node.keeper.version == newest, now: node.now)
-        let entry = catalog.history[node.keeper.version]
-        if node.engine?.core.hasLeft == true {
-            trace("node \(node.index) removes its files of \(node.database)")
-            invariants.forget(node, disk: true)
-            node.keeper.withFiles.remove(node.database)
-            node.keeper.removalCounts[node.database, default: 0] += 1
-            catalog.departureCount += 1
-            node.closeDatabase()
+        var view = ClusterState(ownID: id, leaseTime: SimulatedSite.leaseTime)
+        view.heard = Set(reached.compactMap(\.memberID))
+        view.members = members.compactMap(\.memberID).map { id in
+            var member = Allocator.Member(id)
+            member.takesCopies = view.heard.contains(id)
+            return member
         }
-        if node.database != entry.database {
-            node.closeDatabase()
-            node.database = entry.database
-        }
-        do throws(GraphError) { try node.openDatabaseIfConcerned() } catch { return nodeFailed(node, error) }
-        assign(node, entry)
-        if node.keeper.version == newest, entry.isCreating, node.knowsCatalog, isReplicated(at: node, entry) {
-            change(to: .init(database: entry.database, allocation: entry.allocation, isCreating: false))
-        }
+        for presence in reached.compactMap(\.site.presence) { view.presences[presence.sender] = presence }
+        view.isCatalogMaster = node === reached.first { !catalog.givenUp.contains($0.index) }
+        node.site.runPass(view)
         settle(node)
-    }
-
-    /// Its clients are done after a few steps.
-    func assign(_ node: SimulatedNode, _ entry: SimulatedCatalog.Entry) {
-        guard let engine = node.engine, let id = node.memberID else { return }
-        engine.noteCatalogLease(until: node.keeper.lease.end)
-        let wasVacated = node.assignment?.isVacated ?? false
-        let isVacated = !entry.allocation.contains(id) && (wasVacated || random.below(4) == 0)
-        let assignment = Assignment(entry.allocation, isVacated: isVacated)
-        guard assignment != node.assignment else { return }
-        node.assignment = assignment
-        engine.assign(assignment)
-        engine.wake(now: node.now)
-    }
-
-    private func isReplicated(at node: SimulatedNode, _ entry: SimulatedCatalog.Entry) -> Bool {
-        guard let engine = node.engine, engine.core.isMaster, engine.core.obstacle(now: node.now) == nil else {
-            return false
-        }
-        return engine.core.register?.syncSet.count ?? 0 >= Quorum.write(entry.allocation.primaries.count)
-    }
-
-    // MARK: Clients
-
-    /// Whether clients can name the database that a member has open.
-    func isOffered(at node: SimulatedNode) -> Bool {
-        schedule.topology == nil || !catalog.history[node.keeper.version].isCreating
-    }
-
-    /// Invariant 15: a dropped database acknowledges no write that was sent after its DROP had returned.
-    func checkCatalog(acknowledged mark: UInt64) -> String? {
-        guard let (database, sentAt) = catalog.writes[mark], let droppedAt = catalog.droppedAt[database],
-            sentAt > droppedAt
-        else { return nil }
-        return "15: \(database) has acknowledged a write that was sent after it was dropped"
-    }
-
-    // MARK: The end
-
-    /// Runs the faults and commands of the schedule. Then each database is brought back in turn, as by UNDROP. It must come to be
-    /// held by its members and no others, and have all the writes that it has acknowledged and no other database's.
-    package func runWithCatalog() -> String? {
-        scheduleBeginning()
-        schedule(.fault, in: 1_500_000_000)
-        advance(milliseconds: schedule.faultyMilliseconds)
-        return finishWithCatalog()
-    }
-
-    package func finishWithCatalog() -> String? {
-        if violation != nil { return violation }
-        becomeCalm()
-        stopClients()
-        awaitAllocation()
-        for entry in catalog.databases where violation == nil {
-            change(to: entry)
-            awaitAllocation()
-            violation = violation ?? checkWrites(of: entry.database)
-        }
-        return violation
-    }
-
-    private func awaitAllocation() {
-        let patienceSeconds = 90
-        for _ in 0..<patienceSeconds where violation == nil && misplacement != nil { advance(milliseconds: 1000) }
-        violation = violation ?? misplacement.map { "16: \($0)" }
-    }
-
-    /// nil when the database rests at exactly the members that it is allocated to, each in its role.
-    private var misplacement: String? {
-        let entry = catalog.latest
-        guard !entry.isCreating, members.allSatisfy({ $0.keeper.version == catalog.history.count - 1 }) else {
-            return "\(entry.database) is not online at all members"
-        }
-        let allocated = entry.allocation.members.sorted()
-        let holders = members.filter { $0.keeper.withFiles.contains(entry.database) }
-        guard holders.compactMap(\.memberID) == allocated else { return "\(holders.map(\.name)) hold \(entry)" }
-        for node in holders {
-            guard node.engine?.core.isResting == true, let register = node.engine?.core.register else {
-                return "member \(node.name) does not rest in \(entry)"
-            }
-            guard register.members.map(\.id) == allocated, register.syncSet == entry.allocation.primaries.sorted()
-            else {
-                return "member \(node.name) has \(register) of \(register.members.map(\.id.rawValue)) for \(entry)"
-            }
-        }
-        return Set(holders.map { $0.engine?.store?.applied.transactionID }).count == 1 ? nil : "the holders differ"
-    }
-
-    private func checkWrites(of database: DatabaseID) -> String? {
-        for node in members where node.database == database {
-            guard let store = node.engine?.store else { continue }
-            var doubled: UInt64?
-            let found = marks(in: store.beginRead(), doubled: &doubled)
-            let acknowledged = clients.flatMap(\.committedMarks).filter { catalog.writes[$0]?.database == database }
-            if let problem = invariants.checkGraph(node) { return problem }
-            if doubled != nil { return "2: \(database) has a write twice" }
-            if !found.isSuperset(of: acknowledged) { return "2: \(database) has lost an acknowledged write" }
-            if !found.isDisjoint(with: clients.flatMap(\.refusedMarks)) { return "2: \(database) has a refused write" }
-            if found.contains(where: { catalog.writes[$0]?.database != database }) {
-                return "15: \(database) has a write of another database"
-            }
-        }
-        return nil
+        checkOffer(at: node)
     }
 
     // MARK: For tests
 
-    /// How many databases have been online, and how many copies were given up.
-    package var catalogCounts: (databases: Int, departures: Int) { (catalog.databases.count, catalog.departureCount) }
-
-    /// The members that have files of the present database.
-    package var holders: [Int] {
-        members.filter { $0.keeper.withFiles.contains(catalog.latest.database) }.map { $0.index + 1 }
+    /// How many databases have been online, copies were given up, and ends of the catalog were lost.
+    package var catalogCounts: (databases: Int, departures: Int, lostEnds: Int) {
+        (catalog.everOnline.count, catalog.departureCount, catalog.lostEndCount)
     }
+
+    /// The members that have files of the database that runs.
+    package var holders: [Int] {
+        guard let identity = catalog.running?.identity else { return [] }
+        return members.filter { $0.site.copies[identity.id]?.owner == identity }.map { $0.index + 1 }
+    }
+
+    /// How many stores a member keeps for its operator.
+    package func strayCount(at member: Int) -> Int {
+        let site = nodes[member - 1].site
+        return (site.process?.reconciler.strays.count ?? 0) + site.setAside.count(where: site.hasStore)
+    }
+
+    /// How many destroyed databases the catalog still has.
+    package var unforgottenCount: Int { catalog.latest.catalog.entries.count { $0.state == .destroyed } }
 
     package func allocate(primaries: [Int], secondaries: [Int] = []) {
         allocate(Self.allocation(primaries, secondaries))
     }
 
-    /// CREATE OR REPLACE DATABASE.
-    package func replaceDatabase(primaries: [Int]) { replaceDatabase(Self.allocation(primaries, [])) }
+    /// CREATE OR REPLACE DATABASE, as soon as the coordinators are there.
+    package func replaceDatabase(primaries: [Int], destroys: Bool = false) {
+        let keepTime = destroys ? Self.keepTimes.none : Self.keepTimes.endless
+        for _ in 0..<100 {
+            if replaceDatabase(Self.allocation(primaries, []), keepTime: keepTime) { return }
+            advance(milliseconds: 100)
+        }
+        impossible("the coordinators have no majority")
+    }
+
+    /// All coordinators begin again without their files.
+    package func loseRegisters() {
+        for node in nodes where node.coordinatorAddress != nil {
+            wipe(node)
+            schedule(.start(node: node.index), in: 1)
+        }
+        catalog.hasLostRegisters = true
+        invariants.forgetRegisters()
+    }
+
+    /// Of a member that is down.
+    package func loseStores(at member: Int) {
+        let site = nodes[member - 1].site
+        for id in site.copies.keys { _ = site.takeCopy(id) }
+    }
+
+    package func holdCatalogBack(_ isHeldBack: Bool, at member: Int) {
+        nodes[member - 1].site.isCatalogHeldBack = isHeldBack
+    }
 
     private static func allocation(_ primaries: [Int], _ secondaries: [Int]) -> Allocation {
         Allocation(

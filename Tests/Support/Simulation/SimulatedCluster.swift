@@ -208,6 +208,7 @@ package final class SimulatedCluster {
             node.coordinator?.receive(decoded, now: node.now)
         } else {
             if network.isLostInReset(source, index, now: now) || postpones(event, forMemberOf: node) { return }
+            node.site.notice(decoded)
             if decoded.database == node.database { node.engine?.receive(decoded.content, now: node.now) }
         }
         settle(node)

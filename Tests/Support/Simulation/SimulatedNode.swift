@@ -1,6 +1,7 @@
 import Coordination
 import FileSystem
 import GraphModel
+import Reconciliation
 import Replication
 import Storage
 
@@ -24,10 +25,9 @@ final class SimulatedNode: MemberHost {
     /// Whether it is in touch with the master of `system`, which is not simulated.
     var knowsCatalog = true
     /// The one that it has open, or would.
-    var database: DatabaseID
-    var keeper = SimulatedKeeper()
-    /// What its engine has been told.
-    var assignment: Assignment?
+    var identity: StoreIdentity
+    /// Its part in schedules with a catalog.
+    lazy var site = SimulatedSite(at: self)
     var isPaused = false
     /// An old program does not come back once the operator has replaced it.
     var isUpgraded = false
@@ -68,12 +68,14 @@ final class SimulatedNode: MemberHost {
         coordinatorAddress = hostsCoordinator ? "node\(index):5001" : nil
         self.isSlaveOnly = isSlaveOnly
         self.cluster = cluster
-        database = cluster.schedule.database
+        identity = StoreIdentity(cluster.schedule.database, createdAt: 0)
         // Clocks start anywhere.
         clockBase = (0, 1_000_000_000 + cluster.random.below(1 << 40))
     }
 
-    var isUp: Bool { engine != nil || coordinator != nil || keeper.isRunning }
+    var database: DatabaseID { identity.id }
+
+    var isUp: Bool { engine != nil || coordinator != nil || site.process != nil }
 
     var isBlocked: Bool { cluster.now < blockedUntil }
 
@@ -120,12 +122,12 @@ final class SimulatedNode: MemberHost {
     }
 
     /// What the names of its present database's files begin with.
-    var prefix: String {
-        cluster.schedule.topology == nil ? "" : "\(database.rawValue).\(keeper.removalCounts[database] ?? 0)."
-    }
+    var prefix: String { site.copies[database]?.prefix ?? "" }
 
     /// Name of the directory that holds the store; copies go to a new one.
-    var storeDirectory: String? {
+    var storeDirectory: String? { storeDirectory(withPrefix: prefix) }
+
+    func storeDirectory(withPrefix prefix: String) -> String? {
         guard let bytes = try? disk.readAll(prefix + "current") else { return nil }
         return String(decoding: bytes, as: UTF8.self)
     }
@@ -166,32 +168,21 @@ final class SimulatedNode: MemberHost {
                 send: { [unowned self] in cluster.send($0, from: index, to: $1) })
         }
         guard cluster.schedule.topology != nil, memberID != nil else { return try openDatabase() }
-        keeper.isRunning = true
-        keeper.lease = CatalogLease(leaseTime: 1000, isNewProcess: true)
-    }
-
-    /// Opens its database if the catalog allocates that to it, or it has files of it.
-    func openDatabaseIfConcerned() throws(GraphError) {
-        let allocation = cluster.catalog.history[keeper.version].allocation
-        guard engine == nil, let memberID, allocation.contains(memberID) || keeper.withFiles.contains(database) else {
-            return
-        }
-        keeper.withFiles.insert(database)
-        assignment = nil
-        try openDatabase()
+        site.start()
     }
 
     /// The process goes on without it.
     func closeDatabase() {
+        let process = site.process
         endProcess()
-        keeper.isRunning = true
+        site.process = process
         isSyncScheduled = false
         scheduledTickAt = nil
         offloaded = []
         _ = mailbox.take()
     }
 
-    private func openDatabase() throws(GraphError) {
+    func openDatabase() throws(GraphError) {
         guard let memberID, let memberAddress else { return }
         let store = try storeDirectory.map { directory throws(GraphError) in
             try Store.open(directory, fileSystem: disk, options: storeOptions)
@@ -222,7 +213,7 @@ final class SimulatedNode: MemberHost {
     private func configure(_ options: inout ReplicationOptions) {
         let schedule = cluster.schedule
         options.database = database
-        options.mayBeginEmpty = schedule.topology == nil || cluster.catalog.history[keeper.version].isCreating
+        options.mayBeginEmpty = site.process?.open?.entry.mayBeginEmpty ?? true
         options.restDelay = schedule.database == .default ? nil : options.usualRestDelay
         options.commitMode = schedule.commitMode
         options.announcesCapabilities = schedule.bulkByteCount != nil
@@ -261,7 +252,7 @@ final class SimulatedNode: MemberHost {
     func crash() {
         engine = nil
         coordinator = nil
-        keeper.isRunning = false
+        site.process = nil
         incarnation += 1
         disk = disk.crashClone(using: &cluster.random)
     }
@@ -270,7 +261,7 @@ final class SimulatedNode: MemberHost {
     func endProcess() {
         engine = nil
         coordinator = nil
-        keeper.isRunning = false
+        site.process = nil
         incarnation += 1
         disk.restartProcess()
     }
@@ -278,9 +269,10 @@ final class SimulatedNode: MemberHost {
     func wipe() {
         engine = nil
         coordinator = nil
-        keeper.isRunning = false
+        site.process = nil
         incarnation += 1
         disk = CrashableFileSystem()
+        site = SimulatedSite(at: self)
     }
 
     // MARK: MemberHost
@@ -335,7 +327,7 @@ final class SimulatedNode: MemberHost {
 
     func failed(_ error: GraphError) {
         cluster.trace("m\(memberID?.rawValue ?? 0) FAILED \(error)")
-        cluster.nodeFailed(self, error)
+        if !site.takes(error) { cluster.nodeFailed(self, error) }
     }
 
     func createStore(_ id: StoreID) throws(GraphError) -> Store {
@@ -357,20 +349,20 @@ final class SimulatedNode: MemberHost {
 
     /// The store that a copy was to replace, after all.
     func openFormerStore() -> Store? {
-        let store = openStore(storeOptions)
+        let store = openStore(withPrefix: prefix, storeOptions)
         if let store { watch(store) }
         return store
     }
 
     /// The store as its own server would find it, alone.
-    func openSeparately() -> Store? {
+    func openSeparately(withPrefix other: String? = nil) -> Store? {
         var options = storeOptions
         options.appliesWholeLog = true
-        return openStore(options)
+        return openStore(withPrefix: other ?? prefix, options)
     }
 
-    private func openStore(_ options: Store.Options) -> Store? {
-        storeDirectory.flatMap { try? Store.open($0, fileSystem: disk, options: options) }
+    private func openStore(withPrefix prefix: String, _ options: Store.Options) -> Store? {
+        storeDirectory(withPrefix: prefix).flatMap { try? Store.open($0, fileSystem: disk, options: options) }
     }
 
     /// What the server's own thread does about once a second.

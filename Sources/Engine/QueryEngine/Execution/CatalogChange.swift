@@ -80,7 +80,7 @@ struct CatalogChange {
         }
         try requireRoom(for: name)
         if !options.seed.isEmpty { try server.requireSeed(options.seed) }
-        var entry = DatabaseEntry(max(writer.catalog.nextID, try server.firstUnusedID()), name: name, .creating)
+        var entry = DatabaseEntry(try server.firstUnusedID(from: writer.catalog.nextID), name: name, .creating)
         entry.createdAt = now
         entry.startedAt = now
         entry.seed = options.seed

@@ -71,7 +71,7 @@ package struct Catalog: Sendable, Equatable {
         nextID = max(nextID, DatabaseID(entry.id.rawValue + 1))
     }
 
-    mutating func forget(_ id: DatabaseID) {
+    package mutating func forget(_ id: DatabaseID) {
         guard let entry = byID.removeValue(forKey: id), entry.holdsName else { return }
         idsByName[entry.name] = nil
     }

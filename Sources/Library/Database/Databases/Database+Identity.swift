@@ -38,7 +38,7 @@ extension Database {
 
     var refusalOfAccess: GraphError? {
         guard isAccessReadOnly else { return nil }
-        let isBySetting = id != .default && context.databases.keeper?.hosting.isReadOnlyBySetting(name) == true
+        let isBySetting = id != .default && context.databases.ofServer?.hosting.isReadOnlyBySetting(name) == true
         let remedy =
             isBySetting
             ? "server.databases.read_only or default_to_read_only says so"
@@ -72,7 +72,7 @@ extension Database {
         "the database system has users and databases, but no graph: name another database in the session, or with USE")
 
     /// Waits until the server has done what a committed transaction has written into the catalog.
-    func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) { try context.databases.keeper?.settle(entries) }
+    func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) { try context.databases.ofServer?.settle(entries) }
 
     /// The same on a thread of its own.
     func putIntoForceAside(_ entries: [DatabaseEntry]) async throws(GraphError) {

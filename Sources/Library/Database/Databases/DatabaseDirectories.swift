@@ -32,10 +32,6 @@ package struct DatabaseDirectories: Sendable {
         return names.compactMap { UInt32($0) }.map { DatabaseID(UInt64($0)) }.filter { $0 >= .firstCreated }.sorted()
     }
 
-    func firstUnusedID() throws(GraphError) -> DatabaseID {
-        try presentIDs().last.map { DatabaseID($0.rawValue + 1) } ?? .firstCreated
-    }
-
     /// Throws `.storageIO` where there is no store: an empty one must not take the place of one that is lost.
     func open(_ id: DatabaseID) throws(GraphError) -> Store {
         guard holdsStore(id) else {
@@ -52,18 +48,5 @@ package struct DatabaseDirectories: Sendable {
     func makeParent() throws(GraphError) {
         try translatingErrors(of: fileSystem.createDirectory(layout.directory))
         try translatingErrors(of: fileSystem.syncDirectory(parentDirectory(layout.directory)))
-    }
-
-    /// Removes a part of a store's files. Returns whether there may be more.
-    func removeSome(of id: DatabaseID) throws(GraphError) -> Bool {
-        guard fileSystem.exists(layout.directory) else { return false }
-        let directory = path(of: id)
-        guard fileSystem.exists(directory) else {
-            // Durable before the catalog forgets it.
-            try translatingErrors(of: fileSystem.syncDirectory(layout.directory))
-            return false
-        }
-        try translatingErrors(of: StoreDirectory(path: directory, fileSystem: fileSystem).removePart(of: directory))
-        return true
     }
 }

@@ -15,7 +15,7 @@ extension DatabaseRegistry {
     /// The member to pass a new request for a database on to; nil if it is to be answered here, be it with an error.
     package func holder(of name: String?) -> MemberID? {
         guard let name, let entry = entryUnlessServed(name) else { return nil }
-        return clusterKeeper?.holder(of: entry, hasOwnCopy: openDatabase(of: entry) != nil)
+        return ofMember?.holder(of: entry, hasOwnCopy: openDatabase(of: entry) != nil)
     }
 
     /// The database of a session. For one that only other members hold it is `system`, in which no statement can touch a graph.
@@ -57,9 +57,9 @@ extension DatabaseRegistry {
     /// What routing tables are made of. Throws what ``resolve(_:)`` does.
     package func routingStatus(of name: String?) throws(GraphError) -> (name: String, status: DatabaseStatus) {
         if mayPassOnRequests, let name, let entry = catalog[named: name.lowercased()], entry.isAllocatedAndOnline,
-            let clusterKeeper
+            let ofMember
         {
-            return (entry.name, clusterKeeper.routingStatus(of: entry))
+            return (entry.name, ofMember.routingStatus(of: entry))
         }
         let database = try resolve(name)
         return (database.name, database.status)

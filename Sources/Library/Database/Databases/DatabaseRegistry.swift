@@ -23,7 +23,7 @@ package final class DatabaseRegistry: Sendable {
 
     private let state: BriefMutex<State> = BriefMutex(State())
     private let currentPolicy: BriefMutex<DatabasePolicy> = BriefMutex(DatabasePolicy())
-    private let currentKeeper: BriefMutex<(any DatabaseKeeping)?> = BriefMutex(nil)
+    private let currentDatabases: BriefMutex<(any ServerDatabases)?> = BriefMutex(nil)
     private let lastCatalog: BriefMutex<Catalog> = BriefMutex(Catalog())
     private let refusesOnlyOldCluster: Atomic<Bool> = Atomic(false)
     /// Spares a server with one database all work for several.
@@ -37,7 +37,7 @@ package final class DatabaseRegistry: Sendable {
     package var policy: DatabasePolicy {
         get {
             var policy = currentPolicy.withLock { $0 }
-            if refusesOnlyOldCluster.load(ordering: .relaxed), clusterKeeper?.allowsCommands == true {
+            if refusesOnlyOldCluster.load(ordering: .relaxed), ofMember?.allowsCommands == true {
                 policy.refusal = nil
             }
             return policy
@@ -50,15 +50,15 @@ package final class DatabaseRegistry: Sendable {
     package func allowCommandsInNewCluster() { refusesOnlyOldCluster.store(true, ordering: .relaxed) }
 
     /// nil where nothing follows the catalog.
-    var keeper: (any DatabaseKeeping)? {
-        get { currentKeeper.withLock { $0 } }
+    var ofServer: (any ServerDatabases)? {
+        get { currentDatabases.withLock { $0 } }
         set {
-            currentKeeper.withLock { $0 = newValue }
-            isInCluster.store(newValue is ClusterKeeper, ordering: .relaxed)
+            currentDatabases.withLock { $0 = newValue }
+            isInCluster.store(newValue is MemberDatabases, ordering: .relaxed)
         }
     }
 
-    package var clusterKeeper: ClusterKeeper? { keeper as? ClusterKeeper }
+    package var ofMember: MemberDatabases? { ofServer as? MemberDatabases }
 
     /// What a member of a cluster goes by while it has no store of `system` to read.
     var knownCatalog: Catalog {
@@ -106,9 +106,9 @@ package final class DatabaseRegistry: Sendable {
         let reason =
             if entry.state == .stopped {
                 "it is stopped. START DATABASE starts it"
-            } else if let problem = keeper?.failure(of: entry.id) {
+            } else if let problem = ofServer?.failure(of: entry.id) {
                 "\(problem.message). START DATABASE tries again"
-            } else if entry.state == .online, let holders = clusterKeeper?.otherHolders(of: entry) {
+            } else if entry.state == .online, let holders = ofMember?.otherHolders(of: entry) {
                 "members \(holders.map(\.rawValue)) hold it, and this one does not. Only the first statement of a transaction is passed on to them, while they are heard"
             } else {
                 "it is starting, try again"
@@ -240,11 +240,11 @@ extension DatabaseRegistry: ServerAdministration {
     }
 
     package var listed: [ListedDatabase] {
-        let (catalog, keeper, open) = (catalog, keeper, all)
+        let (catalog, ofServer, open) = (catalog, ofServer, all)
         func listing(_ entry: DatabaseEntry, _ database: Database?) -> ListedDatabase {
             ListedDatabase(
-                entry, database, problem: keeper?.failure(of: entry.id)?.message,
-                directory: keeper?.directories.path(of: database?.id ?? entry.id))
+                entry, database, problem: ofServer?.failure(of: entry.id)?.message,
+                directory: ofServer?.directories.path(of: database?.id ?? entry.id))
         }
         let openIDs = Set(open.map(\.id))
         var listed = open.map { database in
@@ -252,16 +252,19 @@ extension DatabaseRegistry: ServerAdministration {
             entry.name = database.name
             return listing(entry, database)
         }
-        listed += catalog.entries.filter { !openIDs.contains($0.id) }.map { listing($0, nil) }
+        // The catalog keeps a destroyed database for the members that are away.
+        let removed = ofServer?.report.removed ?? []
+        let closed = catalog.entries.filter { !openIDs.contains($0.id) }
+        listed += closed.filter { $0.state != .destroyed || !removed.contains($0.id) }.map { listing($0, nil) }
         if !openIDs.contains(.system), let defaultDatabase = open.first {
             listed.append(listing(DatabaseEntry(.system, name: DatabaseName.system, .online), defaultDatabase))
         }
         return listed.sorted { $0.entry.placeInList < $1.entry.placeInList }
     }
 
-    package func clusterMembers() throws(GraphError) -> [Allocator.Member] { try clusterKeeper?.knownMembers() ?? [] }
+    package func clusterMembers() throws(GraphError) -> [Allocator.Member] { try ofMember?.knownMembers() ?? [] }
 
-    package func holders(of entry: DatabaseEntry) -> [ServerDescription]? { clusterKeeper?.holders(of: entry) }
+    package func holders(of entry: DatabaseEntry) -> [ServerDescription]? { ofMember?.holders(of: entry) }
 
     package var openDatabases: [any OperatedSurroundings] { all }
 
@@ -278,16 +281,16 @@ extension DatabaseRegistry: ServerAdministration {
             if let holders = holders(of: entry), entry.state == .online {
                 return holders.allSatisfy(\.isOnline)
             }
-            return entry.state == .stopped && keeper?.isOpen(entry.id) != true
+            return entry.state == .stopped && ofServer?.isOpen(entry.id) != true
         }
-        return entry.state == .online && database.isAccessReadOnly == keeper?.hosting.isReadOnly(entry)
+        return entry.state == .online && database.isAccessReadOnly == ofServer?.hosting.isReadOnly(entry)
     }
 
-    package func firstUnusedID() throws(GraphError) -> DatabaseID {
-        if let keeper { try keeper.directories.firstUnusedID() } else { .firstCreated }
+    package func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID {
+        try ofServer?.firstUnusedID(from: lowest) ?? lowest
     }
 
-    package func requireSeed(_ address: String) throws(GraphError) { _ = try keeper?.hosting.locateSeed(address) }
+    package func requireSeed(_ address: String) throws(GraphError) { _ = try ofServer?.hosting.locateSeed(address) }
 }
 
 extension GraphError {

@@ -1,75 +1,209 @@
 internal import FileSystem
 internal import GraphModel
+internal import Reconciliation
 internal import Storage
 
-// The files of a created database at a member of a cluster: its store, and beside that all names that begin with its id and a dot.
-extension DatabaseDirectories {
-    private static let stateSuffix: String = ".member"
-    private static let discardedSuffix: String = ".moved"
-    /// Of the stores that a member has set aside for its operator.
-    private static let keptSuffixes: [String] = [".branched-", ".damaged-"]
-
-    /// Where a seed is copied to, while the database is open without a store.
-    func seedPath(of id: DatabaseID) -> String { path(of: id) + ".seed" }
-
-    func holdsSeed(of id: DatabaseID) -> Bool { Store.exists(seedPath(of: id), fileSystem: fileSystem) }
-
-    /// Whether the database has taken part in a cluster here. If not, its store was put there by somebody else.
-    func hasMemberState(_ id: DatabaseID) -> Bool {
-        fileSystem.exists(path(of: id) + Self.stateSuffix + ".acknowledged")
+/// Looks at, marks and removes the files of created databases, as the ``Reconciler`` says.
+///
+/// The files of a database are its store, and beside that the names that begin with its id and a dot. Those that a restore
+/// has replaced are the operator's.
+struct InstallationFiles {
+    /// What is there.
+    struct Survey {
+        var databases: [DatabaseID: DatabaseFiles] = [:]
+        /// The paths of the stores that were found under another database's id.
+        var foreignStores: [String] = []
     }
 
-    /// The created databases that have any file here.
-    func idsWithFiles() throws(GraphError) -> Set<DatabaseID> {
-        guard fileSystem.exists(layout.directory) else { return [] }
-        let names = try translatingErrors(of: fileSystem.list(layout.directory))
-        let ids = names.compactMap { UInt32($0.prefix { $0 != "." }) }.map { DatabaseID(UInt64($0)) }
-        return Set(ids.filter { $0 >= .firstCreated })
+    private enum Suffix {
+        /// Begins the names of all plain files. The others are directories.
+        static let state: String = ".member"
+        /// Stands for the whole state, so it is the last of that to go.
+        static let acknowledged: String = ".member.acknowledged"
+        static let identity: String = InstallationLayout.identitySuffix
+        static let condemned: String = ".member.destroyed"
+        static let seed: String = ".seed"
+        static let moved: String = ".moved"
+        /// Of the stores that a member has set aside for its operator.
+        static let kept: [String] = [".branched-", ".damaged-"]
     }
 
-    /// Makes sure that a new database begins with nothing but its seed. The member that has chosen its id does not see the
-    /// files here.
-    func prepareCreation(of id: DatabaseID, note: (NoteLevel, String) -> Void) throws(GraphError) {
-        if holdsStore(id), !hasMemberState(id) {
-            let aside = "\(layout.directory)/foreign-\(id.rawValue)-\(wallClockMilliseconds())"
-            try move(path(of: id), to: aside)
-            note(.warning, "a store that the catalog does not know was in the way, and is now \(aside)")
+    private static let foreignPrefix: String = "foreign-"
+
+    private let directories: DatabaseDirectories
+
+    init(_ directories: DatabaseDirectories) { self.directories = directories }
+
+    private var disk: any FileSystem { directories.fileSystem }
+    private var parent: String { directories.layout.directory }
+
+    // MARK: Looking
+
+    private func names() throws(GraphError) -> [String] {
+        disk.exists(parent) ? try translatingErrors(of: disk.list(parent)) : []
+    }
+
+    /// nil for a name that is not of a created database. The suffix of the store is empty.
+    private static func split(_ name: String) -> (id: DatabaseID, suffix: String)? {
+        let end = name.firstIndex(of: ".") ?? name.endIndex
+        guard let number = UInt32(name[..<end]), name[..<end] == String(number) else { return nil }
+        let (id, suffix) = (DatabaseID(UInt64(number)), String(name[end...]))
+        return id >= .firstCreated && !suffix.hasPrefix(InstallationLayout.replacedSuffix) ? (id, suffix) : nil
+    }
+
+    private func suffixes(of id: DatabaseID) throws(GraphError) -> [String] {
+        let siblings = try names().compactMap(Self.split).filter { $0.id == id && !$0.suffix.isEmpty }.map(\.suffix)
+        return (disk.exists(directories.path(of: id)) ? [""] : []) + siblings
+    }
+
+    private static func isKept(_ suffix: String) -> Bool { Suffix.kept.contains(where: suffix.hasPrefix) }
+
+    /// Above the id of every file.
+    func firstUnusedID() throws(GraphError) -> DatabaseID {
+        try names().compactMap(Self.split).map { DatabaseID($0.id.rawValue + 1) }.max() ?? .firstCreated
+    }
+
+    func survey(where isNeeded: (DatabaseID) -> Bool) throws(GraphError) -> Survey {
+        var survey = Survey()
+        var found: [DatabaseID: [String]] = [:]
+        for name in try names() {
+            if let (id, suffix) = Self.split(name) {
+                if isNeeded(id) { found[id, default: []].append(suffix) }
+            } else if name.hasPrefix(Self.foreignPrefix), !name.contains(".") {
+                survey.foreignStores.append(parent + "/" + name)
+            }
         }
-        if holdsSeed(of: id), !fileSystem.exists(path(of: id)) { try move(seedPath(of: id), to: path(of: id)) }
+        for (id, suffixes) in found { survey.databases[id] = files(of: id, suffixes) }
+        return survey
+    }
+
+    private func files(of id: DatabaseID, _ suffixes: [String]) -> DatabaseFiles {
+        var files = DatabaseFiles()
+        if suffixes.contains(Suffix.identity) { files.owner = owner(of: id) }
+        files.isCondemned = suffixes.contains(Suffix.condemned)
+        files.hasStore = directories.holdsStore(id)
+        files.hasSeed = suffixes.contains(Suffix.seed) && holdsSeed(of: id)
+        files.hasMemberState = suffixes.contains(Suffix.acknowledged)
+        files.hasMovedStore = suffixes.contains(Suffix.moved)
+        files.hasOnlyKeptStores =
+            suffixes.contains(where: Self.isKept) && suffixes.allSatisfy { Self.isKept($0) || $0 == Suffix.identity }
+        return files
+    }
+
+    private func owner(of id: DatabaseID) -> DatabaseFiles.Owner {
+        let path = directories.path(of: id) + Suffix.identity
+        let bytes: [UInt8]
+        do throws(FileError) { bytes = try disk.readAll(path) } catch { return .unreadable(GraphError(error)) }
+        do throws(MalformedBytes) { return .recorded(try StoreIdentity(decoding: bytes)) } catch {
+            let remedy = "If the store beside it is this database's, remove the file, and it is written anew"
+            return .unreadable(GraphError(.corrupt, "\(path) cannot be read: \(error.detail). \(remedy)"))
+        }
+    }
+
+    // MARK: Seeds
+
+    /// Where a member copies a seed to, while its database may be open without a store.
+    func seedPath(of id: DatabaseID) -> String { directories.path(of: id) + Suffix.seed }
+
+    func holdsSeed(of id: DatabaseID) -> Bool { Store.exists(seedPath(of: id), fileSystem: disk) }
+
+    /// Makes the seed the store, if there is one and no other.
+    func takeSeed(of id: DatabaseID) throws(GraphError) {
+        let store = directories.path(of: id)
+        if holdsSeed(of: id), !disk.exists(store) { try move(seedPath(of: id), to: store) }
+    }
+
+    // MARK: Marking
+
+    func record(_ identity: StoreIdentity) throws(GraphError) {
+        try directories.makeParent()
+        try translatingErrors(
+            of: disk.replace(directories.path(of: identity.id) + Suffix.identity, with: identity.encode()))
+    }
+
+    /// A rename needs no free space, and a database may be dropped because the disk is full.
+    func condemn(_ id: DatabaseID) throws(GraphError) {
+        let store = directories.path(of: id)
+        if disk.exists(store + Suffix.identity) {
+            return try move(store + Suffix.identity, to: store + Suffix.condemned)
+        }
+        try translatingErrors(of: disk.open(store + Suffix.condemned, .createEmpty)).close()
+        try syncNames()
+    }
+
+    /// Returns the new path of the store. The marks go last, so after a crash the rest is still known to be foreign.
+    func setAside(_ id: DatabaseID) throws(GraphError) -> String {
+        let aside = "\(parent)/\(Self.foreignPrefix)\(id.rawValue)-\(wallClockMilliseconds())"
+        for suffix in Self.inOrderOfRemoval(try suffixes(of: id)) {
+            try move(directories.path(of: id) + suffix, to: aside + suffix)
+        }
+        return aside
     }
 
     private func move(_ source: String, to target: String) throws(GraphError) {
-        try translatingErrors(of: fileSystem.rename(source, to: target))
-        try translatingErrors(of: fileSystem.syncDirectory(layout.directory))
+        try translatingErrors(of: disk.rename(source, to: target))
+        try syncNames()
     }
 
-    /// Whether a removal of the store has begun, after the database had moved.
-    func holdsDiscardedStore(of id: DatabaseID) -> Bool { fileSystem.exists(path(of: id) + Self.discardedSuffix) }
+    private func syncNames() throws(GraphError) { try translatingErrors(of: disk.syncDirectory(parent)) }
 
-    /// Removes a part of the files of a database that has moved. Returns whether there may be more. The store is renamed first,
-    /// so that a crash leaves no part of it that could be opened.
-    func discardSome(of id: DatabaseID) throws(GraphError) -> Bool {
-        if fileSystem.exists(path(of: id)) { try move(path(of: id), to: path(of: id) + Self.discardedSuffix) }
-        return try removeSomeInCluster(of: id, keeping: Self.keptSuffixes)
+    // MARK: Removing
+
+    private static func inOrderOfRemoval(_ suffixes: [String]) -> [String] {
+        let last = [Suffix.acknowledged, Suffix.identity, Suffix.condemned]
+        return suffixes.filter { !last.contains($0) } + last.filter(suffixes.contains)
     }
 
-    /// Removes a part of all its files. Returns whether there may be more. The member's state goes last, so that
-    /// ``hasMemberState(_:)`` holds after a crash.
-    func removeSomeInCluster(of id: DatabaseID, keeping kept: [String] = []) throws(GraphError) -> Bool {
-        let name = InstallationLayout.name(of: id)
-        let own = try translatingErrors(of: fileSystem.list(layout.directory)).filter { file in
-            (file == name || file.hasPrefix(name + ".")) && !kept.contains { file.hasPrefix(name + $0) }
+    func removeSome(of id: DatabaseID) throws(GraphError) { try removeSome(try suffixes(of: id), of: id) }
+
+    /// For a copy that has moved. The store is renamed first, so that a crash leaves no part of it that could be opened.
+    func discardSome(of id: DatabaseID) throws(GraphError) {
+        let store = directories.path(of: id)
+        if disk.exists(store) { try move(store, to: store + Suffix.moved) }
+        var suffixes = try suffixes(of: id)
+        if suffixes.contains(where: Self.isKept) { suffixes.removeAll { Self.isKept($0) || $0 == Suffix.identity } }
+        try removeSome(suffixes, of: id)
+    }
+
+    /// A part of one directory, or after the last of those all plain files.
+    private func removeSome(_ suffixes: [String], of id: DatabaseID) throws(GraphError) {
+        let store = directories.path(of: id)
+        if let suffix = suffixes.first(where: { !$0.hasPrefix(Suffix.state) }) {
+            // The copy of a seed that was interrupted has its store one level down.
+            let inner = store + suffix + "/store"
+            let directory = disk.exists(inner) ? inner : store + suffix
+            return try translatingErrors(
+                of: StoreDirectory(path: directory, fileSystem: disk).removePart(of: directory))
         }
-        if let store = own.first(where: { !$0.hasPrefix(name + Self.stateSuffix) }) {
-            let directory = layout.directory + "/" + store
-            try translatingErrors(of: StoreDirectory(path: directory, fileSystem: fileSystem).removePart(of: directory))
-            return true
+        try syncNames()
+        for suffix in Self.inOrderOfRemoval(suffixes) { try translatingErrors(of: disk.remove(store + suffix)) }
+    }
+}
+
+extension InstallationFiles {
+    /// Carries out an action that is about files alone. Does nothing for any other.
+    func perform(_ action: ReconcilerAction, note: (NoteLevel, String) -> Void) throws(GraphError) {
+        switch action {
+        case .claim(let identity), .adopt(let identity): try record(identity)
+        case .condemn(let id): try condemn(id)
+        case .removeSome(let id): try removeSome(of: id)
+        case .discardSome(let id): try discardSome(of: id)
+        case .setAside(let id):
+            let aside = try setAside(id)
+            note(.warning, "the files of \(directories.path(of: id)) were another database's, and are now \(aside)")
+        default: break
         }
-        try translatingErrors(of: fileSystem.syncDirectory(layout.directory))
-        let lastName = name + Self.stateSuffix + ".acknowledged"
-        for file in own.filter({ $0 != lastName }) + own.filter({ $0 == lastName }) {
-            try translatingErrors(of: fileSystem.remove(layout.directory + "/" + file))
+    }
+
+    /// Adds the files to what a pass goes by. Returns the stores that were set aside; nil if the disk does not tell.
+    func complete(_ state: inout SiteState) -> [String]? {
+        do throws(GraphError) {
+            let survey = try survey(where: state.needsFiles)
+            state.files = survey.databases
+            return survey.foreignStores
+        } catch {
+            state.filesError = error
+            return nil
         }
-        return false
     }
 }

@@ -1,21 +1,31 @@
 internal import FileSystem
 package import GraphModel
+internal import Reconciliation
 package import Storage
 
-/// Opens and closes the databases of a server as its catalog says: a ``DatabaseKeeper``, or in a cluster a ``ClusterKeeper``.
-package protocol DatabaseKeeping: AnyObject, Sendable {
+/// The databases of a server beside its default one, kept by the ``Reconciler``: ``StandaloneDatabases``, or in a cluster
+/// ``MemberDatabases``.
+package protocol ServerDatabases: AnyObject, Sendable {
     var directories: DatabaseDirectories { get }
     var hosting: DatabaseHosting { get }
-    /// Why a database could not be created or opened.
-    func failure(of id: DatabaseID) -> GraphError?
+    var report: DatabaseReport { get }
     func isOpen(_ id: DatabaseID) -> Bool
+    /// Adds to the status of a database what only its server knows.
+    func complete(_ status: inout DatabaseStatus, of id: DatabaseID)
+    /// An id for a new database, of which neither a file nor a register is left. May block.
+    func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID
     /// Does what a committed transaction has written. Blocks. Throws `.databaseNotStarted`.
     func settle(_ entries: [DatabaseEntry]) throws(GraphError)
     /// Closes all databases but the default one.
     func close()
 }
 
-/// What a server brings to the keeper of its databases.
+extension ServerDatabases {
+    /// Why a database could not be created or opened.
+    func failure(of id: DatabaseID) -> GraphError? { report.failures[id] }
+}
+
+/// What a server brings to the opening and closing of its databases.
 package struct DatabaseHosting: Sendable {
     /// The directory that a `seedURI` means. Throws `.argumentError`.
     package var locateSeed: @Sendable (_ address: String) throws(GraphError) -> String = { _ throws(GraphError) in
@@ -64,22 +74,17 @@ extension GraphError {
 }
 
 extension CommitPipeline {
-    /// Changes the state of a database in the catalog of this store. Does nothing if a command has changed it meanwhile.
-    func change(
-        _ id: DatabaseID, from state: DatabaseEntry.State, to next: DatabaseEntry.State,
-        if isDue: (DatabaseEntry) -> Bool = { _ in true }
-    ) throws(GraphError) {
+    /// Changes the catalog of this store. Does nothing if a command, or another member, has come first.
+    func commit(_ edit: CatalogEdit) throws(GraphError) {
         try commitOwnChange { transaction throws(GraphError) in
             let writer = CatalogWriter(transaction)
-            guard var entry = writer.catalog[id], entry.state == state, isDue(entry) else { return }
-            entry.state = next
-            try writer.set(entry)
+            for change in edit.changes(to: writer.catalog) {
+                switch change {
+                case .set(let entry): try writer.set(entry)
+                case .forget(let id): try writer.forget(id)
+                }
+            }
         }
-    }
-
-    /// Takes a destroyed database out of the catalog of this store.
-    func forget(_ id: DatabaseID) throws(GraphError) {
-        try commitOwnChange { transaction throws(GraphError) in try CatalogWriter(transaction).forget(id) }
     }
 
     /// Commits what a new database begins with.

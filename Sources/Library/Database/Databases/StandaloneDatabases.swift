@@ -1,40 +1,37 @@
 internal import FileSystem
 package import GraphModel
+internal import Reconciliation
 package import Storage
 internal import Synchronization
 
-/// Creates, opens, closes and removes the stores of a server that stands alone, as its catalog says.
-///
-/// A command only commits an entry. The keeper compares the catalog with what is there, and works off the difference: after
-/// such a commit, at the start, and in the background. Every step can be repeated, so a crash needs no other recovery.
-///
-/// | state | the keeper |
-/// | --- | --- |
-/// | creating | makes the store, and then commits `online`; `destroyed` if that fails |
-/// | online | has the store open. If that fails, the database stays closed until a command names it |
-/// | stopped | has it closed |
-/// | dropped | has it closed, and commits `destroyed` when its time is over. UNDROP conflicts with that commit |
-/// | destroyed | removes the files, and then has the catalog forget the entry |
-///
-/// No client writes to a store before `online` is committed, and no file goes before `destroyed` is.
-package final class DatabaseKeeper: DatabaseKeeping {
-    private struct Stores {
-        var open: [DatabaseID: OfferedDatabase] = [:]
-        var failures: [DatabaseID: GraphError] = [:]
+/// Runs the ``Reconciler`` for a server that stands alone: at the start, on the thread of each command, and in the background.
+package final class StandaloneDatabases: ServerDatabases {
+    /// What the thread has whose turn it is.
+    private final class Turn: @unchecked Sendable {
+        // Safety: used only under the lock `turn`.
+
+        let site: StandaloneSite
+        var reconciler: Reconciler = Reconciler()
+        var foreignStores: [String] = []
+        var isClosed: Bool = false
+
+        init(_ site: StandaloneSite) { self.site = site }
     }
 
     private static let pauseNanoseconds: UInt64 = 1_000_000_000
     /// Between two parts of a removal, so that others get to the disk.
-    private static let removalPauseNanoseconds: UInt64 = 10_000_000
+    private static let busyPauseNanoseconds: UInt64 = 10_000_000
+    /// A command needs at most five: to set files aside, open, commit, offer, and find nothing more. Further ones would only
+    /// repeat what fails.
+    private static let passCountMaximum: Int = 6
 
     package let directories: DatabaseDirectories
     package let hosting: DatabaseHosting
     private let defaultDatabase: Database
-    /// Held while stores are opened and closed. True once the keeper is closed.
-    private let turn: Mutex<Bool> = Mutex(false)
-    private let stores: Mutex<Stores> = Mutex(Stores())
-    /// The databases whose files somebody is making. That may take long, so it needs no turn.
-    private let making: Monitor<Set<DatabaseID>> = Monitor([])
+    private let turn: Mutex<Turn>
+    private let published: Mutex<(report: DatabaseReport, open: Set<DatabaseID>)> = Mutex((DatabaseReport(), []))
+    /// The databases whose seeds are being copied. That may take long, so it needs no turn.
+    private let seeding: Monitor<Set<DatabaseID>> = Monitor([])
     private let background: PeriodicThread = PeriodicThread(name: "martlet-catalog")
     private let isInBackground: Atomic<Bool> = Atomic(false)
     private let upkeep: BackgroundJob = BackgroundJob("changes of databases")
@@ -50,154 +47,121 @@ package final class DatabaseKeeper: DatabaseKeeping {
         self.defaultDatabase = defaultDatabase
         self.directories = directories
         self.hosting = hosting
-        registry.keeper = self
+        turn = Mutex(Turn(StandaloneSite(beside: defaultDatabase, directories, hosting)))
+        registry.ofServer = self
         do throws(GraphError) {
-            try align()
-            try checkInstallation()
+            _ = try pass(.databases)
+            try requireFreeDefaultName()
         } catch {
             close()
             throw error
         }
     }
 
-    package func close() {
-        turn.withLock { $0 = true }
-        background.stop()
-        for id in stores.withLock({ Array($0.open.keys) }) { close(id, because: .serverIsStopping) }
-        registry.system?.closeBlocking()
-        registry.keeper = nil
+    private func requireFreeDefaultName() throws(GraphError) {
+        let standard = registry.defaultNames.standard
+        guard registry.catalog[named: standard] != nil else { return }
+        throw GraphError(
+            .configuration,
+            "initial.dbms.default_database=\(standard): another database has this name; choose a free one")
     }
 
-    package func failure(of id: DatabaseID) -> GraphError? { stores.withLock { $0.failures[id] } }
+    package func close() {
+        turn.withLock { $0.isClosed = true }
+        background.stop()
+        turn.withLock { $0.site.closeAll(because: .serverIsStopping) }
+        registry.system?.closeBlocking()
+        registry.ofServer = nil
+    }
 
-    package func isOpen(_ id: DatabaseID) -> Bool { stores.withLock { $0.open[id] != nil } }
+    package var report: DatabaseReport { published.withLock { $0.report } }
+
+    package func isOpen(_ id: DatabaseID) -> Bool { published.withLock { $0.open.contains(id) } }
+
+    package func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
+        if id == .default { report.complete(&status) }
+    }
+
+    package func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID {
+        max(lowest, try InstallationFiles(directories).firstUnusedID())
+    }
+
+    // MARK: Passes
+
+    /// - Returns: also the seeds that the reconciler has asked for.
+    private func pass(_ scope: Reconciler.Scope) throws(GraphError) -> (result: PassResult, seeds: [DatabaseEntry]) {
+        try turn.withLock { turn throws(GraphError) in
+            if turn.isClosed { throw .serverIsStopping }
+            // Also after a failure, because the background tries again.
+            defer { startBackgroundIfNeeded() }
+            try SystemFounding(defaultDatabase: defaultDatabase, directories: directories, note: hosting.note).proceed()
+            var state = turn.site.observe()
+            state.copyingInto = seeding.withLock { $0 }
+            turn.foreignStores = InstallationFiles(directories).complete(&state) ?? turn.foreignStores
+            let result = turn.site.runPass(of: &turn.reconciler, on: state, scope)
+            publish(turn, after: state)
+            return (result, turn.site.dueSeeds)
+        }
+    }
+
+    private func publish(_ turn: Turn, after state: SiteState) {
+        let open = turn.site.openIDs
+        var report = DatabaseReport(
+            of: turn.reconciler, after: state, foreignStores: turn.foreignStores, isOpen: open.contains)
+        let failed = report.failures.keys.sorted().compactMap { state.catalog[$0] }.filter { $0.state == .online }
+        report.problems = failed.map { "\($0.name) is not open here" }
+        published.withLock { $0 = (report, open) }
+    }
+
+    /// Copies the seed of a new database, or waits for the thread that is doing so.
+    private func fetchSeed(of entry: DatabaseEntry) {
+        _ = seeding.wait { $0.insert(entry.id).inserted ? true : nil }
+        defer { seeding.change { $0.remove(entry.id) } }
+        let isDue = registry.catalog[entry.identity]?.state == .creating && failure(of: entry.id) == nil
+        guard isDue, !directories.holdsStore(entry.id) else { return }
+        do throws(GraphError) {
+            try hosting.copySeed(hosting.locateSeed(entry.seed), directories.path(of: entry.id))
+        } catch {
+            turn.withLock { $0.site.takeOffline(entry, because: error, isAlone: true, &$0.reconciler) }
+        }
+    }
 
     // MARK: After a commit
 
     package func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
         let wanted = entries.latest
-        stores.withLock { stores in
-            for entry in wanted where entry.state == .online { stores.failures[entry.id] = nil }
+        turn.withLock { turn in
+            for entry in wanted where entry.state == .online { turn.reconciler.retry(entry.id) }
         }
+        var lastError: GraphError?
         do throws(GraphError) {
-            try align()
-            for entry in wanted where entry.state == .creating { try create(entry) }
-        } catch  where error.code != .databaseNotStarted {
+            lastError = try passUntilSettled()
+            for entry in wanted where entry.state == .creating && !entry.seed.isEmpty {
+                fetchSeed(of: entry)
+                lastError = try passUntilSettled()
+            }
+        } catch {
             throw .notInForce(error.message)
         }
-        for entry in wanted where entry.state == .online || entry.state == .creating {
-            if let failure = failure(of: entry.id) { throw .notOpened(entry.name, failure) }
-        }
+        for entry in wanted where entry.isRunning { try requireInForce(entry, lastError: lastError) }
     }
 
-    // MARK: Opening and closing
-
-    /// Makes the open databases those that the catalog has online.
-    private func align() throws(GraphError) {
-        try turn.withLock { isClosed throws(GraphError) in
-            if isClosed { throw .serverIsStopping }
-            // Also after a failure, because the background tries again.
-            defer { startBackgroundIfNeeded() }
-            try SystemFounding(defaultDatabase: defaultDatabase, directories: directories, note: hosting.note).proceed()
-            let catalog = registry.catalog
-            defaultDatabase.isAccessReadOnly = catalog[.default]?.isReadOnly ?? false
-            // Closing comes first, because a name may pass to another database.
-            for (id, open) in stores.withLock({ $0.open }) {
-                let name = open.database.name
-                if let entry = catalog[id], entry.state == .online, entry.name == name {
-                    open.database.isAccessReadOnly = hosting.isReadOnly(entry)
-                } else {
-                    close(id, because: GraphError(.unavailable, "the database \"\(name)\" was stopped or dropped"))
-                }
-            }
-            stores.withLock { $0.failures = $0.failures.filter { catalog[$0.key]?.state == .online } }
-            for entry in catalog.entries where entry.holdsName && entry.state == .online {
-                if !isOpen(entry.id), failure(of: entry.id) == nil { open(entry) }
-            }
-        }
+    /// Returns the error of the last pass.
+    private func passUntilSettled() throws(GraphError) -> GraphError? {
+        var result = try pass(.databases).result
+        for _ in 1..<Self.passCountMaximum where result.plan.hasMore { result = try pass(.databases).result }
+        return result.error
     }
 
-    private func open(_ entry: DatabaseEntry) {
-        // Such a name ends the start. See ``checkInstallation()``.
-        if registry.defaultNames.contains(entry.name) { return }
-        let note: @Sendable (NoteLevel, String) -> Void = { [hosting] in hosting.note($0, "\(entry.name): \($1)") }
-        do throws(GraphError) {
-            let store = try directories.open(entry.id)
-            if let line = store.recoveryNote { note(.warning, line) }
-            let pipeline = try Self.pipeline(of: store) { note(.warning, $0) }
-            let open = OfferedDatabase(pipeline, as: entry, beside: defaultDatabase, hosting)
-            stores.withLock { $0.open[entry.id] = open }
-            note(.info, "the database is online, in \(store.directory)")
-        } catch {
-            stores.withLock { $0.failures[entry.id] = error }
-            note(.error, "the database stays offline: \(error.message)")
+    private func requireInForce(_ entry: DatabaseEntry, lastError: GraphError?) throws(GraphError) {
+        let current = registry.catalog[entry.identity]
+        if entry.state == .creating, current?.holdsName != true {
+            let error = turn.withLock { $0.site.abandoned.removeValue(forKey: entry.id) }
+            throw .notCreated(entry.name, error?.message ?? "it was dropped meanwhile, or another try has failed")
         }
-    }
-
-    /// After a throw the store is closed.
-    private static func pipeline(of store: Store, note: @escaping @Sendable (String) -> Void) throws(GraphError)
-        -> SingleDatabase
-    {
-        do throws(GraphError) {
-            guard Catalog(of: store).role != .system else {
-                throw GraphError(.foreignStore, "\(store.directory) is a store of the database system")
-            }
-            return try SingleDatabase(store, note: note)
-        } catch {
-            store.close()
-            throw error
-        }
-    }
-
-    private func close(_ id: DatabaseID, because reason: GraphError) {
-        guard let open = stores.withLock({ $0.open[id] }) else { return }
-        open.withdraw(because: reason)
-        stores.withLock { $0.open[id] = nil }
-        hosting.note(.info, "\(open.database.name): the database is closed")
-    }
-
-    private func checkInstallation() throws(GraphError) {
-        let catalog = registry.catalog
-        let standard = registry.defaultNames.standard
-        guard catalog[named: standard] == nil else {
-            throw GraphError(
-                .configuration,
-                "initial.dbms.default_database=\(standard): another database has this name; choose a free one")
-        }
-        for id in try directories.presentIDs() where catalog[id] == nil {
-            hosting.note(
-                .warning, "\(directories.path(of: id)) belongs to no database of the catalog, and is left alone")
-        }
-    }
-
-    // MARK: Creating
-
-    /// Makes the store of a new database, and opens it. Waits for another thread that is doing so.
-    private func create(_ entry: DatabaseEntry) throws(GraphError) {
-        _ = making.wait { $0.insert(entry.id).inserted ? true : nil }
-        defer { making.change { $0.remove(entry.id) } }
-        var problem = "it was dropped meanwhile, or another try has failed"
-        if registry.catalog[entry.id]?.state == .creating {
-            var next = DatabaseEntry.State.online
-            do throws(GraphError) { try makeStore(of: entry) } catch {
-                next = .destroyed
-                problem = error.message
-                hosting.note(.error, "\(entry.name): the database is not created: \(problem)")
-            }
-            try registry.system?.pipeline.change(entry.id, from: .creating, to: next)
-        }
-        try align()
-        guard registry.catalog[entry.id]?.holdsName == true else { throw .notCreated(entry.name, problem) }
-    }
-
-    private func makeStore(of entry: DatabaseEntry) throws(GraphError) {
-        if !entry.seed.isEmpty, !directories.holdsStore(entry.id) {
-            try directories.makeParent()
-            try hosting.copySeed(hosting.locateSeed(entry.seed), directories.path(of: entry.id))
-        }
-        let pipeline = try Self.pipeline(of: directories.openOrCreate(entry.id)) { _ in }
-        defer { pipeline.closeBlocking() }
-        try pipeline.initialize(as: entry)
+        if current?.state == .creating { throw .notInForce(lastError?.message ?? "its store is not made yet") }
+        if let failure = failure(of: entry.id) { throw .notOpened(entry.name, failure) }
+        if let lastError, current?.state == .online, !isOpen(entry.id) { throw .notInForce(lastError.message) }
     }
 
     // MARK: In the background
@@ -212,7 +176,7 @@ package final class DatabaseKeeper: DatabaseKeeping {
             do throws(GraphError) {
                 let hasMore = try keepUp()
                 upkeep.succeeded(note)
-                return hasMore ? Self.removalPauseNanoseconds : Self.pauseNanoseconds
+                return hasMore ? Self.busyPauseNanoseconds : Self.pauseNanoseconds
             } catch {
                 return error == .serverIsStopping ? Self.pauseNanoseconds : upkeep.failed(error, note)
             }
@@ -221,28 +185,9 @@ package final class DatabaseKeeper: DatabaseKeeping {
 
     /// Finishes what a crash or a failure has left, and takes a step in removing what is dropped. Returns whether more is due.
     package func keepUp() throws(GraphError) -> Bool {
-        try align()
-        let now = hosting.clock()
-        let entries = registry.catalog.entries.filter { entry in !making.withLock { $0.contains(entry.id) } }
-        if let entry = entries.first(where: { $0.state == .creating }) {
-            do throws(GraphError) { try create(entry) } catch  where error.code == .databaseNotStarted {}
-        } else if let entry = entries.first(where: { $0.state == .dropped && $0.keptUntil <= now }) {
-            try registry.system?.pipeline.change(entry.id, from: .dropped, to: .destroyed) { $0.keptUntil <= now }
-        } else if let entry = entries.first(where: { $0.state == .destroyed }) {
-            try removeSome(of: entry)
-        } else {
-            return false
-        }
-        return true
-    }
-
-    private func removeSome(of entry: DatabaseEntry) throws(GraphError) {
-        // With the turn, nobody is opening it for an earlier state of the catalog.
-        let isGone = try turn.withLock { _ throws(GraphError) in
-            isOpen(entry.id) ? false : try !directories.removeSome(of: entry.id)
-        }
-        guard isGone else { return }
-        try registry.system?.pipeline.forget(entry.id)
-        hosting.note(.info, "\(entry.name): the files of the dropped database are removed")
+        let (result, seeds) = try pass(.all)
+        for entry in seeds { fetchSeed(of: entry) }
+        if let error = result.error { throw error }
+        return result.plan.hasMore || !seeds.isEmpty
     }
 }

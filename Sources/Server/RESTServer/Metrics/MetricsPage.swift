@@ -65,10 +65,10 @@ struct MetricsPage: Sendable {
     /// The metrics without a label are those of the default database.
     private func metricsByDatabase(_ page: inout Page) {
         let databases = database.context.databases
-        let keeper = databases.clusterKeeper
+        let member = databases.ofMember
         let named = databases.listed.filter { $0.entry.id == .default || $0.entry.holdsName }
         page.head("martlet_database_online", "gauge", "1 for a database that serves; stopped ones are left out")
-        for listed in named where listed.entry.state != .stopped && keeper?.isElsewhere(listed.entry) != true {
+        for listed in named where listed.entry.state != .stopped && member?.isElsewhere(listed.entry) != true {
             let serves = (listed.database as? Database)?.status.isReadable ?? false
             page.line("martlet_database_online", "database=\"\(listed.entry.name)\"", serves ? 1 : 0)
         }
@@ -81,7 +81,7 @@ struct MetricsPage: Sendable {
             $0.role == .master ? 1 : 0
         }
         // So that a database is still known to lack a master when all its holders are down.
-        for entry in named.map(\.entry) where entry.state == .online && keeper?.isElsewhere(entry) == true {
+        for entry in named.map(\.entry) where entry.state == .online && member?.isElsewhere(entry) == true {
             page.line("martlet_database_master", "database=\"\(entry.name)\"", 0)
         }
         state("martlet_database_writable", "1 while a write that is sent here can commit, by database") {

@@ -74,10 +74,10 @@ package final class OpenTransactions: Sendable {
     /// The other member at which a transaction was begun. nil unless the cluster has databases for which it passes requests on.
     static func otherOwner(of id: UInt64, _ databases: DatabaseRegistry) -> MemberID? {
         func owns(_ member: MemberID) -> Bool { UInt64(member.rawValue) % memberModulus == id % memberModulus }
-        guard let keeper = databases.clusterKeeper, !owns(keeper.memberID), databases.catalog.hasAllocations else {
+        guard let member = databases.ofMember, !owns(member.memberID), databases.catalog.hasAllocations else {
             return nil
         }
-        return keeper.memberIDs.first(where: owns)
+        return member.memberIDs.first(where: owns)
     }
 
     /// - Parameter now: nanoseconds on a clock that never goes back.
@@ -120,7 +120,7 @@ package final class OpenTransactions: Sendable {
         do throws(GraphError) {
             try await database.waitUntilReady(for: request)
             let transaction = try database.beginInteractive(request)
-            let member = database.context.databases.clusterKeeper?.memberID
+            let member = database.context.databases.ofMember?.memberID
             let impersonator = request.access.impersonator
             let id = state.withLock { state in
                 state.reservedCount -= 1

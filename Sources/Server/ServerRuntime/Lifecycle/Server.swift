@@ -24,7 +24,7 @@ public final class Server: Sendable {
         let database: Database
         let isDatabaseBorrowed: Bool
         /// Has the other databases.
-        let keeper: (any DatabaseKeeping)?
+        let others: (any ServerDatabases)?
         let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
@@ -106,8 +106,8 @@ public final class Server: Sendable {
             }
         }
         SlowQueryLog.attach(to: database, configuration, logger)
-        let keeper: (any DatabaseKeeping)?
-        do throws(GraphError) { keeper = try several.open(beside: database, assembly) } catch {
+        let others: (any ServerDatabases)?
+        do throws(GraphError) { others = try several.open(beside: database, assembly) } catch {
             await attempt("stopping", assembly.beforeListenerCloses)
             if !embedding.isDatabaseBorrowed { await database.close() }
             await attempt("stopping", assembly.afterClose)
@@ -126,7 +126,7 @@ public final class Server: Sendable {
         parts.withLock {
             $0 = Parts(
                 assembly: assembly, security: security, database: database,
-                isDatabaseBorrowed: embedding.isDatabaseBorrowed, keeper: keeper, authenticator: authenticator,
+                isDatabaseBorrowed: embedding.isDatabaseBorrowed, others: others, authenticator: authenticator,
                 http: http,
                 resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
@@ -262,7 +262,7 @@ public final class Server: Sendable {
     public func untilServing() async throws(GraphError) {
         guard let parts = parts.withLock({ $0 }) else { return }
         try await parts.assembly.untilServing()
-        await parts.database.context.databases.clusterKeeper?.untilStarted()
+        await parts.database.context.databases.ofMember?.untilStarted()
         if configuration.value(Settings.authEnabled) { try await makeFirstUser(parts) }
         let settings = AutoIndexSettings(configuration)
         if settings.isEmpty || parts.database.isReadOnly { return }
@@ -328,7 +328,7 @@ public final class Server: Sendable {
         await taken.http.stop(limit: limit)
         await boltStops
         await taken.agentCheck?.close()
-        taken.keeper?.close()
+        taken.others?.close()
         if !taken.isDatabaseBorrowed { await taken.database.close() }
         taken.changes.close()
         await attempt("stopping", taken.assembly.afterClose)

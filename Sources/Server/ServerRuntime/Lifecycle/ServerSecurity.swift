@@ -108,7 +108,7 @@ struct ServerSecurity: Sendable {
     func isStarting(_ database: Database) -> @Sendable () -> Bool {
         let asksForLogin = configuration.value(Settings.authEnabled)
         return { [databases = database.context.databases] in
-            if databases.clusterKeeper?.isStarting == true { return true }
+            if databases.ofMember?.isStarting == true { return true }
             return asksForLogin && ((try? databases.accounts().isEmpty) ?? true)
         }
     }

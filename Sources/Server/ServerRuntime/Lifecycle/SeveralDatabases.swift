@@ -30,9 +30,9 @@ struct SeveralDatabases {
     }
 
     /// Opens the other databases. Returns nil for a cluster that a program has put together by itself.
-    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> (any DatabaseKeeping)? {
+    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> (any ServerDatabases)? {
         let registry = database.context.databases
-        var keeper: (any DatabaseKeeping)?
+        var others: (any ServerDatabases)?
         var policy = DatabasePolicy()
         policy.edition = configuration.value(Settings.edition)
         policy.countMaximum = configuration.value(Settings.databaseLimit)
@@ -44,19 +44,19 @@ struct SeveralDatabases {
                 configuration.value(Settings.syncSetMinimum), configuration.value(Settings.commitZones))
             policy.refusal = refusal(hasBegunWithCommands: false)
             if refusal(hasBegunWithCommands: true) == nil { registry.allowCommandsInNewCluster() }
-            keeper = try ClusterKeeper(
+            others = try MemberDatabases(
                 beside: database, in: cluster.group, directories(beside: database, isReadOnly: false), hosting,
                 onFailure: cluster.onFailure)
         } else if !assembly.isClustered {
             let store = try database.pipeline.readableStore()
             if isNew { try noteNewInstallation(store) }
             policy.refusal = refusal(hasBegunWithCommands: (try? disk.readAll(markerPath)) == Self.marker(of: store))
-            keeper = try DatabaseKeeper(
+            others = try StandaloneDatabases(
                 beside: database, directories(beside: database, isReadOnly: store.options.isReadOnly), hosting)
         }
         registry.policy = policy
         assembly.offerForBackups(Self.forBackups(registry))
-        return keeper
+        return others
     }
 
     private func directories(beside database: Database, isReadOnly: Bool) throws(GraphError) -> DatabaseDirectories {
@@ -94,7 +94,7 @@ struct SeveralDatabases {
             "this installation has begun with one database. Some applications keep their data there because of this refusal, and would miss it. If yours do not, set \(key)=true and restart"
     }
 
-    // MARK: For the keeper
+    // MARK: For opening and closing
 
     private var hosting: DatabaseHosting {
         var hosting = DatabaseHosting()
@@ -114,19 +114,19 @@ struct SeveralDatabases {
 
     private static func forBackups(_ registry: DatabaseRegistry) -> BackupService.Databases {
         BackupService.Databases { id in
-            guard registry.clusterKeeper?.hasStore(of: id) == false, let entry = registry.catalog[id], entry.holdsName
+            guard registry.ofMember?.hasStore(of: id) == false, let entry = registry.catalog[id], entry.holdsName
             else { return nil }
             return registry.holder(of: entry.name)
         } member: { id in
-            guard let keeper = registry.clusterKeeper else { return BackupService.Member(role: .master) }
-            return keeper.status(of: id).map { BackupService.Member($0) } ?? BackupService.Member(role: .pending)
+            guard let member = registry.ofMember else { return BackupService.Member(role: .master) }
+            return member.status(of: id).map { BackupService.Member($0) } ?? BackupService.Member(role: .pending)
         } list: {
             let named = registry.listed.map(\.entry).filter { entry in
                 entry.id == .system ? registry.system != nil : entry.id == .default || entry.holdsName
             }
             return named.filter { $0.state != .creating }.map { ServedDatabase($0.id, name: $0.name) }
         } store: { id throws(GraphError) in
-            if let store = try registry.clusterKeeper?.store(of: id) { return store }
+            if let store = try registry.ofMember?.store(of: id) { return store }
             let entry = registry.catalog[id].flatMap { $0.holdsName ? $0 : nil }
             guard let name = id == .system ? DatabaseName.system : entry?.name,
                 case let database = try registry.resolve(name),

@@ -1,16 +1,18 @@
 internal import Coordination
 internal import FileSystem
 package import GraphModel
+internal import Reconciliation
 internal import Replication
 package import Storage
 
 // What a command waits for after its commit: until every member that is heard has done what the catalog says.
-extension ClusterKeeper {
+extension MemberDatabases {
     private static let commandTimeout: Milliseconds = 30_000
     /// The other members copy a seeded store, which may be large.
     private static let seedTimeout: Milliseconds = 86_400_000
     /// Time enough for the coordinators to elect a leader.
     private static let memberListTimeout: Milliseconds = 3000
+    private static let registerTimeout: Milliseconds = 10_000
 
     /// A member that has just started may follow its master before a coordinator has told it who else is there.
     func knownMembers() throws(GraphError) -> [Allocator.Member] {
@@ -22,6 +24,24 @@ extension ClusterKeeper {
         guard members.isEmpty else { return members }
         throw GraphError(
             .unavailable, "this member has reached no coordinator since its start: try again, or at another member")
+    }
+
+    package func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID {
+        let lowest = max(lowest, try InstallationFiles(directories).firstUnusedID())
+        // Such a cluster has had no second database, and the commit will say why it gets none.
+        let versions = group.home.snapshot.withLock { $0.members.map(\.protocolVersion) }
+        if versions.contains(where: { $0 < LogContent.databases.protocolVersion }) { return lowest }
+        var id: DatabaseID?
+        defaultDatabase.whileBlocked {
+            id = Reconciler().firstUnusedID(from: lowest) {
+                group.registers.register(of: $0, until: .now + Self.registerTimeout)
+            }
+        }
+        if let id { return id }
+        throw GraphError(
+            .unavailable,
+            "a new database needs the coordinators, and no majority of them has answered within \(Self.registerTimeout): nothing was applied. Start them, and try again"
+        )
     }
 
     package func settle(_ entries: [DatabaseEntry]) throws(GraphError) {
@@ -40,7 +60,7 @@ extension ClusterKeeper {
         }
     }
 
-    /// Returns once ``isStarting`` is false, or the keeper is closed.
+    /// Returns once ``isStarting`` is false, or the server stops.
     package func untilStarted() async {
         guard isStarting else { return }
         await onOwnThread { [self] in
@@ -122,19 +142,20 @@ extension ClusterKeeper {
     /// Copies the seed here, unless some member has founded the database. The next pass opens it, and the others copy it.
     private func bringSeed(of entry: DatabaseEntry) throws(GraphError) {
         _ = seeding.wait { $0.insert(entry.id).inserted ? true : nil }
-        defer { seeding.change { $0.remove(entry.id) } }
+        defer {
+            seeding.change { $0.remove(entry.id) }
+            nudge()
+        }
         let isFounded = group.member(of: entry.id)?.current.storeID ?? .none != .none
-        let isHere =
-            directories.holdsSeed(of: entry.id)
-            || directories.holdsStore(entry.id) && directories.hasMemberState(entry.id)
+        let files = InstallationFiles(directories)
+        let isHere = files.holdsSeed(of: entry.id) || directories.holdsStore(entry.id)
         guard registry.catalog[entry.id]?.state == .creating, !isFounded, !isHere else { return }
         let source: String
         do throws(GraphError) { source = try hosting.locateSeed(entry.seed) } catch { throw .notInForce(error.message) }
-        do throws(GraphError) { try hosting.copySeed(source, directories.seedPath(of: entry.id)) } catch {
+        do throws(GraphError) { try hosting.copySeed(source, files.seedPath(of: entry.id)) } catch {
             hosting.note(.error, "\(entry.name): the database is not created: \(error.message)")
-            try registry.system?.pipeline.change(entry.id, from: .creating, to: .destroyed)
+            try registry.system?.pipeline.commit(.abandonCreation(entry.identity, because: error))
             throw .notCreated(entry.name, error.message)
         }
-        nudge()
     }
 }

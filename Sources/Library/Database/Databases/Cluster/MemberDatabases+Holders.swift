@@ -6,7 +6,7 @@ internal import Replication
 package import Storage
 
 // Who holds an allocated database now, by the members' presences. So every member knows it, also one without a copy.
-extension ClusterKeeper {
+extension MemberDatabases {
     package var memberID: MemberID { group.home.id }
 
     /// All members of the cluster.

@@ -1,21 +1,13 @@
 internal import FileSystem
-internal import GraphModel
+package import GraphModel
+internal import Reconciliation
 internal import Replication
 internal import Storage
 
 // What the status of one database says of the whole member, and the other way round.
-extension ClusterKeeper {
-    /// So many databases are named at most.
-    private static let namedCountMaximum: Int = 5
-
-    func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
-        guard id != .default else {
-            let (problem, warning) = outcome.withLock { ($0.problem, $0.warning) }
-            // A member that is cut off has that problem with all of them.
-            status.problem = status.problem ?? problem
-            if let warning { status.warning = status.warning.map { $0 + "; " + warning } ?? warning }
-            return
-        }
+extension MemberDatabases {
+    package func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
+        guard id != .default else { return report.complete(&status) }
         let cluster = defaultDatabase.pipeline.status
         status.coordinators = cluster.coordinators
         status.isDrained = cluster.isDrained
@@ -36,7 +28,7 @@ extension ClusterKeeper {
     }
 
     /// Names the databases that do not work here, or do not count on this member. It is not safe to stop another one then.
-    func problem(with catalog: Catalog) -> String? {
+    func problems(with catalog: Catalog) -> [String] {
         let troubles = catalog.entries.filter { $0.isRunning && $0.state == .online }.compactMap { entry -> String? in
             if isElsewhere(entry) { return nil }
             guard let member = group.member(of: entry.id) else { return "\(entry.name) is not open here" }
@@ -44,25 +36,16 @@ extension ClusterKeeper {
             return member.trouble.map { "\(entry.name) \($0)" }
         }
         let ofSystem = group.member(of: .system)?.trouble.map { ["\(DatabaseName.system) \($0)"] } ?? []
-        return Self.list(ofSystem + troubles).map { "the database " + $0 }
+        return ofSystem + troubles
     }
 
     /// Names the databases that this member cannot copy, because they are stopped, and those that lack members.
-    func warning(about catalog: Catalog) -> String? {
-        let entries = catalog.entries
+    func addWarnings(about state: SiteState, to report: inout DatabaseReport) {
+        let entries = state.catalog.entries
         let missing = entries.filter { $0.state == .stopped && !isElsewhere($0) && !directories.holdsStore($0.id) }
+        report.warn("this member has no copy of these stopped databases", missing.map(\.name))
         let short = entries.filter { $0.holdsName && $0.allocation?.isComplete == false }
-        let warnings = [
-            Self.list(missing.map(\.name)).map { "this member has no copy of these stopped databases: " + $0 },
-            Self.list(short.map(\.name)).map { "there are too few members for the topology of: " + $0 },
-        ].compactMap(\.self)
-        return warnings.isEmpty ? nil : warnings.joined(separator: "; ")
-    }
-
-    private static func list(_ items: [String]) -> String? {
-        if items.isEmpty { return nil }
-        let more = items.count > namedCountMaximum ? ", and \(items.count - namedCountMaximum) more" : ""
-        return items.prefix(namedCountMaximum).joined(separator: ", ") + more
+        report.warn("there are too few members for the topology of", short.map(\.name))
     }
 }
 

@@ -1,55 +1,40 @@
 internal import Coordination
 internal import FileSystem
 package import GraphModel
+internal import Reconciliation
 internal import Replication
 package import Storage
 internal import Synchronization
 
-/// Keeps the databases of one member of a cluster as the catalog says.
+/// Runs the ``Reconciler`` for one member of a cluster, and answers questions about that member's databases.
 ///
-/// One thread works in *passes*: after each change of the catalog, and a few times a second while anything else changes. A pass
-///
-/// 1. opens `system` once the default store has handed over, or is about to, and offers it once it has the catalog;
-/// 2. closes, opens and offers the created databases (``HostedDatabases``), and tells the other members;
-/// 3. makes the commits that fall to this member (``CatalogSteward``);
-/// 4. removes a part of what is destroyed, or has moved to other members (``DroppedFiles``).
-///
-/// A pass depends on nothing but the catalog and the files, so a crash needs no other recovery.
-package final class ClusterKeeper: DatabaseKeeping {
+/// One thread makes a pass after each change of the catalog, and a few times a second while anything else changes. Before a
+/// pass it sees to `system` (``SystemMember``), and afterwards it tells the other members how far it is.
+package final class MemberDatabases: ServerDatabases {
     /// What other threads want of the next pass.
     private struct Requests {
         var isDue: Bool = false
         var isClosed: Bool = false
-        var failed: [(id: DatabaseID, error: GraphError)] = []
-    }
-
-    /// What a pass leaves for other threads.
-    struct Outcome {
-        var failures: [DatabaseID: GraphError] = [:]
-        /// Whether this member has once taken part in all databases that it can open.
-        var hasStarted: Bool = false
-        var problem: String?
-        var warning: String?
+        var failed: [(entry: DatabaseEntry, error: GraphError)] = []
     }
 
     private final class Work: @unchecked Sendable {
         // Safety: used by `init`, then only by the thread `martlet-catalog`, and by `close` once it has joined that.
 
-        let databases: HostedDatabases
-        var droppedFiles: DroppedFiles
-        var system: (member: ClusterMember, hasStarted: Bool)?
+        let site: MemberSite
+        var system: SystemMember
+        var reconciler: Reconciler = Reconciler()
+        var foreignStores: [String] = []
+        var confirmedTransaction: TransactionID = .zero
         var watching: (watch: StoreWatch, number: Int)?
         /// Until when the next step of a command is likely to come soon.
         var hurriesUntil: Instant = .now
         /// Until when no pass is needed, unless ``SharedConditions/changeCount`` moves.
         var settled: (changeCount: UInt64, until: Instant)?
-        var catalog: Catalog = Catalog()
-        /// The transaction of `system` that the catalog is of.
-        var catalogTransaction: TransactionID = .zero
 
-        init(_ databases: HostedDatabases, _ droppedFiles: DroppedFiles) {
-            self.databases = databases
-            self.droppedFiles = droppedFiles
+        init(_ site: MemberSite, _ system: SystemMember) {
+            self.site = site
+            self.system = system
         }
     }
 
@@ -67,10 +52,11 @@ package final class ClusterKeeper: DatabaseKeeping {
     package let hosting: DatabaseHosting
     let group: MemberGroup
     let defaultDatabase: Database
-    let outcome: Mutex<Outcome> = Mutex(Outcome())
     /// The databases whose seeds are being copied.
     let seeding: Monitor<Set<DatabaseID>> = Monitor([])
-    private let onFailure: @Sendable (GraphError) -> Void
+    private let lastReport: Mutex<DatabaseReport> = Mutex(DatabaseReport())
+    /// Whether this member has once taken part in all databases that it can open.
+    private let hasStarted: Atomic<Bool> = Atomic(false)
     private let requests: Monitor<Requests>
     private let work: Work
     private let thread: Mutex<DedicatedThread?> = Mutex(nil)
@@ -90,18 +76,18 @@ package final class ClusterKeeper: DatabaseKeeping {
         self.group = group
         self.directories = directories
         self.hosting = hosting
-        self.onFailure = onFailure
         let requests = Monitor(Requests())
         self.requests = requests
-        let databases = try HostedDatabases(in: group, directories, hosting, beside: defaultDatabase) { id, error in
-            requests.change { $0.failed.append((id, error)) }
+        let site = MemberSite(in: group, directories, hosting, beside: defaultDatabase) { entry, error in
+            requests.change { $0.failed.append((entry, error)) }
         }
-        work = Work(databases, try DroppedFiles(in: directories, note: hosting.note))
-        registry.keeper = self
+        let founding = SystemFounding(defaultDatabase: defaultDatabase, directories: directories, note: hosting.note)
+        work = Work(site, SystemMember(in: group, founding, onFailure: onFailure))
+        registry.ofServer = self
         do throws(GraphError) {
-            try founding.requireNoSystemStore(as: defaultRole ?? .standard)
-            try keepSystem()
-            _ = align(isFirst: true)
+            try founding.requireNoSystemStore(as: group.defaultRole ?? .standard)
+            try work.system.keepOpen()
+            _ = reconcile(.databases)
         } catch {
             close()
             throw error
@@ -113,16 +99,16 @@ package final class ClusterKeeper: DatabaseKeeping {
         requests.change { $0.isClosed = true }
         thread.withLock { $0.take() }?.join()
         stopWatching()
-        work.databases.closeAll(because: .serverIsStopping)
+        work.site.closeAll(because: .serverIsStopping)
         registry.system?.closeBlocking()
         group.close(.system)
         group.stop()
-        registry.keeper = nil
+        registry.ofServer = nil
     }
 
     var isClosed: Bool { requests.withLock { $0.isClosed } }
 
-    package func failure(of id: DatabaseID) -> GraphError? { outcome.withLock { $0.failures[id] } }
+    package var report: DatabaseReport { lastReport.withLock { $0 } }
 
     package func isOpen(_ id: DatabaseID) -> Bool { group.member(of: id) != nil }
 
@@ -136,8 +122,8 @@ package final class ClusterKeeper: DatabaseKeeping {
 
     /// Whether this member has further databases, and has not yet taken part in all that it can open.
     package var isStarting: Bool {
-        if outcome.withLock({ $0.hasStarted }) { return false }
-        return isOpen(.system) || defaultRole ?? .standard != .standard
+        if hasStarted.load(ordering: .acquiring) { return false }
+        return isOpen(.system) || group.defaultRole ?? .standard != .standard
     }
 
     /// Whether the cluster has several databases, or was founded with the commands allowed.
@@ -148,7 +134,7 @@ package final class ClusterKeeper: DatabaseKeeping {
     /// Has a pass begin at once.
     func nudge() { requests.change { $0.isDue = true } }
 
-    // MARK: Passes
+    // MARK: The thread
 
     private func run() {
         var pause: Milliseconds = 0
@@ -158,7 +144,9 @@ package final class ClusterKeeper: DatabaseKeeping {
             }
             let taken = requests.withLock { exchange(&$0, with: Requests(isClosed: $0.isClosed)) }
             if taken.isClosed { return }
-            for (id, error) in taken.failed { work.databases.fail(id, error) }
+            for (entry, error) in taken.failed where work.site.isOpen(entry.identity) {
+                work.site.takeOffline(entry, because: error, isAlone: false, &work.reconciler)
+            }
             let isSettled = work.settled.map { $0.changeCount == group.shared.changeCount && .now < $0.until } ?? false
             if taken.isDue || !isSettled { pause = pass() }
         }
@@ -169,12 +157,16 @@ package final class ClusterKeeper: DatabaseKeeping {
         watchCatalog()
         work.settled = nil
         let changeCount = group.shared.changeCount
-        var isBusy = false
         let note: (String) -> Void = { [hosting] in hosting.note(.warning, $0) }
+        var plan: ReconcilerPlan?
         do throws(GraphError) {
-            try keepSystem()
-            isBusy = align(isFirst: false)
-            if try keepUp() { isBusy = true }
+            let hadSystem = work.system.member != nil
+            try work.system.keepOpen()
+            if !hadSystem, group.defaultRole == .handingOver { work.hurriesUntil = .now + Self.hurryTime }
+            let result = reconcile(work.system.hasStarted ? .all : .databases)
+            try work.system.moveAdministration()
+            if let error = result?.error { throw error }
+            plan = result?.plan
             upkeep.succeeded(note)
         } catch {
             // Changes of master are usual, and the next pass tries again.
@@ -182,134 +174,66 @@ package final class ClusterKeeper: DatabaseKeeping {
             return Pause.usual
         }
         if .now < work.hurriesUntil { return Pause.hurried }
-        if isBusy { return Pause.busy }
-        if isNothingUnderWay { work.settled = (changeCount, .now + Pause.settled) }
+        guard let plan else { return work.system.member == nil ? Pause.usual : Pause.busy }
+        if plan.hasMore || group.defaultRole == .handingOver { return Pause.busy }
+        if !plan.isWaiting, group.defaultRole == .handedOver { work.settled = (changeCount, .now + Pause.settled) }
         return Pause.usual
-    }
-
-    private var isNothingUnderWay: Bool {
-        registry.system != nil && defaultRole == .handedOver && work.databases.failures.isEmpty
-            && !work.databases.hasMovingCopies
-            && !work.catalog.entries.contains { $0.state == .creating || $0.state == .destroyed }
     }
 
     private func watchCatalog() {
         stopWatching()
-        let holder = registry.system == nil ? group.home : work.system?.member
+        let holder = registry.system == nil ? group.home : work.system.member
         guard let watch = (try? holder?.readableStore())?.schemaWatch else { return }
         work.watching = (watch, watch.add { [weak self] in self?.nudge() })
     }
 
     private func stopWatching() { if let (watch, number) = work.watching.take() { watch.remove(number) } }
 
-    // MARK: The database system
+    // MARK: Passes
 
-    private var founding: SystemFounding {
-        SystemFounding(defaultDatabase: defaultDatabase, directories: directories, note: hosting.note)
-    }
-
-    /// nil while there is no default store to read.
-    private var defaultRole: StoreRole? { (try? group.home.readableStore()).map { Catalog(of: $0).role } }
-
-    private func keepSystem() throws(GraphError) {
-        let role = defaultRole
-        if work.system != nil, role == .standard, !directories.holdsStore(.system) {
-            // The default store goes on alone.
-            work.system = nil
-            return group.close(.system)
+    /// nil while this member has no catalog to go by.
+    private func reconcile(_ scope: Reconciler.Scope) -> PassResult? {
+        guard let system = work.system.member else {
+            lastReport.withLock { $0 = DatabaseReport() }
+            if group.defaultRole == .standard { hasStarted.store(true, ordering: .releasing) }
+            return nil
         }
-        if work.system == nil {
-            guard role ?? .standard != .standard || directories.holdsStore(.system) else { return }
-            let note: @Sendable (NoteLevel, String) -> Void = { [hosting] in hosting.note($0, "system: \($1)") }
-            let member = try group.open(
-                .system, in: directories, mayBeginEmpty: role == .handingOver, note: note, onFailure: onFailure)
-            work.system = (member, false)
-            if role == .handingOver { work.hurriesUntil = .now + Self.hurryTime }
-        }
-        guard let (member, hasStarted) = work.system else { return }
-        if !hasStarted, group.mayStartOthers {
-            work.system?.hasStarted = true
-            do throws(GraphError) { try group.start(member) } catch {
-                onFailure(error)
-                throw error
-            }
-        }
-        if registry.system == nil, let store = try? member.readableStore(), Catalog(of: store).role == .system {
-            _ = Database(member, beside: defaultDatabase, as: .system)
-        }
-    }
-
-    // MARK: The created databases
-
-    /// Returns whether it has left work for the next pass.
-    private func align(isFirst: Bool) -> Bool {
-        guard let system = work.system else {
-            let hasOneDatabase = defaultRole == .standard
-            outcome.withLock { $0 = Outcome(hasStarted: $0.hasStarted || hasOneDatabase) }
-            return false
-        }
-        guard registry.system != nil, let store = try? system.member.readableStore() else {
+        guard registry.system != nil, let store = try? system.readableStore() else {
             if registry.system == nil, let store = try? group.home.readableStore() {
                 registry.knownCatalog = Catalog(of: store)
             }
-            publish(isComplete: false)
-            return true
+            publish(report)
+            return nil
         }
-        // In this order, so that the catalog is at least as new.
-        let transaction = store.applied.transactionID
-        let catalog = Catalog(of: store)
-        if transaction != work.catalogTransaction {
-            // A command may have been repeated for one of them.
-            work.databases.forgetFailures()
-            work.catalogTransaction = transaction
-            let isCreating = catalog.entries.contains { $0.state == .creating }
+        let before = work.site.catalogPosition
+        var state = work.site.observe(system, store)
+        state.copyingInto.formUnion(seeding.withLock { $0 })
+        work.foreignStores = InstallationFiles(directories).complete(&state) ?? work.foreignStores
+        if work.site.catalogPosition != before {
+            let isCreating = state.catalog.entries.contains { $0.state == .creating }
             work.hurriesUntil = isCreating ? .now + Self.hurryTime : .now
-            work.catalog = catalog
-            registry.knownCatalog = catalog
         }
-        defaultDatabase.isAccessReadOnly = catalog[.default]?.isReadOnly ?? false
-        // Closing comes first, because a name may pass to another database.
-        work.databases.closeSurplus(by: catalog)
-        group.noteClosed(through: transaction)
-        for id in work.databases.closeMoved() { work.droppedFiles.discard(id) }
-        let hasUnopened = work.databases.openMissing(by: catalog, isFirst: isFirst, except: work.droppedFiles.discarded)
-        let hasUnstarted = work.databases.startSome()
-        work.databases.followAllocations(by: catalog)
-        work.databases.offerOnline(by: catalog)
-        let hasLeftSome = hasUnopened || hasUnstarted
-        publish(isComplete: system.hasStarted && !hasLeftSome && !work.databases.isFetchingStores)
-        return hasLeftSome
+        let result = work.site.runPass(of: &work.reconciler, on: state, scope)
+        var report = DatabaseReport(
+            of: work.reconciler, after: state, foreignStores: work.foreignStores, isOpen: isOpen)
+        addWarnings(about: state, to: &report)
+        work.confirmedTransaction = state.confirmedTransaction
+        publish(report)
+        if work.system.hasStarted, !result.plan.isStarting { hasStarted.store(true, ordering: .releasing) }
+        return result
     }
 
-    private func publish(isComplete: Bool) {
-        let hosted = work.databases.hosted
-        let failures = work.databases.failures.filter { hosted[$0.key] == nil }.mapValues(\.error)
-        var next = Outcome(
-            failures: failures, problem: problem(with: work.catalog), warning: warning(about: work.catalog))
-        outcome.withLock { outcome in
-            next.hasStarted = outcome.hasStarted || isComplete
-            outcome = next
-        }
-        var progress = MemberGroup.Progress(catalogTransaction: work.catalogTransaction, failed: failures.keys.sorted())
-        progress.offered = Set(hosted.lazy.filter { $0.value.offered != nil && !$0.value.copy.passesOn }.map(\.key))
-        progress.hasAllocations = work.catalog.hasAllocations
+    /// Makes a report known to other threads, and this member's progress to the other members.
+    private func publish(_ report: DatabaseReport) {
+        var report = report
+        report.problems = problems(with: work.site.catalog)
+        lastReport.withLock { $0 = report }
+        guard work.system.hasStarted else { return }
+        var progress = MemberGroup.Progress(
+            catalogTransaction: work.confirmedTransaction, failed: report.failures.keys.sorted())
+        progress.offered = work.site.serving
+        progress.hasAllocations = work.site.catalog.hasAllocations
         if registry.system != nil { progress.offered.insert(.system) }
-        if work.system?.hasStarted == true { group.announce(progress) }
-    }
-
-    /// Makes this member's commits, and removes files. Returns whether more is due.
-    private func keepUp() throws(GraphError) -> Bool {
-        guard let system = work.system, system.hasStarted else { return false }
-        let steward = CatalogSteward(group: group, founding: founding, system: system.member, hosting: hosting)
-        let isOffered = registry.system != nil
-        var hasMoreFiles = false
-        if isOffered {
-            hasMoreFiles = try work.droppedFiles.removeSome(by: work.catalog) { [databases = work.databases] id in
-                databases.usesFiles(of: id) || seeding.withLock { $0.contains(id) }
-            }
-            try steward.advance(work.catalog, work.databases.hosted)
-        }
-        try steward.moveAdministration(isSystemOffered: isOffered)
-        return hasMoreFiles || defaultRole == .handingOver
+        group.announce(progress)
     }
 }

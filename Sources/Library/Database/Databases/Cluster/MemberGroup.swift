@@ -10,7 +10,7 @@ internal import Synchronization
 /// It hands each frame to its database. Once in a heartbeat interval it sends a ``Presence`` to the other processes, passes on
 /// what the default database knows of the cluster, and wakes the databases that must not rest any longer.
 package final class MemberGroup: Sendable {
-    /// What the keeper of the databases has to say.
+    /// What ``MemberDatabases`` has to say.
     struct Progress: Equatable {
         var catalogTransaction: TransactionID = .zero
         /// Those that clients can name here.
@@ -24,7 +24,7 @@ package final class MemberGroup: Sendable {
         var presence: Presence
         var progress: Progress = Progress()
         /// The databases that the catalog had stopped or dropped at this transaction are closed. Opening may take longer.
-        var closedThrough: TransactionID = .zero
+        var closedThrough: LogPosition?
         var isStopping: Bool = false
         var frame: [UInt8] = []
         var disturbed: [DatabaseID] = []
@@ -58,6 +58,7 @@ package final class MemberGroup: Sendable {
     package let relayTicket: String = (0..<2).map { _ in String(UInt64.random(in: .min ... .max)) }.joined(
         separator: "-")
     let shared: SharedConditions
+    let registers: RegisterReader
     private let told: Mutex<Told>
     private let network: any FrameNetwork
     private let fileSystem: any FileSystem
@@ -78,6 +79,7 @@ package final class MemberGroup: Sendable {
         self.makeCopier = makeCopier
         told = Mutex(Told(presence: Presence(of: home.id)))
         shared = SharedConditions(leaseTime: home.configuration.replication.leaseTime)
+        registers = RegisterReader { request, database in home.askCoordinators(request, about: database, network) }
     }
 
     var options: ReplicationOptions { home.configuration.replication }
@@ -91,7 +93,7 @@ package final class MemberGroup: Sendable {
 
     /// Joins the cluster with the default database. The others can start from then on.
     package func start(httpAddress: String, backupAddress: String) throws(GraphError) {
-        // First, because the keeper starts the others as soon as the default database has joined.
+        // First, because the others start as soon as the default database has joined.
         addresses.withLock { $0 = (httpAddress, backupAddress) }
         try home.start(httpAddress: httpAddress, backupAddress: backupAddress)
     }
@@ -153,8 +155,11 @@ package final class MemberGroup: Sendable {
         }
         guard DatabaseFrame.isMarked(frame) else { return false }
         guard let decoded = try? DatabaseFrame(decoding: frame) else { return true }
-        if case .registerReply(let reply) = decoded.content, reply.saysRetired {
-            news.change { if $0.retirements[decoded.database] != nil { $0.retirements[decoded.database] = true } }
+        if case .registerReply(let reply) = decoded.content {
+            registers.receive(reply, about: decoded.database)
+            if reply.saysRetired {
+                news.change { if $0.retirements[decoded.database] != nil { $0.retirements[decoded.database] = true } }
+            }
         }
         member(of: decoded.database)?.receive(decoded.content, byteCount: frame.count)
         return true
@@ -193,18 +198,18 @@ package final class MemberGroup: Sendable {
         return shared.restWatch.withLock { watch in all.filter { watch.position(of: $0.key) == nil }.map(\.value) }
     }
 
-    /// Asks the coordinators to end the register of a dropped database. Returns true once, after they have done so.
-    func retire(_ database: DatabaseID) -> Bool {
-        let isDone = news.withLock { news in
-            let isDone = news.retirements[database] ?? false
-            news.retirements[database] = isDone ? nil : false
-            return isDone
+    /// Asks the coordinators to end the register of a destroyed database.
+    func retire(_ database: DatabaseID) {
+        news.withLock { $0.retirements[database] = $0.retirements[database] ?? false }
+        home.askCoordinators(RegisterRequest(id: 0, operation: .retire), about: database, network)
+    }
+
+    /// The databases for which they have done so. Forgets those that do not matter any more.
+    func retired(where matters: (DatabaseID) -> Bool) -> Set<DatabaseID> {
+        news.withLock { news in
+            news.retirements = news.retirements.filter { matters($0.key) }
+            return Set(news.retirements.filter(\.value).keys)
         }
-        if isDone { return true }
-        let request = RegisterRequest(id: 0, operation: .retire)
-        let frame = DatabaseFrame(.registerRequest(request, from: options.member.address), for: database).encode()
-        for coordinator in shared.conditions.coordinators { network.send(frame, to: coordinator) }
-        return false
     }
 
     // MARK: What the processes tell each other
@@ -259,22 +264,25 @@ package final class MemberGroup: Sendable {
         conditions.absent = cluster.silentMembers
         conditions.isReadOnly = cluster.modes.isReadOnly
         conditions.coordinators = cluster.coordinators
+        // After a take-over this member may have another history of `system`. So whole positions are compared, and its log
+        // must be the master's.
+        let followed = told.withLock { $0.closedThrough }
+        let hasMastersLog = member(of: .system)?.snapshot.withLock { $0.hasMastersLog } ?? false
         let system = member(of: .system)?.status
         conditions.knowsCatalog = system.map { $0.servingRole != .pending && !$0.isCutOff } ?? false
-        let followed = told.withLock { $0.closedThrough }
-        let followsCatalog = system.map { $0.lagTransactions == 0 && followed >= $0.applied.transactionID } ?? false
+        let followsCatalog = hasMastersLog && system?.lagTransactions == 0 && followed == system?.applied
         shared.update(to: conditions, followsCatalog: followsCatalog)
     }
 
-    /// Takes what the keeper has to say, and tells the others at once if that is news.
+    /// Takes this member's progress, and tells the others at once if that is news.
     func announce(_ progress: Progress) {
         guard told.withLock({ exchange(&$0.progress, with: progress) != progress }) else { return }
         shared.noteChange()
         tell()
     }
 
-    func noteClosed(through transaction: TransactionID) {
-        told.withLock { $0.closedThrough = transaction }
+    func noteClosed(through position: LogPosition) {
+        told.withLock { $0.closedThrough = position }
         // A member that has just started must not wait a heartbeat for its lease on the catalog.
         if isBeating.load(ordering: .relaxed), .now >= shared.catalogLeaseEnd { updateConditions() }
     }
@@ -342,6 +350,17 @@ package final class MemberGroup: Sendable {
     }
 }
 
+extension ClusterMember {
+    /// Sends a request to all coordinators that this member knows, of which the leader answers.
+    fileprivate func askCoordinators(
+        _ request: RegisterRequest, about database: DatabaseID, _ network: any FrameNetwork
+    ) {
+        let address = configuration.replication.member.address
+        let frame = DatabaseFrame(.registerRequest(request, from: address), for: database).encode()
+        for coordinator in snapshot.withLock({ $0.coordinators }) { network.send(frame, to: coordinator) }
+    }
+}
+
 extension ReplicationOptions {
     /// Turns those of the default database into those of another one.
     fileprivate mutating func serve(_ database: DatabaseID, mayBeginEmpty: Bool) {
@@ -354,14 +373,5 @@ extension ReplicationOptions {
         mayFound = true
         // Logins and the sync sets of all others depend on `system` being in touch.
         restDelay = database == .system ? nil : usualRestDelay
-    }
-}
-
-extension RegisterReply {
-    fileprivate var saysRetired: Bool {
-        switch outcome {
-        case .written(let register), .conflict(let register): register.isRetired
-        default: false
-        }
     }
 }
