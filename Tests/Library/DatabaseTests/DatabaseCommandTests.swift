@@ -78,6 +78,15 @@ import Testing
         }
     }
 
+    @Test(arguments: ["neo4j", "shop"]) func theOverviewListsAllDatabases(session: String) async throws {
+        try await TestInstallation.with { server in
+            for name in ["shop", "staff"] { try server.run("CREATE DATABASE \(name)") }
+            let listed =
+                "CALL dbms.cluster.overview() YIELD databases UNWIND keys(databases) AS name RETURN name ORDER BY name"
+            #expect(try server.run(listed, in: session) == ["neo4j", "shop", "staff"])
+        }
+    }
+
     @Test func aStoppedDatabaseKeepsItsData() async throws {
         try await TestInstallation.with { server in
             try server.run("CREATE DATABASE shop")

@@ -15,16 +15,18 @@ extension Procedure {
             gives: ["id": .string, "addresses": .strings, "databases": .map, "groups": .strings], mode: .dbms,
             "The members and their roles."
         ) { frame, _ in
-            var roles: [String: [String: Value]] = [:]
+            // A server that stands alone has another id in each database.
+            func key(of server: ServerDescription) -> String? { server.isLocal ? nil : server.id }
+            var roles: [String?: [String: Value]] = [:]
             for listed in frame.control.administration?.listed ?? [] where listed.entry.id != .system {
                 let holders = frame.control.administration?.holders(of: listed.entry)
                 for server in holders ?? listed.database?.servers ?? [] {
-                    roles[server.id, default: [:]][listed.entry.name] = .string(server.role)
+                    roles[key(of: server), default: [:]][listed.entry.name] = .string(server.role)
                 }
             }
             return servers(frame).map { server in
                 let own = [frame.control.databaseName: Value.string(server.role)]
-                let all = own.merging(roles[server.id] ?? [:]) { own, _ in own }
+                let all = own.merging(roles[key(of: server)] ?? [:]) { own, _ in own }
                 let byName = MapValue(all.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
                 return [.string(server.id), .strings(["bolt://" + server.address]), .map(byName), server.tags]
             }
