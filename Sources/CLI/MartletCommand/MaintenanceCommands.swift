@@ -20,7 +20,9 @@ extension ClusterCommand {
 
         func run() async throws {
             if !undo {
-                try await MaintenanceTool.drain(member, isHeld: hold, cluster.client())
+                for warning in try await MaintenanceTool.drain(member, isHeld: hold, cluster.client()) {
+                    StandardStream.error.writeLine("martlet: warning: \(warning)")
+                }
                 print("member \(member) is drained")
             } else if try await MaintenanceTool.undoDrain(member, cluster.client()) {
                 print("member \(member) serves again")

@@ -8,10 +8,13 @@ internal import JSON
 package enum MaintenanceTool {
     private typealias View = ClusterTool.MemberView
 
-    /// Returns once the member is no longer master.
+    /// So long a member is waited for.
+    private static let patience: Duration = .seconds(30)
+
+    /// Returns once the member is no longer master, with warnings for the operator.
     ///
     /// - Parameter isHeld: whether the drain outlasts the member's restarts.
-    package static func drain(_ id: Int64, isHeld: Bool, _ client: AdminClient) async throws(GraphError) {
+    package static func drain(_ id: Int64, isHeld: Bool, _ client: AdminClient) async throws(GraphError) -> [String] {
         let (member, views) = try await find(id, client)
         let othersServe = views.contains { $0.id != id && $0.flag("readable") == true }
         guard othersServe || member.flag("readable") != true else {
@@ -20,7 +23,7 @@ package enum MaintenanceTool {
                 "member \(id) is not drained: no other member serves. Start another one, or undo its drain")
         }
         if isHeld { try await record("hold-drain", #"{"id": \#(id), "held": true}"#, views, client) }
-        if isHeld, member.status == nil { return }
+        if isHeld, member.status == nil { return [] }
         if !isHeld || !knowsModes(member) { try await set("ha.drained", to: true, at: member, client) }
         let wasMaster = member.string("role") == "master"
         let hasLeft = await waitFor(member, client) { view in
@@ -31,6 +34,30 @@ package enum MaintenanceTool {
                 .unavailable,
                 "member \(id) is drained, but no other member has become master: see martlet cluster status, or use --undo"
             )
+        }
+        let kept = await masterships(keptBy: member, client)
+        guard !kept.isEmpty else { return [] }
+        return [
+            "\(member.name) is still master of \(kept.joined(separator: ", ")): no other member can take over. They take no writes while it is down"
+        ]
+    }
+
+    /// Waits while a drained member hands its other databases over. Returns those that it keeps.
+    private static func masterships(keptBy member: View, _ client: AdminClient) async -> [String] {
+        let deadline = ContinuousClock.now + patience
+        while true {
+            guard case .list(let all)? = try? await client.request("GET", member.address, "/dbms/cluster/status").json
+            else { return [] }
+            let led = all.elements.compactMap { database -> (name: String, hasOtherVoter: Bool)? in
+                let status = ClusterTool.member(database, "databaseStatus")
+                guard let leader = ClusterTool.member(status, "leader"),
+                    leader == ClusterTool.member(status, "memberId"),
+                    case .list(let voters)? = ClusterTool.member(status, "votingMembers")
+                else { return nil }
+                return (ClusterTool.text(ClusterTool.member(database, "databaseName")), voters.elements.count > 1)
+            }
+            if !led.contains(where: \.hasOtherVoter) || ContinuousClock.now >= deadline { return led.map(\.name) }
+            try? await Task.sleep(for: .milliseconds(50))
         }
     }
 
@@ -109,7 +136,7 @@ package enum MaintenanceTool {
 
     /// Whether the member's status meets a condition within half a minute.
     private static func waitFor(_ member: View, _ client: AdminClient, until holds: (View) -> Bool) async -> Bool {
-        let deadline = ContinuousClock.now + .seconds(30)
+        let deadline = ContinuousClock.now + patience
         var view = member
         repeat {
             view.status = try? await client.request("GET", member.address, "/hastatus").json
