@@ -43,7 +43,9 @@ def coordinator(directory, address):
     (directory / "coordinator").mkdir()
     file = directory / "coordinator" / "martlet.properties"
     location = directory / "coordinator" / "graph.db"
-    file.write_text(f"ha.coordinator={address}\nha.coordinators={address}\norg.neo4j.server.database.location={location}\n")
+    file.write_text(
+        f"ha.coordinator={address}\nha.coordinators={address}\norg.neo4j.server.database.location={location}\n"
+    )
     with subprocess.Popen([PROGRAM, "coordinator", "console", "--config", file], stderr=subprocess.DEVNULL) as process:
         try:
             yield
@@ -69,6 +71,7 @@ def test_a_new_database_neither_gets_nor_ends_one_that_the_catalog_has_lost(memb
     until("the status names them", lambda: all(store in warning_of(member) for store, member in zip(stores, lost)))
     status = martlet("cluster", "status", "--from", f"127.0.0.1:{survivor.http}")
     assert all(store in status.stdout for store in stores), status.stdout
+    assert "system.branched-" in martlet("cluster", "branches", "--config", lost[0].file).stdout
 
     # As the manual says: bring it back under its name, and then remove the files.
     shutil.copytree(stores[0], tmp_path / "import" / "alice")

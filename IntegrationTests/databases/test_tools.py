@@ -3,6 +3,7 @@
 import datetime
 import json
 import os
+import shutil
 import subprocess
 
 import pytest
@@ -168,6 +169,21 @@ def test_a_damaged_database_stops_no_other(filled):
         assert "checksum" in run(driver, "SHOW DATABASE shop YIELD statusMessage")[0]
         assert run(driver, COUNT, "staff") == [3]
     assert 'martlet_database_online{database="shop"} 0' in filled.connect().ask("/metrics")[1]
+    status, health = filled.connect().ask("/health")
+    assert status == 200 and "degraded" in health and "the database shop is not open here" in health
+    checked = martlet("cluster", "status", "--check", "--from", f"127.0.0.1:{filled.http}")
+    assert checked.returncode == 1 and checked.stdout.startswith("writes: stopped in shop;")
+
+
+def test_a_lost_store_is_restored_beside_its_identity(filled, tmp_path):
+    source = f"single://127.0.0.1:{filled.backup}"
+    assert (
+        martlet("backup", "--full", "--database", "staff", "--from", source, "--to", tmp_path / "staff").returncode == 0
+    )
+    filled.end()
+    shutil.rmtree(filled.store + ".databases/3")
+    assert martlet("restore", "--from", tmp_path / "staff", "--to", filled.store + ".databases/3").returncode == 0
+    assert filled.start().ready().connect().rows("USE staff " + COUNT) == [[3]]
 
 
 def test_exports_upserts_and_the_shell_take_a_database(filled, driver, tmp_path):

@@ -109,6 +109,11 @@ struct ClusterCommand: AsyncParsableCommand {
         }
     }
 
+    struct DatabaseOption: ParsableArguments {
+        @Option(help: ArgumentHelp("The database; left out: the default one.", valueName: "NAME"))
+        var database: String?
+    }
+
     struct SwitchMaster: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "switch-master", abstract: "Make another member master; reads go on, writes wait.")
@@ -118,9 +123,12 @@ struct ClusterCommand: AsyncParsableCommand {
         @Option(help: "ha.server_id of the new master; left out: whichever is best.")
         var to: Int?
 
+        @OptionGroup var subject: DatabaseOption
+
         func run() async throws {
-            let answer = try await ClusterTool.switchMaster(from: cluster.client(), to: to)
+            let answer = try await ClusterTool.switchMaster(of: subject.database, from: cluster.client(), to: to)
             StandardStream.output.writeLine(answer)
+            guard subject.database == nil else { return }
             // The switch is done, also if the members cannot be asked again.
             let views = (try? await ClusterTool.view(from: cluster.client())) ?? []
             if let warning = ClusterTool.warningOfFailback(after: answer, views) {
@@ -188,8 +196,10 @@ struct ClusterCommand: AsyncParsableCommand {
 
         @OptionGroup var cluster: ClusterOptions
 
+        @OptionGroup var subject: DatabaseOption
+
         func run() async throws {
-            let (table, agree) = try await ChecksumTool.compare(from: cluster.client())
+            let (table, agree) = try await ChecksumTool.compare(subject.database, from: cluster.client())
             StandardStream.output.writeLine(table)
             if !agree { throw ExitStatus.failure }
         }
@@ -197,7 +207,7 @@ struct ClusterCommand: AsyncParsableCommand {
 
     struct Branches: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the stores that a member has set aside (ha.branched_data_policy).")
+            abstract: "List the stores that a member has set aside, of all databases (ha.branched_data_policy).")
 
         @Option(help: ArgumentHelp("The member's configuration.", valueName: "file"))
         var config: String
@@ -219,14 +229,17 @@ struct ClusterCommand: AsyncParsableCommand {
         @Option(help: ArgumentHelp("The member's configuration.", valueName: "file"))
         var config: String
 
+        @OptionGroup var subject: DatabaseOption
+
         @Flag(help: "Accept that what is lost stays lost.")
         var yes = false
 
         func run() throws {
             let configuration = try Configuration(file: config, environment: processEnvironment(), overrides: [])
-            try ClusterTool.acceptLoss(configuration.path(Settings.location), isConfirmed: yes) {
-                StandardStream.output.writeLine($0)
-            }
+            try ClusterTool.acceptLoss(
+                of: subject.database, beside: configuration.path(Settings.location),
+                defaultName: configuration.value(Settings.databaseName), isConfirmed: yes
+            ) { StandardStream.output.writeLine($0) }
         }
     }
 

@@ -29,9 +29,12 @@ package struct Placement: Sendable, Equatable {
         return Int(profile.priority) * (favourites.count + 1) + rank
     }
 
-    /// Whether another member that may be master has a higher priority.
+    /// Whether another member that may be master has a higher priority, or is the database's favourite before this one.
     func isOutranked(_ member: MemberID, among members: [ClusterRegister.Member]) -> Bool {
-        members.contains { !$0.isSlaveOnly && self[$0.id].priority > self[member].priority }
+        members.contains { other in
+            let isFavoured = !favourites.isEmpty && preference(of: other.id) > preference(of: member)
+            return !other.isSlaveOnly && (self[other.id].priority > self[member].priority || isFavoured)
+        }
     }
 
     func zones(of members: some Sequence<MemberID>) -> Set<String> {

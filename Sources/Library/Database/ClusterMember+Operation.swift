@@ -11,7 +11,8 @@ extension ClusterMember {
     /// Makes another member master, or, with nil, whichever is best; only the master can. Returns who it is once this
     /// member follows it.
     public func switchMaster(to target: MemberID?) async throws(GraphError) -> MemberID {
-        try await switchMaster(to: target, isStopping: false)
+        await untilAwake()
+        return try await switchMaster(to: target, isStopping: false)
     }
 
     /// - Parameter isStopping: this process ends in any case, and waits for no word of a cluster that ends with it.
@@ -116,6 +117,7 @@ extension ClusterMember {
     /// Has all members say what their graphs come to at one moment; only the master can. Returns the transaction that asks
     /// for it, of the comparison that goes on already if there is one. What comes of it is in the status.
     public func compareGraphs() async throws(GraphError) -> TransactionID {
+        await untilAwake()
         let result = await withCheckedContinuation {
             (continuation: CheckedContinuation<Result<TransactionID, GraphError>, Never>) in
             let accepted = enqueue { engine, now in

@@ -93,7 +93,7 @@ public final class Database: Sendable {
 
     public let pipeline: any CommitPipeline
     /// The same pipeline, by its kind.
-    let clusterMember: ClusterMember?
+    package let clusterMember: ClusterMember?
     let single: SingleDatabase?
     private let common: Common
     public let engine: QueryEngine

@@ -44,6 +44,16 @@ import Tools
                 """)
     }
 
+    @Test func aDatabaseIsStoppedIfNoMemberKnowsItsMaster() throws {
+        func lacking(_ names: String...) -> String {
+            #", "databases_without_master": [\#(names.map { #"{"name": "\#($0)"}"# }.joined(separator: ", "))]"#
+        }
+        #expect(try verdict(master + lacking(), slave + lacking("sales"), slave).isWell)
+        let verdict = try verdict(master + lacking("sales"), slave + lacking("sales", "staff"), slave)
+        #expect(!verdict.isWell && verdict.text.hasPrefix("writes: stopped in sales; accepted in the rest\n"))
+        #expect(verdict.text.contains("next: start the members that are down"))
+    }
+
     @Test func aWarningOfOneMemberIsShownAndOneOfAllOnce() throws {
         let (common, own) = (#", "warning": "one zone""#, #", "warning": "one zone; a stray store""#)
         let verdict = try verdict(master + common, slave + common, slave + own)

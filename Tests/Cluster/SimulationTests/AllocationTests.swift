@@ -50,6 +50,15 @@ import Testing
         #expect(cluster.finishWithCatalog() == nil)
     }
 
+    @Test(arguments: seeds) func aMasterThatAnOperatorHasChosenStays(seed: UInt64) throws {
+        let cluster = try held(seed, by: [1, 2, 3])
+        cluster.switchOver(from: 1, to: 3)
+        cluster.advance(milliseconds: 10_000)
+        #expect(cluster.mastersByBelief == [3])
+        cluster.allocate(primaries: [1, 2])
+        #expect(cluster.finishWithCatalog() == nil)
+    }
+
     /// The news must not get lost when the database is just coming to rest.
     @Test(arguments: Array(stride(from: 0 as UInt64, to: 800, by: 50))) func anIdleSecondaryIsPromoted(pause: UInt64)
         throws

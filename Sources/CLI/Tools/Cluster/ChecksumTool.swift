@@ -5,27 +5,25 @@ internal import HTTPClient
 package enum ChecksumTool {
     /// Has the members' graphs compared and waits for the outcome.
     ///
+    /// - Parameter database: nil for the default one.
     /// - Returns: a table for people, and whether all who answered agree.
-    package static func compare(from client: AdminClient) async throws(GraphError) -> (table: String, agree: Bool) {
-        let master = try await ClusterTool.requireMaster(from: client)
-        let path = "/db/manage/server/ha/checksums"
-        let started = try await client.request(
-            "POST", master, path, body: Array("{}".utf8), timeout: 20_000)
-        guard started.status == 202, case .map(let map)? = started.json,
-            case .integer(let transaction)? = map["transaction"]
-        else {
-            throw ClusterTool.refusal(started, by: master)
+    package static func compare(_ database: String?, from client: AdminClient) async throws(GraphError)
+        -> (table: String, agree: Bool)
+    {
+        let master = try await DatabaseMaster(of: database, client)
+        let started = try await master.post("checksums", body: "{}")
+        guard case .map(let map)? = started.json, case .integer(let transaction)? = map["transaction"] else {
+            throw ClusterTool.refusal(started, by: master.address)
         }
         while true {
-            let answer = try await client.request(
-                "GET", master, path + "?wait=true", timeout: 20_000)
+            let answer = try await master.get("checksums?wait=true")
             // The master may have begun another one by itself meanwhile: as good as this one.
             guard case .map(let outcome)? = answer.json, case .integer(let latest)? = outcome["transaction"],
                 latest >= transaction
             else {
                 throw GraphError(
                     .masterChanged,
-                    "\(master) knows no more of the comparison: it is not the master any more, try again")
+                    "\(master.address) knows no more of the comparison: it is not the master any more, try again")
             }
             if outcome["running"] == .boolean(false) { return (table(outcome), !differs(outcome)) }
         }

@@ -194,9 +194,14 @@ package enum ClusterTool {
     }
 
     /// Makes another member master, through the present one. Returns the new master's id.
-    package static func switchMaster(from client: AdminClient, to target: Int?) async throws(GraphError) -> String {
-        let master = try await requireMaster(from: client)
-        return try await ask(client, master, "switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
+    ///
+    /// - Parameter database: nil for the default one.
+    package static func switchMaster(of database: String?, from client: AdminClient, to target: Int?)
+        async throws(GraphError) -> String
+    {
+        let master = try await DatabaseMaster(of: database, client)
+        let answer = try await master.post("switch-master", body: target.map { "{\"to\": \($0)}" } ?? "{}")
+        return String(decoding: answer.body, as: UTF8.self)
     }
 
     /// Says whether a member which has just become master will stay it; nil unless another one has a higher priority.
@@ -204,7 +209,7 @@ package enum ClusterTool {
     /// For a moment after a switch no member says that it is master, and not all need have heard of every priority. So the
     /// answer names the master, and every member's list counts.
     ///
-    /// - Parameter answer: that of ``switchMaster(from:to:)``.
+    /// - Parameter answer: that of ``switchMaster(of:from:to:)``.
     package static func warningOfFailback(after answer: String, _ views: [MemberView]) -> String? {
         guard let masterID = number(member(try? JSONParser.parse(Array(answer.utf8)), "master")) else { return nil }
         let entries = views.flatMap { view -> [Value] in
@@ -257,21 +262,6 @@ package enum ClusterTool {
     package static func takeOver(from client: AdminClient) async throws(GraphError) -> String {
         try await ask(
             client, MemberDiscovery(client: client).seed().address, "take-over", body: "{\"accept_loss\": true}")
-    }
-
-    /// The stores that the member with this store set aside, one a line.
-    package static func branches(beside store: String) throws(GraphError) -> String {
-        let branches = try BranchedStore.list(beside: store)
-        if branches.isEmpty { return "no store was set aside" }
-        let lines = branches.map { branch in
-            [
-                timestampText(branch.time), "tx \(branch.last.transactionID.rawValue)",
-                "epoch \(branch.last.epoch.rawValue)",
-                "store \(branch.storeID)", "master then \(branch.master.rawValue)", "\(branch.byteCount >> 20) MiB",
-                branch.directory,
-            ].joined(separator: "  ")
-        }
-        return lines.joined(separator: "\n")
     }
 
     static func ask(_ client: AdminClient, _ master: String, _ action: String, body: String)

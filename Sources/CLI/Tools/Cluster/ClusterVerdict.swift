@@ -44,7 +44,24 @@ package struct ClusterVerdict {
 
     private var writes: String {
         guard takesWrites else { return "writes: stopped, \(stop.text)" }
-        return isSingle ? "writes: accepted" : "writes: accepted" + (master.map { ", \($0.name) is master" } ?? "")
+        let accepted =
+            masterless.isEmpty
+            ? "writes: accepted" : "writes: stopped in \(Self.list(masterless)); accepted in the rest"
+        return isSingle || !masterless.isEmpty ? accepted : accepted + (master.map { ", \($0.name) is master" } ?? "")
+    }
+
+    /// The databases beside the default one of which no member knows a master. Members of earlier releases do not say.
+    private var masterless: [String] {
+        let lists = views.filter { $0["databases_without_master"] != nil }.map { view in
+            view.list("databases_without_master").map { ClusterTool.text(ClusterTool.member($0, "name")) }
+        }
+        return (lists.first ?? []).filter { name in lists.allSatisfy { $0.contains(name) } }
+    }
+
+    private static func list(_ names: [String]) -> String {
+        let namedCountMaximum = 3
+        let more = names.count > namedCountMaximum ? " and \(names.count - namedCountMaximum) more" : ""
+        return names.prefix(namedCountMaximum).joined(separator: ", ") + more
     }
 
     private var reads: String {
@@ -90,10 +107,20 @@ package struct ClusterVerdict {
     // MARK: Findings
 
     private var findings: [Finding] {
-        views.flatMap(findings(of:))
+        findingsOfDatabases + views.flatMap(findings(of:))
             + silentCoordinators.map { address in
                 Finding(text: "coordinator \(address) does not answer", nextStep: "start the coordinator at \(address)")
             }
+    }
+
+    /// While the default database has no master either, its advice holds for all.
+    private var findingsOfDatabases: [Finding] {
+        guard takesWrites, !masterless.isEmpty else { return [] }
+        let nextStep =
+            isSingle
+            ? "SHOW DATABASES says why. Mend that, and run START DATABASE"
+            : "start the members that are down. If none is, or they are gone for good: docs/operating/databases.md, \"A database has no master\""
+        return [Finding(text: "these databases have no master: \(Self.list(masterless))", nextStep: nextStep)]
     }
 
     /// That of the master, and what the other members say beyond it.

@@ -60,6 +60,9 @@ package final class DatabaseRegistry: Sendable {
 
     package var ofMember: MemberDatabases? { ofServer as? MemberDatabases }
 
+    /// See ``ServerDatabases/masterless``.
+    package var masterless: [String] { ofServer?.masterless ?? [] }
+
     /// What a member of a cluster goes by while it has no store of `system` to read.
     var knownCatalog: Catalog {
         get { lastCatalog.withLock { $0 } }

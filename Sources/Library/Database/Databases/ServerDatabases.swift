@@ -9,6 +9,8 @@ package protocol ServerDatabases: AnyObject, Sendable {
     var directories: DatabaseDirectories { get }
     var hosting: DatabaseHosting { get }
     var report: DatabaseReport { get }
+    /// The names of the databases beside the default one that should be online, and of which this server knows no master.
+    var masterless: [String] { get }
     func isOpen(_ id: DatabaseID) -> Bool
     /// Adds to the status of a database what only its server knows.
     func complete(_ status: inout DatabaseStatus, of id: DatabaseID)

@@ -76,6 +76,11 @@ package final class StandaloneDatabases: ServerDatabases {
 
     package var report: DatabaseReport { published.withLock { $0.report } }
 
+    package var masterless: [String] {
+        let catalog = registry.catalog
+        return report.failures.keys.sorted().compactMap { catalog[$0] }.filter { $0.state == .online }.map(\.name)
+    }
+
     package func isOpen(_ id: DatabaseID) -> Bool { published.withLock { $0.open.contains(id) } }
 
     package func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {

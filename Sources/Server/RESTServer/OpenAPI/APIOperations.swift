@@ -281,6 +281,15 @@ enum APIOperations {
     private static let cluster: [String: APIOperation] = [
         "GET /db/{name}/cluster/status": APIOperation(
             "This member's view of the cluster, as Neo4j 5 gives it", .json("Object")),
+        "POST /db/{name}/cluster/switch-master": APIOperation(
+            "Makes a member, or the best one, the master of this database", body: "SwitchMaster", needsBody: false,
+            .json("Object")),
+        "GET /db/{name}/cluster/checksums": APIOperation(
+            "The result of the last comparison of this database's graphs",
+            query: [APIOperation.Query("wait", "With true, once it has ended or 10 s later")], .json("Object"),
+            .json("Null")),
+        "POST /db/{name}/cluster/checksums": APIOperation(
+            "Compares the members' graphs of this database", .json("Object", 202)),
         "GET /dbms/cluster/status": APIOperation("The same for each name of the database", .json("Objects")),
         "GET /db/{name}/cluster/writable": APIOperation(
             "Whether this is a master that takes writes", .text(200), .text(404)),

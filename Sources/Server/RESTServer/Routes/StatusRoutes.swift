@@ -35,6 +35,9 @@ struct StatusRoutes: Sendable {
         addClusterCheck("read-only", to: &table) { $0.isSlave }
         addClusterCheck("available", to: &table) { $0.isReadable }
         table.add("/db/{name}/cluster/status", isStatus: true, [(.get, .anyUser, .own(clusterStatus))])
+        table.add("/db/{name}/cluster/switch-master", [(.post, .operate, .own(switchMaster))])
+        table.add(
+            "/db/{name}/cluster/checksums", [(.get, .operate, .own(checksums)), (.post, .operate, .own(compareGraphs))])
         table.add("/dbms/cluster/status", isStatus: true, [(.get, .anyUser, .own(statusOfDatabases))])
         table.add("/health", isStatus: true, [(.get, .anybody, .own(health))])
     }
@@ -130,7 +133,8 @@ struct StatusRoutes: Sendable {
         var json = JSONWriter(.manual, capacity: 1024)
         let report = StatusFields.Report(
             status: status, readiness: readiness, isDraining: isDraining(), asksForLogin: asksForLogin,
-            failedConstraints: database.context.databases.all.flatMap(\.failedConstraints))
+            failedConstraints: database.context.databases.all.flatMap(\.failedConstraints),
+            masterless: database.context.databases.masterless)
         json.object(report, StatusFields.all)
         return Answer(.ok, .json, .bytes(json.bytes))
     }
@@ -173,7 +177,7 @@ struct StatusRoutes: Sendable {
             member = MemberID(raw)
         default: throw GraphError(.invalidRequest, "\"to\" must be the ha.server_id of a member")
         }
-        return masterAnswer(try await requireControl().switchMaster(to: member))
+        return masterAnswer(try await requireControl(of: call).switchMaster(to: member))
     }
 
     /// `{"accept_loss": true}`: no accident should do this.
@@ -192,6 +196,13 @@ struct StatusRoutes: Sendable {
         json.field("master", UInt64(master.rawValue))
         json.endObject()
         return Answer(.ok, .json, .bytes(json.bytes))
+    }
+
+    /// For the database of the request's path.
+    private func requireControl(of call: Call) throws(GraphError) -> any ClusterControl {
+        let named = try call.database.get()
+        guard named.id != .default, let member = named.clusterMember else { return try requireControl() }
+        return member
     }
 
     private func requireControl() throws(GraphError) -> any ClusterControl {
@@ -218,9 +229,11 @@ struct StatusRoutes: Sendable {
 
     /// What the last comparison of graphs came to, as far as it has got; with `?wait=true`, once it has ended or 10 s later.
     private func checksums(_ call: Call) async throws(GraphError) -> Answer {
-        if try call.target.parameter("wait") == "true" { await (try requireControl()).untilCompared(limit: 10_000) }
+        if try call.target.parameter("wait") == "true" {
+            await (try requireControl(of: call)).untilCompared(limit: 10_000)
+        }
         var json = JSONWriter(.manual)
-        if let comparison = database.status.graphComparison {
+        if let comparison = try call.database.get().status.graphComparison {
             json.object(comparison, StatusFields.comparison)
         } else {
             json.null()
@@ -229,7 +242,7 @@ struct StatusRoutes: Sendable {
     }
 
     private func compareGraphs(_ call: Call) async throws(GraphError) -> Answer {
-        let transaction = try await requireControl().compareGraphs()
+        let transaction = try await requireControl(of: call).compareGraphs()
         var json = JSONWriter(.manual)
         json.beginObject()
         json.field("transaction", transaction.rawValue)

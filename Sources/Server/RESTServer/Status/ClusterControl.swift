@@ -20,6 +20,9 @@ public protocol ClusterControl: Sendable {
     func branchedStores() throws(GraphError) -> [BranchedStore]
 }
 
+/// Operators ask the member itself, over HTTP.
+extension ClusterMember: ClusterControl {}
+
 /// Adds or removes the coordinator at an address, and returns all that there are then.
 package typealias CoordinatorChange =
     @Sendable (_ address: String, _ isAdded: Bool) async throws(GraphError) -> [String]

@@ -13,6 +13,7 @@ enum StatusFields {
         let asksForLogin: Bool
         /// Of all databases that are open here.
         let failedConstraints: [FailedConstraint]
+        let masterless: [String]
     }
 
     typealias Position = LogPosition
@@ -87,13 +88,24 @@ enum StatusFields {
         .text("problem", "What an operator should look at, such as coordinators that do not answer") {
             $0.status.problem
         },
-        .text("warning", "What works now, but would not survive the loss of a zone") { $0.status.warning },
+        .text(
+            "warning",
+            "What works now, but needs an operator: too few zones or members, or stores that belong to no database"
+        ) {
+            $0.status.warning
+        },
+        .list(
+            "databases_without_master",
+            "The other databases that should be online, and of which this server knows no master", masterlessDatabase
+        ) { $0.masterless },
         .list(
             "failed_constraints",
             "Constraints of its databases that are [not in force](../operating/repair.md#a-constraint-is-not-in-force)",
             failedConstraint
         ) { $0.failedConstraints },
     ]
+
+    static let masterlessDatabase: [JSONField<String>] = [.text("name", "Its name") { $0 }]
 
     static let failedConstraint: [JSONField<FailedConstraint>] = [
         .text("database", "The name of its database") { $0.database },

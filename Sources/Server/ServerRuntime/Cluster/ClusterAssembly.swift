@@ -3,7 +3,7 @@ public import Database
 internal import FileSystem
 package import GraphModel
 internal import NIOCore
-public import RESTServer
+internal import RESTServer
 internal import Replication
 internal import Storage
 internal import Transport
@@ -61,9 +61,6 @@ extension DatabaseFactories {
         return assembly
     }
 }
-
-/// Operators ask the member itself, over HTTP.
-extension ClusterMember: ClusterControl {}
 
 /// A take-over is for all databases. The rest means the default one, and the others follow it where that applies.
 extension MemberGroup: ClusterControl {

@@ -5,7 +5,7 @@ extension Settings {
     enum ElementIDForm: String { case number, neo4j }
     enum HTTPStatuses: String { case specific, neo4j }
 
-    static let databaseName = Setting<String>(
+    package static let databaseName = Setting<String>(
         "initial.dbms.default_database", default: "neo4j",
         allowed: "up to 63 letters, digits, dots, dashes and underscores, but not system or manage",
         "The name of the default database; clients may also say neo4j",

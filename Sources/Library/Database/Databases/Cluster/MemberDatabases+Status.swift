@@ -27,6 +27,11 @@ extension MemberDatabases {
         }
     }
 
+    package var masterless: [String] {
+        let isSystemAmong = isOpen(.system) && !hearsMaster(of: .system)
+        return group.masterless(in: registry.catalog).map(\.name) + (isSystemAmong ? [DatabaseName.system] : [])
+    }
+
     /// Names the databases that do not work here, or do not count on this member. It is not safe to stop another one then.
     func problems(with catalog: Catalog) -> [String] {
         let troubles = catalog.entries.filter { $0.isRunning && $0.state == .online }.compactMap { entry -> String? in

@@ -2,6 +2,7 @@ internal import Coordination
 internal import FileSystem
 package import GraphModel
 internal import Replication
+internal import Storage
 
 // What operators ask of a whole member, and so of each of its databases.
 extension MemberGroup {
@@ -18,15 +19,21 @@ extension MemberGroup {
         if let noticeEnd { await home.wait(deadline: noticeEnd) { $0.hasFailed } }
     }
 
-    /// See ``ClusterMember/takeOver()``. If the default database has a master, it is for the databases that wait for votes.
+    /// See ``ClusterMember/takeOver()``. If the default database has a master, it is for the databases that have none.
     package func takeOver() async throws(GraphError) -> MemberID {
         let master = home.current.master
         let masterless = all.values.filter { member in
             let snapshot = member.current
             return snapshot.hasStore && snapshot.master == nil
         }
-        // An election that has just begun may still succeed, and would lose nothing.
-        let orphans = masterless.filter { master == nil || $0.current.obstacle == .noVoters }
+        if master != nil, masterless.isEmpty { try requireNoOrphanElsewhere() }
+        // An election that has just begun may still succeed, and would lose nothing. A member that cannot vote holds none, so
+        // there only the time tells.
+        let orphans = masterless.filter { member in
+            let snapshot = member.current
+            let hasWaited = snapshot.obstructedSince.map { .now >= $0 + options.syncTimeout } ?? false
+            return master == nil || snapshot.obstacle == .noVoters || hasWaited
+        }
         if orphans.isEmpty, !masterless.isEmpty {
             throw GraphError(
                 .unavailable,
@@ -44,6 +51,28 @@ extension MemberGroup {
                 "\(leftCount) of the databases have no master yet: SHOW DATABASES names them. Repeat the take-over")
         }
         return elected
+    }
+
+    /// Throws `.invalidRequest` for a database that has no master, and no store here.
+    private func requireNoOrphanElsewhere() throws(GraphError) {
+        guard let store = try? member(of: .system)?.readableStore() else { return }
+        guard let entry = masterless(in: Catalog(of: store)).first else { return }
+        let holders = presences.filter { $0.value.reports[entry.id]?.isCopying == false }.keys.map(\.rawValue).sorted()
+        let remedy =
+            holders.isEmpty
+            ? "No member that is heard has one: start one that has, or restore a backup"
+            : "Ask one of members \(holders), which have one"
+        throw GraphError(
+            .invalidRequest,
+            "the database \"\(entry.name)\" has no master, and this member has no store of it. \(remedy)")
+    }
+
+    /// The created databases that are online, and of which no member that is heard is master.
+    func masterless(in catalog: Catalog) -> [DatabaseEntry] {
+        let presences = presences.values
+        return catalog.entries.filter { entry in
+            entry.holdsName && entry.state == .online && !presences.contains { $0.reports[entry.id]?.isMaster == true }
+        }
     }
 
     /// Returns once every member that is heard goes by the mode in all its databases. With read-only mode, nothing that
