@@ -69,6 +69,26 @@ public struct RestoreTool: Sendable {
         (try? RestorePlan(directory, to: nil, OffsiteOptions(), POSIXFileSystem())) != nil
     }
 
+    /// Reads all of such a store or backup, and changes nothing. The log that is kept beside generations is left out.
+    ///
+    /// Throws `.corrupt` when it is damaged, and `.foreignStore` for a store of `system`.
+    package static func verifySeed(_ directory: String, report: (BackupTool.Event) -> Void) throws(GraphError)
+        -> BackupTool.Summary.Check
+    {
+        let disk = POSIXFileSystem()
+        let backup = try RestorePlan(directory, to: nil, OffsiteOptions(), disk).backup
+        try BackupListing.read(backup, fileSystem: disk)?.verify(backup, disk)
+        var options = Store.Options()
+        options.usesLogThread = false
+        options.isReadOnly = true
+        let store = try Store.open(backup, fileSystem: disk, options: options)
+        defer { store.close() }
+        guard Catalog(of: store).role != .system else {
+            throw GraphError(.foreignStore, "\(backup) is a store of the database system: name that of a graph")
+        }
+        return BackupTool.check(store, report)
+    }
+
     /// Throws what ``run(_:fileSystem:report:)`` would for a missing backup, or a target that is not free.
     static func requireFree(_ options: Options) throws(GraphError) {
         try RestoreTool(options, POSIXFileSystem()).requireFree()

@@ -55,7 +55,9 @@ public final class PreparedQuery: Sendable {
     /// Whether it changes users or the schema.
     package var changesAdministration: Bool { (plan.changesAccounts || plan.changesSchema) && !isExplain }
     /// Whether it may change a user, a role or the catalog.
-    package var changesSystem: Bool { plan.changesAccounts || plan.databaseCommand?.changesCatalog == true }
+    package var changesSystem: Bool {
+        plan.changesAccounts || plan.databaseCommand?.changesCatalog == true || plan.recreatesDatabase
+    }
     /// Whether it writes the graph or its schema, or has a clause that reads them.
     package var usesGraph: Bool { plan.usesGraph }
     /// Whether a USE clause names `system`.

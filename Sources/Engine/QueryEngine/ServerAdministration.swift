@@ -73,4 +73,6 @@ package protocol ServerAdministration: AnyObject, Sendable {
     func firstUnusedID(from lowest: DatabaseID) throws(GraphError) -> DatabaseID
     /// Throws `.argumentError` unless a database can begin as a copy of what is at this address.
     func requireSeed(_ address: String) throws(GraphError)
+    /// Reads all of such a seed, and throws what is wrong with it. Blocks.
+    func verifySeed(_ address: String) throws(GraphError)
 }

@@ -110,6 +110,23 @@ package struct Accounts: Sendable, Equatable {
         self = next
     }
 
+    /// Gives each role for one database what it has for another.
+    ///
+    /// - Parameter exists: the privileges for other databases are removed, so that they do not pile up.
+    package mutating func copyGrants(from source: DatabaseID, to target: DatabaseID, exists: (DatabaseID) -> Bool)
+        throws(GraphError)
+    {
+        for (name, grants) in roles.stored where grants.contains(where: { $0.scope == .database(source) }) {
+            let kept = grants.filter { if case .database(let id) = $0.scope { exists(id) } else { true } }
+            let copies = grants.filter { $0.scope == .database(source) }.map { grant in
+                var copy = grant
+                copy.scope = .database(target)
+                return copy
+            }
+            try changeRole(name) { $0 = kept + copies }
+        }
+    }
+
     package mutating func changeRole(_ name: String, _ body: (inout [Grant]) -> Void) throws(GraphError) {
         var next = self
         try next.roles.change(name, body)

@@ -26,13 +26,15 @@ package enum StatementTarget: Sendable, Equatable {
         self = words.targetOfCommand() ?? used ?? .session
     }
 
-    /// Spares nearly all statements the lexer: those that begin with MATCH, MERGE, WITH, CALL, UNWIND or `CREATE (`.
+    /// Spares nearly all statements the lexer: those that begin with MATCH, MERGE, WITH, UNWIND, `CREATE (`, or CALL of
+    /// anything but `dbms`.
     private static func mayLeaveSession(_ text: String) -> Bool {
         let bytes = text.utf8.drop { $0 <= UInt8(ascii: " ") }
         func begins(with start: StaticString) -> Bool {
             let lowerCaseBit: UInt8 = 0x20
             return start.withUTF8Buffer { bytes.starts(with: $0) { $0 | lowerCaseBit == $1 } }
         }
+        if begins(with: "call dbms.") { return true }
         return
             !(begins(with: "m") || begins(with: "w") || begins(with: "ca") || begins(with: "unw")
             || begins(with: "create ("))
@@ -88,6 +90,11 @@ private struct Words {
     /// nil unless a command on users, roles or databases comes next.
     mutating func targetOfCommand() -> StatementTarget? {
         if accept("GRANT", "DENY", "REVOKE", "RENAME", "DRYRUN", "REALLOCATE", "DEALLOCATE") { return .administration }
+        if accept("CALL") {
+            guard case .named(let procedure)? = name() else { return nil }
+            let recreates = ["dbms.recreatedatabase", "dbms.cluster.recreatedatabase"].contains(procedure.lowercased())
+            return recreates ? .administration : nil
+        }
         if accept("ALTER") { return accept("DATABASE") ? targetOfAlteration() : .administration }
         guard accept("CREATE", "DROP", "UNDROP", "START", "STOP") else { return nil }
         if accept("OR") { _ = accept("REPLACE") }

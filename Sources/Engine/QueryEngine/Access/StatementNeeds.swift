@@ -20,6 +20,7 @@ extension Procedure {
         // Captured changes and named indexes hold values of their own, which no filter knows.
         case "db.cdc.query": [.part(privilege), .whole(.read)]
         case _ where name.hasPrefix("martlet.index."): [.whole(privilege)]
+        case _ where recreatesDatabase: [.action(.createDatabase), .action(.dropDatabase)]
         default: [.part(privilege)]
         }
     }

@@ -14,6 +14,12 @@ struct AllocationChange {
             secondaryCount = try Self.count(secondaries, of: "secondaries", atLeast: 0)
         }
 
+        /// Takes the numbers that a request leaves out from a topology, if there is one.
+        init(_ request: Request, or topology: Allocation.Topology?) {
+            primaryCount = request.primaryCount ?? topology?.primaryCount
+            secondaryCount = request.secondaryCount ?? topology?.secondaryCount
+        }
+
         var isEmpty: Bool { primaryCount == nil && secondaryCount == nil }
 
         private static func count(_ value: Value, of role: String, atLeast minimum: Int64) throws(GraphError) -> Int? {

@@ -35,21 +35,24 @@ struct CatalogChange {
     /// The default database and `system`.
     private static let builtInCount: Int = 2
 
+    private let frame: Frame
     private let writer: CatalogWriter
     private let server: any ServerAdministration
-    /// In milliseconds since 1970.
     private let control: ExecutionControl
+    /// In milliseconds since 1970.
     private let now: Int64
     let allocations: AllocationChange
 
-    init(in transaction: Transaction, _ control: ExecutionControl, now: Int64) throws(GraphError) {
+    init(in frame: Frame, now: Int64) throws(GraphError) {
+        let control = frame.control
         try control.policy.requireCommands()
         try control.requireAdministration()
         guard let server = control.administration else { throw .outsideSystem }
+        self.frame = frame
         self.server = server
         self.control = control
         self.now = now
-        writer = CatalogWriter(transaction)
+        writer = CatalogWriter(frame.transaction)
         // Every command needs the members, because it waits for them after its commit.
         allocations = try AllocationChange(writer, server)
     }
@@ -76,17 +79,74 @@ struct CatalogChange {
             if ifNotExists { return try confirm(existing) }
             guard replaces else { throw Self.exists(name) }
             try require(.dropDatabase, for: name)
-            try drop(name, ifExists: false, destroys: false)
+            try makeWay(for: options.seed, inPlaceOf: existing)
+            warnOfDenials(endingWith: existing)
         }
         try requireRoom(for: name)
         if !options.seed.isEmpty { try server.requireSeed(options.seed) }
-        var entry = DatabaseEntry(try server.firstUnusedID(from: writer.catalog.nextID), name: name, .creating)
-        entry.createdAt = now
-        entry.startedAt = now
-        entry.seed = options.seed
+        var entry = try newEntry(named: name, seed: options.seed)
         entry.captureMode = options.captureMode
         entry.allocation = try allocations.allocation(ofNew: entry, topology)
         try writer.set(entry)
+    }
+
+    /// Replaces a database by a new one that has its settings and privileges. The old one is dropped, and keeps its own.
+    func recreate(_ name: String, _ recreation: Recreation) throws(GraphError) {
+        guard !server.defaultNames.contains(name) else {
+            throw GraphError(
+                .argumentError,
+                "\"\(name)\" cannot be recreated while the server runs: restore the default database and system with martlet restore"
+            )
+        }
+        let former = try entry(named: name)
+        let open = server.listed.first { $0.entry.id == former.id }?.database
+        let captureMode = (try? open?.snapshot().beginRead())?.captureMode
+        try makeWay(for: recreation.seed, inPlaceOf: former)
+        var entry = try newEntry(named: former.name, seed: recreation.seed)
+        entry.isReadOnly = former.isReadOnly
+        entry.captureMode = captureMode ?? former.captureMode
+        let topology = AllocationChange.Request(recreation.topology, or: former.allocation?.topology)
+        if !topology.isEmpty { entry.allocation = try allocations.allocation(ofNew: entry, topology) }
+        try writer.set(entry)
+        let catalog = writer.catalog
+        try frame.transaction.changeAccounts { accounts throws(GraphError) in
+            try accounts.copyGrants(from: former.id, to: entry.id) { $0 < .firstCreated || catalog[$0] != nil }
+        }
+    }
+
+    /// Drops a database, unless the seed of the one that is to replace it is damaged.
+    private func makeWay(for seed: String, inPlaceOf existing: DatabaseEntry) throws(GraphError) {
+        if !seed.isEmpty {
+            try server.requireSeed(seed)
+            do throws(GraphError) { try server.verifySeed(seed) } catch {
+                throw GraphError(
+                    .databaseNotStarted,
+                    "the database \"\(existing.name)\" is unchanged, because its seed cannot be used: \(error.message)")
+            }
+        }
+        try drop(existing.name, ifExists: false, destroys: false)
+    }
+
+    private func newEntry(named name: String, seed: String) throws(GraphError) -> DatabaseEntry {
+        var entry = DatabaseEntry(try server.firstUnusedID(from: writer.catalog.nextID), name: name, .creating)
+        entry.createdAt = now
+        entry.startedAt = now
+        entry.seed = seed
+        return entry
+    }
+
+    /// A role that may read all databases sees in the new one what a denial hid in the old one.
+    private func warnOfDenials(endingWith replaced: DatabaseEntry) {
+        let denials = frame.transaction.accounts.roles.stored.sorted { $0.key < $1.key }.flatMap { role, grants in
+            grants.filter { $0.isDenial && $0.scope == .database(replaced.id) }
+                .map { ShownGrant(role: role, grant: $0, database: replaced.name).command(revokes: false) }
+        }
+        guard !denials.isEmpty else { return }
+        // Not everybody who may replace a database may see privileges.
+        let named = control.access.isRestricted ? "" : ": " + denials.joined(separator: "; ")
+        frame.warn(
+            "The new \"\(replaced.name)\" inherits no privileges, where dbms.recreateDatabase would keep them. \(denials.count) denial(s) end with the old one\(named)"
+        )
     }
 
     func drop(_ name: String, ifExists: Bool, destroys: Bool) throws(GraphError) {

@@ -50,6 +50,8 @@ struct Plan: Sendable {
     let changesSchema: Bool
     let changesAccounts: Bool
     let databaseCommand: DatabaseCommand?
+    /// Whether it calls the one listed procedure that changes the catalog.
+    let recreatesDatabase: Bool
     /// Whether it writes the graph or its schema, or has a clause that reads them.
     let usesGraph: Bool
     /// What a client needs to run the plan.
@@ -91,8 +93,14 @@ struct Plan: Sendable {
         changesAccounts =
             logical.context.changesRoles || logical.steps.contains { if case .accounts = $0 { true } else { false } }
         databaseCommand = logical.context.query.databaseCommand
-        let isAdministration = changesAccounts || databaseCommand != nil
-        usesGraph = !isAdministration && (logical.isWrite || logical.steps.contains(where: \.isGraphClause))
+        recreatesDatabase = logical.steps.contains { step in
+            if case .call(let call) = step { call.procedure.recreatesDatabase } else { false }
+        }
+        let hasGraphClause = logical.steps.contains(where: \.isGraphClause)
+        // Beside other calls or clauses it is refused in `system`, which has no graph.
+        let isRecreationAlone = recreatesDatabase && logical.steps.count(where: { $0.privilege > .anyUser }) == 1
+        let isAdministration = changesAccounts || databaseCommand != nil || isRecreationAlone
+        usesGraph = !isAdministration && (logical.isWrite || hasGraphClause)
         privilege = max(logical.steps.privilege, logical.context.privilege)
         changesSchema = logical.steps.contains { step in
             switch step {

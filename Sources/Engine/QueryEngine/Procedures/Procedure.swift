@@ -23,7 +23,7 @@ extension Procedure {
         vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
         pathProcedures, [OperatorCatalog.procedure],
         namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures,
-        [graphCounts, listDatabases], DataScienceLibrary.procedures.map { Procedure(ofGraphs: $0) },
+        [graphCounts, listDatabases], recreateDatabase, DataScienceLibrary.procedures.map { Procedure(ofGraphs: $0) },
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     /// Those behind clauses and commands, which SHOW PROCEDURES leaves out.
     private static let unlisted: [Procedure] = searchClauses + databaseCommands + roleCommands

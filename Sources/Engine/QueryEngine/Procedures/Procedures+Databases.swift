@@ -40,6 +40,20 @@ extension Procedure {
         },
     ].flatMap(\.self)
 
+    /// Under the names of Neo4j 2025 and of Neo4j 5.
+    static let recreateDatabase: [Procedure] = ["dbms.recreateDatabase", "dbms.cluster.recreateDatabase"].map { name in
+        Procedure(
+            name, [.string("database"), .map("options", .noOptions)], gives: [:], mode: .schema, needs: .operate,
+            "Replaces the store of a database by a seed, or by an empty one, and keeps its privileges and settings."
+        ) { frame, arguments throws(GraphError) in
+            let recreation = try Recreation(arguments.map(1))
+            try CatalogChange(in: frame, now: wallClockMilliseconds()).recreate(arguments.string(0), recreation)
+            return []
+        }
+    }
+
+    var recreatesDatabase: Bool { Self.recreateDatabase.contains { $0.name == name } }
+
     static let listDatabases: Procedure = Procedure(
         "martlet.listDatabases",
         gives: ["id": .integer, "name": .string, "state": .string, "directory": .string, "keptUntil": .string],
@@ -67,7 +81,7 @@ extension Procedure {
             "toServerId": .string, "mode": .string,
         ])
         let body = Body.rows { frame, arguments throws(GraphError) in
-            let change = try CatalogChange(in: frame.transaction, frame.control, now: wallClockMilliseconds())
+            let change = try CatalogChange(in: frame, now: wallClockMilliseconds())
             return try work(change.allocations, try arguments.boolean(0), arguments).map { move -> [Value] in
                 let source: Value = move.source.map { .string(String($0.rawValue)) } ?? .null
                 let target: Value = move.target.map { .string(String($0.rawValue)) } ?? .null
@@ -98,7 +112,7 @@ extension Procedure {
         let outcome = Field.list(["address": .string, "state": .string, "message": .string, "success": .boolean])
         return [false, true].map { waits in
             let body = Body.rows { frame, arguments throws(GraphError) in
-                let change = try CatalogChange(in: frame.transaction, frame.control, now: wallClockMilliseconds())
+                let change = try CatalogChange(in: frame, now: wallClockMilliseconds())
                 try work(change, try arguments.string(0), arguments)
                 let servers = waits ? frame.control.surroundings?.servers ?? [] : []
                 return servers.map { [.string($0.address), .string("CaughtUp"), .string("caught up"), .boolean(true)] }

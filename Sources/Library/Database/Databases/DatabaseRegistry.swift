@@ -294,6 +294,15 @@ extension DatabaseRegistry: ServerAdministration {
     }
 
     package func requireSeed(_ address: String) throws(GraphError) { _ = try ofServer?.hosting.locateSeed(address) }
+
+    package func verifySeed(_ address: String) throws(GraphError) {
+        guard let hosting = ofServer?.hosting else { return }
+        var outcome: Result<Void, GraphError> = .success(())
+        try resolve(nil).whileBlocked {
+            outcome = Result { () throws(GraphError) in try hosting.verifySeed(hosting.locateSeed(address)) }
+        }
+        try outcome.get()
+    }
 }
 
 extension GraphError {

@@ -33,6 +33,8 @@ package struct DatabaseHosting: Sendable {
     package var locateSeed: @Sendable (_ address: String) throws(GraphError) -> String = { _ throws(GraphError) in
         throw GraphError(.argumentError, "this server takes no seedURI")
     }
+    /// Reads all of a store or a backup, and throws what is wrong with it.
+    package var verifySeed: @Sendable (_ source: String) throws(GraphError) -> Void = { _ in }
     /// Copies a store to a directory, which has either all of it or nothing, also after a crash.
     package var copySeed: @Sendable (_ source: String, _ target: String) throws(GraphError) -> Void = { _, _ in }
     /// Starts the server's own work on an open database, and returns what ends that.

@@ -28,20 +28,34 @@ struct Seeds: Sendable {
         return path
     }
 
-    /// Verifies the copy as a restore does, and logs its progress.
+    /// Checks a seed where it lies.
+    func verify(_ source: String) throws(GraphError) {
+        let check = try RestoreTool.verifySeed(source, report: progressLog(of: source, from: source))
+        try requireConsistent(check, source)
+    }
+
+    /// Verifies the copy as a restore does.
     func copy(_ source: String, to target: String) throws(GraphError) {
+        let options = RestoreTool.Options(source: source, target: target)
+        let summary = try RestoreTool.run(options, report: progressLog(of: target, from: source))
+        try requireConsistent(summary.check, source)
+    }
+
+    private func progressLog(of subject: String, from source: String) -> (BackupTool.Event) -> Void {
         var notedAt = monotonicNanoseconds()
-        let summary = try RestoreTool.run(RestoreTool.Options(source: source, target: target)) { event in
+        return { event in
             guard monotonicNanoseconds() - notedAt >= Self.noteIntervalNanoseconds else { return }
             notedAt = monotonicNanoseconds()
             switch event {
-            case .note(let line): logger.info("\(target): \(line)")
-            case .copying(let progress): logger.info("\(target): copying \(source): \(Int(progress.part * 100)) %")
-            case .checking(let part): logger.info("\(target): checking: \(Int(part * 100)) %")
+            case .note(let line): logger.info("\(subject): \(line)")
+            case .copying(let progress): logger.info("\(subject): copying \(source): \(Int(progress.part * 100)) %")
+            case .checking(let part): logger.info("\(subject): checking: \(Int(part * 100)) %")
             }
         }
-        if let problem = summary.check?.problems.first {
-            throw GraphError(.corrupt, "the graph in \(source) is inconsistent: \(problem)")
-        }
+    }
+
+    private func requireConsistent(_ check: BackupTool.Summary.Check?, _ source: String) throws(GraphError) {
+        guard let problem = check?.problems.first else { return }
+        throw GraphError(.corrupt, "the graph in \(source) is inconsistent: \(problem)")
     }
 }

@@ -106,6 +106,7 @@ struct SeveralDatabases {
         hosting.isReadOnlyBySetting = { [closed = configuration.readOnlyDatabases] in closed.contains($0) }
         let seeds = Seeds(importDirectory: configuration.path(Settings.importDirectory), logger: logger)
         hosting.locateSeed = { address throws(GraphError) in try seeds.locate(address) }
+        hosting.verifySeed = { source throws(GraphError) in try seeds.verify(source) }
         hosting.copySeed = { source, target throws(GraphError) in try seeds.copy(source, to: target) }
         return hosting
     }
