@@ -30,6 +30,7 @@ from . import (
     library,
     modes,
     record,
+    rolling,
     selftest,
     stores,
     upgrade,
@@ -85,6 +86,7 @@ def _checks(release):
     else:
         found["databases there and back"] = functools.partial(installations.way_back, file=installations.KILLED)
         found["a backup of its created database"] = installations.backup_from_members
+        found["upgrade with several databases"] = rolling.several_databases
     if release.version() in constraints.VERSIONS:
         found["a failed constraint"] = constraints.left_behind
     if release.version() >= modes.FIRST_VERSION:
