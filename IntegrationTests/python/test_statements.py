@@ -11,6 +11,7 @@ import pandas
 import polars
 import pyarrow
 import pytest
+from harness import until
 
 ENDLESS = "UNWIND range(1, 100000000) AS a UNWIND range(1, 100000000) AS b WITH a, b WHERE rand() > 2 RETURN a"
 MANY = "UNWIND range(1, 1000000000) AS i RETURN i"
@@ -343,4 +344,5 @@ def test_a_batch_outlives_a_large_result_whose_memory_is_returned(embedded):
         assert batch["text"].to_pylist() == ["x" * (i // 6000) + str(i) for i in batch["i"].to_pylist()]
         del batch
         sizes.append(resident())
-    assert sizes[-1] - sizes[0] < whole
+    # The thread that has made a result may let go of it a moment after this one.
+    until("the memory is returned", lambda: resident() - min(sizes) < whole)
