@@ -66,7 +66,27 @@ package struct Reconciler {
             retention.planRemoval(state, &plan)
         }
         if !state.isCatalogCurrent || !state.isAlone && !failures.errors.isEmpty { plan.isWaiting = true }
+        invariant(
+            !brokenRules.isEmpty || plan.steps.allSatisfy { Self.keepsTenantsApart($0.action, state) },
+            "this pass would break a rule of the reconciler: \(plan.steps.map(\.action))")
         return plan
+    }
+
+    /// Whether an action keeps the three rules.
+    private static func keepsTenantsApart(_ action: ReconcilerAction, _ state: SiteState) -> Bool {
+        func mayOwnFiles(_ entry: DatabaseEntry) -> Bool {
+            let owner = state.files[entry.id]?.owner ?? .unrecorded
+            return state.filesError == nil && (owner == .unrecorded || owner == .recorded(entry.identity))
+        }
+        switch action {
+        case .offer(let entry): return entry.state == .online
+        case .claim(let identity): return state.filesError == nil && state.files[identity.id] == nil
+        case .open(let entry): return mayOwnFiles(entry) && state.files[entry.id]?.isCondemned != true
+        case .condemn(let id): return state.catalog[id].map { $0.state == .destroyed && mayOwnFiles($0) } ?? false
+        case .removeSome(let id): return state.files[id]?.isCondemned == true && !state.usesFiles(of: id)
+        case .setAside(let id), .discardSome(let id): return !state.usesFiles(of: id)
+        default: return true
+        }
     }
 
     /// Takes a database offline. Returns what is to be done at once.
