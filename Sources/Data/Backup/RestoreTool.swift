@@ -194,7 +194,7 @@ public struct RestoreTool: Sendable {
 
     private func putInPlace(_ store: String) throws(GraphError) -> [(from: String, to: String)] {
         try requireFree()
-        let aside = target + InstallationLayout.replacedSuffix + BackupTime.text(wallClockMilliseconds(), compact: true)
+        let aside = target + ".before-" + BackupTime.text(wallClockMilliseconds(), compact: true)
         let occupied = try occupied()
         do throws(FileError) {
             var moved: [(from: String, to: String)] = []

@@ -157,16 +157,21 @@ import Testing
         }
     }
 
-    @Test func aDropRemovesAnInterruptedSeedAndKeepsWhatARestoreHasReplaced() async throws {
+    @Test func aDropRemovesAnInterruptedSeedAndKeepsWhatIsTheOperators() async throws {
         try await withSite { site in
             let disk = POSIXFileSystem()
-            for name in ["2.restoring/store", "2.before-1"] { try Store.open(site.others + "/" + name).close() }
+            for name in ["2.restoring/store", "2.before-1", "2.mine"] {
+                try Store.open(site.others + "/" + name).close()
+            }
             try disk.replace(site.others + "/2.before-1.member", with: [1])
             let server = try site.start()
             defer { server.close() }
             try server.run("DROP DATABASE shop DESTROY DATA")
             try server.keepUp()
-            #expect(try disk.list(site.others).filter { $0.hasPrefix("2") } == ["2.before-1", "2.before-1.member"])
+            #expect(
+                try disk.list(site.others).filter { $0.hasPrefix("2") } == [
+                    "2.before-1", "2.before-1.member", "2.mine",
+                ])
         }
     }
 

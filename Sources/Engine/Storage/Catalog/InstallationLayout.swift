@@ -5,8 +5,6 @@ package struct InstallationLayout: Sendable {
     /// Follows the path of a created database's store in the name of the file that says whose that is. It begins like a
     /// member's state, so that 0.4.0 removes it, and sets it aside, with that.
     package static let identitySuffix: String = ".member.identity"
-    /// Begins what follows the path of a store in the names of the files that a restore has replaced.
-    package static let replacedSuffix: String = ".before-"
 
     /// The directory of the default database, such as `data/graph.db`.
     package let location: String

@@ -5,8 +5,8 @@ internal import Storage
 
 /// Looks at, marks and removes the files of created databases, as the ``Reconciler`` says.
 ///
-/// The files of a database are its store, and beside that the names that begin with its id and a dot. Those that a restore
-/// has replaced are the operator's.
+/// The files of a database are its store, and beside that the names of its id with a suffix that a server gives. Any other
+/// name is the operator's, also that of a store which a restore has replaced.
 struct InstallationFiles {
     /// What is there.
     struct Survey {
@@ -26,6 +26,9 @@ struct InstallationFiles {
         static let moved: String = ".moved"
         /// Of the stores that a member has set aside for its operator.
         static let kept: [String] = [".branched-", ".damaged-"]
+        /// Of stores on their way in or out, which a crash may leave.
+        static let transient: [String] = [seed, seed + ".restoring", ".restoring", ".copy", ".replaced", moved]
+        static let discarded: String = ".discarded-"
     }
 
     private static let foreignPrefix: String = "foreign-"
@@ -47,8 +50,11 @@ struct InstallationFiles {
     private static func split(_ name: String) -> (id: DatabaseID, suffix: String)? {
         let end = name.firstIndex(of: ".") ?? name.endIndex
         guard let number = UInt32(name[..<end]), name[..<end] == String(number) else { return nil }
-        let (id, suffix) = (DatabaseID(UInt64(number)), String(name[end...]))
-        return id >= .firstCreated && !suffix.hasPrefix(InstallationLayout.replacedSuffix) ? (id, suffix) : nil
+        let id = DatabaseID(UInt64(number))
+        let suffix = String(name[end...])
+        let isStore = suffix.isEmpty || Suffix.transient.contains(suffix) || suffix.hasPrefix(Suffix.discarded)
+        let isOwn = isStore || isKept(suffix) || suffix.hasPrefix(Suffix.state)
+        return id >= .firstCreated && isOwn ? (id, suffix) : nil
     }
 
     private func suffixes(of id: DatabaseID) throws(GraphError) -> [String] {

@@ -34,10 +34,12 @@ struct SystemMember {
 
     /// Opens, starts and offers it, as far as that is due.
     mutating func keepOpen() throws(GraphError) {
-        let (role, directories) = (group.defaultRole, founding.directories)
+        let role = group.defaultRole
+        let directories = founding.directories
         if member != nil, role == .standard, !directories.holdsStore(.system) {
             // The default store goes on alone.
-            (member, hasStarted) = (nil, false)
+            member = nil
+            hasStarted = false
             return group.close(.system)
         }
         if member == nil {
