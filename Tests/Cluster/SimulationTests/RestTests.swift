@@ -44,6 +44,20 @@ import Testing
         #expect(cluster.promisedEpoch(of: master) == epoch && cluster.syncSet(as: master) == [1, 2, 3])
     }
 
+    /// After some of these pauses the old lease still holds at the waking, and ends before the slaves have answered.
+    @Test func noWriteIsRefusedAfterAShortRest() throws {
+        let (cluster, master) = try resting(1)
+        cluster.slowLinks(of: master, milliseconds: 40)
+        let refusalCount = cluster.refusalCount
+        for pause in stride(from: 600 as UInt64, to: 1800, by: 20) {
+            cluster.write(at: master)
+            cluster.advance(milliseconds: pause)
+            cluster.wake(master)
+            cluster.advance(milliseconds: 60)
+        }
+        #expect(cluster.refusalCount == refusalCount)
+    }
+
     @Test(arguments: seeds, [false, true]) func aMasterThatDiesAtRestGetsASuccessor(seed: UInt64, isBroken: Bool) throws
     {
         let (cluster, master) = try resting(seed) { $0.breaksRestWatch = isBroken }

@@ -87,6 +87,11 @@ extension SimulatedCluster {
 
     package var refusalCount: Int { clients.reduce(0) { $0 + $1.refusedMarks.count } }
 
+    /// As a request would that needs no other member.
+    package func wake(_ member: Int) {
+        if nodes[member - 1].awakeEngine != nil { settle(nodes[member - 1]) }
+    }
+
     package func setKnowsCatalog(_ knows: Bool, at member: Int) { nodes[member - 1].knowsCatalog = knows }
 
     /// The member that should be master while all are there.

@@ -137,6 +137,8 @@ extension MemberCore {
                 master.peers[member]?.lastContact = confirmedAt
                 master.peers[member]?.movedAt = now
             }
+            // What is left of the old lease could end before the new one begins, and requests would be refused in between.
+            for member in master.peers.keys { master.peers[member]?.leaseFrom = nil }
             master.ownMovedAt = now
             master.nextHeartbeatAt = now
             master.hasHadLease = false
