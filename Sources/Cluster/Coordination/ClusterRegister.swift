@@ -83,7 +83,7 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
     public var master: MemberID?
     /// The least that the master's log must contain: the highest position that the election has seen.
     public var startPosition = LogPosition.zero
-    /// The members whose acknowledgements count, in ascending order.
+    /// The members whose acknowledgements count, in ascending order. Until the cluster is founded, it has the ``hosts``.
     public var syncSet: [MemberID] = []
     /// Sorted by id.
     public var members: [Member] = []
@@ -100,6 +100,20 @@ public struct ClusterRegister: Sendable, Equatable, CustomStringConvertible {
     static let historyCountMaximum = 64
 
     public init() {}
+
+    /// Until the cluster is founded: the members that host a coordinator, in ascending order.
+    ///
+    /// They are stored in a field that is otherwise empty until then. So members and coordinators of every release keep them.
+    package var hosts: [MemberID] {
+        get { storeID == .none ? syncSet : [] }
+        set {
+            invariant(storeID == .none, "hosts are named in \(self), which is founded")
+            syncSet = newValue
+        }
+    }
+
+    /// The ``hosts`` that have not said what they hold.
+    package var unannouncedHosts: [MemberID] { hosts.filter { member($0) == nil } }
 
     /// The lowest protocol version of all members.
     public var commonVersion: UInt16 { members.map(\.protocolVersion).min() ?? 1 }

@@ -14,7 +14,7 @@ internal import GraphModel
 // A new group has only newcomers, and none of them can be elected. It begins when all of them, not only a majority, are
 // newcomers at the same time. Each says which nonces it knows. When all have said the same, there was a moment at which
 // no one had an entry or had promised a vote: the moment when the last nonce was drawn. From then on they are normal
-// coordinators with an empty register.
+// coordinators, with a register that has nothing but the members that host them.
 extension RaftCore {
     /// Whether this coordinator has no state. Then it does not count.
     public var isNewcomer: Bool { hard.nonce != 0 }
@@ -36,23 +36,25 @@ extension RaftCore {
         introducesAt = now + options.heartbeatInterval
         // The leader may have joined after this one's list was written.
         for peer in Self.ordered(others + [leaderAddress].compactMap(\.self)) {
-            actions.append(.send(.newcomer(nonces: nonces), to: peer))
+            actions.append(.send(.newcomer(nonces: nonces, host: options.host), to: peer))
         }
     }
 
     mutating func heard(
-        _ nonces: [String: UInt64], ofNewcomer sender: String, _ now: Instant, _ actions: inout [Action]
+        _ nonces: [String: UInt64], ofNewcomer sender: String, hostedBy host: MemberID?, _ now: Instant,
+        _ actions: inout [Action]
     ) {
         guard let nonce = nonces[sender], nonce != 0, receivers.contains(sender) else { return }
         let isNews = newcomers[sender] != nonce
         if isNewcomer {
             newcomers[sender] = nonce
             words[sender] = nonces
+            hostsOfNewcomers[sender] = host
             if isNews { say(knownNonces, now, &actions) }
             return foundGroup(now, &actions)
         }
         if hard.founders[sender] == nonce {
-            actions.append(.send(.founded(nonces: hard.founders), to: sender))
+            actions.append(.send(.founded(nonces: hard.founders, hosts: newest.hosts), to: sender))
             return
         }
         newcomers[sender] = nonce
@@ -69,14 +71,20 @@ extension RaftCore {
     private mutating func foundGroup(_ now: Instant, _ actions: inout [Action]) {
         let nonces = knownNonces
         guard others.allSatisfy({ nonces[$0] != nil && words[$0] == nonces }) else { return }
-        takePart(inGroupOf: nonces, now, &actions)
-        for peer in others { actions.append(.send(.founded(nonces: nonces), to: peer)) }
+        takePart(inGroupOf: nonces, hostedBy: [], now, &actions)
+        for peer in others { actions.append(.send(.founded(nonces: nonces, hosts: newest.hosts), to: peer)) }
     }
 
     /// Makes this newcomer count, because all coordinators were newcomers at the same time. It has an empty register
     /// and has promised nothing.
-    mutating func takePart(inGroupOf nonces: [String: UInt64], _ now: Instant, _ actions: inout [Action]) {
+    ///
+    /// - Parameter toldHosts: those that another coordinator knows. This one may have been started again since it heard them.
+    mutating func takePart(
+        inGroupOf nonces: [String: UInt64], hostedBy toldHosts: [MemberID], _ now: Instant, _ actions: inout [Action]
+    ) {
         guard isNewcomer, nonces[address] == hard.nonce else { return }
+        let knownHosts = [options.host].compactMap(\.self) + hostsOfNewcomers.values
+        hard.entry.register.hosts = Set(toldHosts + knownHosts).sorted()
         hard.nonce = 0
         hard.founders = nonces
         persist(&actions)

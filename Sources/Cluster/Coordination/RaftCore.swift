@@ -16,6 +16,8 @@ public struct RaftCore: Sendable {
         /// An election begins after the leader was silent for this long. A random part of up to the same length is
         /// added.
         public var electionTimeout: Milliseconds = 400
+        /// The member in whose process this coordinator runs. A new cluster is not founded before that has announced itself.
+        package var host: MemberID?
         /// Lets tests break a rule: a coordinator without a state file counts at once.
         package var countsWithoutState = false
         /// Another one: it votes and acknowledges before its disk has that.
@@ -96,6 +98,8 @@ public struct RaftCore: Sendable {
     var newcomersAtElection: [String: UInt64] = [:]
     /// While this coordinator does not count: the nonces that each of the others has said it knows.
     var words: [String: [String: UInt64]] = [:]
+    /// While this coordinator does not count: the member that hosts each of the others, if one does.
+    var hostsOfNewcomers: [String: MemberID] = [:]
     /// When this newcomer next tells the others which nonces it knows.
     var introducesAt: Instant
     /// The last one known to be committed.
@@ -236,8 +240,8 @@ public struct RaftCore: Sendable {
         if case .group(let list) = message { return heard(list, from: sender, now, &actions) }
         guard heeds(sender) else { return }
         switch message {
-        case .newcomer(let nonces): return heard(nonces, ofNewcomer: sender, now, &actions)
-        case .founded(let nonces): return takePart(inGroupOf: nonces, now, &actions)
+        case .newcomer(let nonces, let host): return heard(nonces, ofNewcomer: sender, hostedBy: host, now, &actions)
+        case .founded(let nonces, let hosts): return takePart(inGroupOf: nonces, hostedBy: hosts, now, &actions)
         case .tableQuestion: return actions.append(.send(.tableAnswer, to: sender))
         case .tableAnswer: return noteTableKeeper(sender, now, &actions)
         default: if isNewcomer && !recovers(by: message, sender, now, &actions) { return }

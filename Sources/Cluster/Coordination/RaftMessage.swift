@@ -1,4 +1,5 @@
 public import FileSystem
+public import GraphModel
 
 /// Messages between coordinators. Every message carries the sender's term.
 public enum RaftMessage: Sendable, Equatable {
@@ -13,10 +14,11 @@ public enum RaftMessage: Sendable, Equatable {
     /// `matchIndex` is the index of the receiver's entry if that is of this term, and else 0.
     case appendReply(term: UInt64, matchIndex: UInt64, heartbeat: UInt64)
     /// The sender has no state and does not count. `nonces` are its own, and those of other such coordinators of which
-    /// it has heard.
-    case newcomer(nonces: [String: UInt64])
+    /// it has heard. `host` is the member in whose process it runs.
+    case newcomer(nonces: [String: UInt64], host: MemberID? = nil)
     /// All coordinators were newcomers at the same time, with these nonces. So nothing had been decided before.
-    case founded(nonces: [String: UInt64])
+    /// `hosts` are the members in whose processes they run.
+    case founded(nonces: [String: UInt64], hosts: [MemberID] = [])
     /// Sent a few times a second. Earlier releases drop it.
     case group(GroupList)
     /// Asks whether the receiver can keep the registers of several databases. Earlier releases drop it.
@@ -55,12 +57,12 @@ public enum RaftMessage: Sendable, Equatable {
             writer.write(list.isNewcomer)
         case .tableQuestion: numbers(12)
         case .tableAnswer: numbers(13)
-        case .newcomer(let nonces):
+        case .newcomer(let nonces, let host):
             numbers(7)
-            writer.write(nonces: nonces)
-        case .founded(let nonces):
+            writer.write(nonces: nonces, hosts: host.map { [$0] } ?? [])
+        case .founded(let nonces, let hosts):
             numbers(8)
-            writer.write(nonces: nonces)
+            writer.write(nonces: nonces, hosts: hosts)
         }
     }
 
@@ -81,8 +83,12 @@ public enum RaftMessage: Sendable, Equatable {
             self = .append(term: term, entry: entry, commitIndex: commitIndex, heartbeat: heartbeat, nonce: nonce)
         case 6:
             self = .appendReply(term: try reader.read(), matchIndex: try reader.read(), heartbeat: try reader.read())
-        case 7: self = .newcomer(nonces: try reader.readNonces())
-        case 8: self = .founded(nonces: try reader.readNonces())
+        case 7:
+            let (nonces, hosts) = try reader.readNonces()
+            self = .newcomer(nonces: nonces, host: hosts.first)
+        case 8:
+            let (nonces, hosts) = try reader.readNonces()
+            self = .founded(nonces: nonces, hosts: hosts)
         case 10:
             self = .group(
                 try GroupList(
@@ -96,20 +102,34 @@ public enum RaftMessage: Sendable, Equatable {
 
 extension ByteWriter {
     /// Nonces by address, in the order of the addresses.
-    fileprivate mutating func write(nonces: [String: UInt64]) {
-        write(UInt32(nonces.count))
-        for address in nonces.keys.sorted(by: { $0.utf8.lexicographicallyPrecedes($1.utf8) }) {
+    ///
+    /// The ids of `hosts` go first, each under the first address. Earlier releases keep only the last value of an address, so
+    /// they read the nonces as ever. A message of its own could be lost, and the group would begin without its hosts.
+    fileprivate mutating func write(nonces: [String: UInt64], hosts: [MemberID] = []) {
+        let addresses = RaftCore.ordered(Array(nonces.keys))
+        let ofHosts = addresses.first.map { first in hosts.map { (first, UInt64($0.rawValue)) } } ?? []
+        let entries = ofHosts + addresses.map { ($0, nonces[$0] ?? 0) }
+        write(UInt32(entries.count))
+        for (address, value) in entries {
             write(string: address)
-            write(nonces[address] ?? 0)
+            write(value)
         }
     }
 }
 
 extension ByteReader {
-    fileprivate mutating func readNonces() throws(MalformedBytes) -> [String: UInt64] {
+    fileprivate mutating func readNonces() throws(MalformedBytes) -> (nonces: [String: UInt64], hosts: [MemberID]) {
         var nonces: [String: UInt64] = [:]
-        for _ in 0..<(try readCount(minimumByteCountOfElement: 12)) { nonces[try readString()] = try read() }
-        return nonces
+        var hosts: [MemberID] = []
+        for _ in 0..<(try readCount(minimumByteCountOfElement: 12)) {
+            let address = try readString()
+            guard let earlier = nonces.updateValue(try read(), forKey: address) else { continue }
+            guard let id = UInt32(exactly: earlier) else {
+                throw MalformedBytes(offset: offset, detail: "\(earlier) is no id of a member")
+            }
+            hosts.append(MemberID(id))
+        }
+        return (nonces, hosts)
     }
 }
 
@@ -173,6 +193,6 @@ public struct RaftHardState: Sendable, Equatable {
         entry = try RaftEntry(&reader, RaftEntry.Layout.allCases.first { $0.stateVersion == version } ?? .plain)
         guard version >= 2 else { return }
         nonce = try reader.read()
-        founders = try reader.readNonces()
+        founders = try reader.readNonces().nonces
     }
 }

@@ -99,6 +99,8 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case leavesSyncSet
     /// A member founds a created database although its catalog may be of a history that has ended.
     case foundsWithoutCatalog
+    /// A member founds the cluster although one that hosts a coordinator has not said what it holds.
+    case foundsWithoutHosts
     /// The reconciler opens a database without a store, although its catalog may be of a history that has ended.
     case copiesWithoutCatalog
     /// The reconciler takes the files under an id for those of the database that has this id now.

@@ -16,6 +16,7 @@ extension MemberCore {
     /// An operator's word: whoever does not answer now never will. What only those acknowledged is lost.
     mutating func takeOver(_ now: Instant, _ actions: inout [Action]) {
         if isMaster { return }
+        if let register, !awaitedFounders(now: now).isEmpty { return foundWithoutTheSilent(register, now, &actions) }
         actions.append(
             .note(
                 .warning,

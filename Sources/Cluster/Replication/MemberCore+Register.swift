@@ -1,5 +1,5 @@
 internal import Coordination
-internal import GraphModel
+package import GraphModel
 
 // Joining and founding a cluster, and taking notice of who is master.
 extension MemberCore {
@@ -32,11 +32,8 @@ extension MemberCore {
         if store == .open && register.storeID != .none && options.member.storeID != .none
             && register.storeID != options.member.storeID && announcedStoreDiffers(register)
         {
-            actions.append(
-                .refuse(
-                    "this member's store is \(options.member.storeID), the cluster's is \(register.storeID): move the store away to join"
-                ))
-            return
+            let reason = ClusterFounding.refusal(of: options.member.storeID, endingAt: log.durable, by: register)
+            return actions.append(.refuse(reason))
         }
         if holdsPlace(in: register, now, &actions) { notice(register, log, now, &actions) }
     }
@@ -228,21 +225,39 @@ extension MemberCore {
     }
 
     private func foundsCluster(_ register: ClusterRegister, after waited: Milliseconds) -> Bool {
-        let candidates = register.members.filter { !$0.isSlaveOnly }
-        let withData = candidates.filter { $0.storeID != .none }
-        let best =
-            withData.max { ($0.position, $0.id) < ($1.position, $1.id) }
-            ?? candidates.min { $0.id < $1.id }
-        let delay = Milliseconds(withData.isEmpty ? options.foundingDelay.rawValue : options.foundingDelay.rawValue / 3)
-        return best?.id == id && waited >= delay
+        guard hasHeardAllHosts(in: register), let founder = ClusterFounding.founder(in: register) else { return false }
+        let delay = founder.storeID == .none ? options.foundingDelay : options.foundingDelay / 3
+        return founder.id == id && waited >= delay
+    }
+
+    /// The members without which the cluster is not founded.
+    package func awaitedFounders(now: Instant) -> [MemberID] {
+        guard options.database == .default, let register, register.storeID == .none else { return [] }
+        return ClusterFounding.awaited(in: register, silent: silentMembers(now: now)).filter { $0 != id }
+    }
+
+    private mutating func noteAwaitedFounders(_ now: Instant, _ actions: inout [Action]) {
+        let awaited = awaitedFounders(now: now)
+        guard exchange(&founding.toldAwaited, with: awaited) != awaited, !awaited.isEmpty else { return }
+        let wait = FoundingWait(for: awaited)
+        actions.append(.note(.warning, "\(wait.description): \(wait.nextStep)"))
+    }
+
+    /// An operator's word, before there is a cluster.
+    mutating func foundWithoutTheSilent(_ register: ClusterRegister, _ now: Instant, _ actions: inout [Action]) {
+        let awaited = FoundingWait(for: awaitedFounders(now: now)).members
+        actions.append(.note(.warning, "an operator says to found the cluster without \(awaited)"))
+        let next = ClusterFounding.register(register, without: silentMembers(now: now))
+        actions.append(.compareAndSet(expected: register.revision, next))
     }
 
     private mutating func found(
         _ register: ClusterRegister, _ log: any ReplicatedLog, _ now: Instant, _ actions: inout [Action]
     ) {
-        let since = foundingSince ?? now
-        foundingSince = since
+        let since = founding.since ?? now
+        founding.since = since
         let waited = now.milliseconds(since: since)
+        if waited >= options.foundingDelay { noteAwaitedFounders(now, &actions) }
         let isOwnTurn =
             options.database == .default
             ? foundsCluster(register, after: waited) : foundsDatabase(register, after: waited)

@@ -18,7 +18,12 @@ extension MemberCore {
 
     /// A member without its state may have promised its vote: it has the register void that before it gives another.
     func owesUnknownPromises(in register: ClusterRegister) -> Bool {
-        register.syncSet.contains(id) && !breaks(.forgetsFencing)
+        register.storeID != .none && register.syncSet.contains(id) && !breaks(.forgetsFencing)
+    }
+
+    /// Nobody founds a cluster before each member that hosts a coordinator has said what it holds.
+    func hasHeardAllHosts(in register: ClusterRegister) -> Bool {
+        register.unannouncedHosts.isEmpty || breaks(.foundsWithoutHosts)
     }
 
     /// A mastership that ended with its process does not begin again: that process may have told clients of more than this log has.

@@ -82,7 +82,7 @@ public struct MemberCore: ~Copyable, Sendable {
     private var overstates = false
     /// It says less of what this member acknowledged than may be so.
     private var understates = false
-    var foundingSince: Instant?
+    var founding: ClusterFounding = ClusterFounding()
     public internal(set) var lastHeardMasterAt: Instant?
     /// Who that was, when it was another.
     var lastHeardMaster: MemberID?

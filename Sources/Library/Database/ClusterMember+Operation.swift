@@ -61,7 +61,7 @@ extension ClusterMember {
         if let master = before.master {
             throw GraphError(.invalidRequest, "member \(master.rawValue) is master: there is nothing to take over")
         }
-        guard before.hasStore, !before.isCopying else {
+        guard before.hasStore && !before.isCopying || !before.awaitedFounders.isEmpty else {
             throw GraphError(.invalidRequest, "this member has no store of its own: ask one that has")
         }
         enqueue { engine, now in engine.takeOver(now: now) }

@@ -100,7 +100,11 @@ extension ClusterMember {
             case .noMaster?: hasLasted || status.lag > leaseTime
             default: true
             }
-        if store == nil {
+        if storeFailure == nil, !member.awaitedFounders.isEmpty {
+            let wait = FoundingWait(for: member.awaitedFounders)
+            status.obstacle = DatabaseStatus.Obstacle(wait)
+            status.problem = wait.description
+        } else if store == nil {
             status.problem = member.isCopying ? "copying a store" : "no store yet"
         } else {
             let grave = storeFailure?.message ?? (isGrave ? status.obstacle?.description : nil)

@@ -27,6 +27,12 @@ extension DatabaseStatus {
 }
 
 extension DatabaseStatus.Obstacle {
+    init(_ wait: FoundingWait) {
+        self.init(
+            code: "not_founded", summary: "the founding waits for \(wait.members)", description: wait.description,
+            nextStep: wait.nextStep)
+    }
+
     /// - Parameter isMaster: whether the member that reports it is the master.
     init(_ obstacle: WriteObstacle, isMaster: Bool) {
         let master = isMaster ? "this master" : "the master"

@@ -73,6 +73,7 @@ struct MemberSnapshot: Sendable {
     var hasLeft: Bool = false
     /// See ``MemberCore/hasMastersLog``.
     var hasMastersLog: Bool = false
+    var awaitedFounders: [MemberID] = []
     var removed: [MemberID] = []
     var coordinators: [String] = []
     /// The ``SharedConditions/membershipNumber`` that it has acted on.
@@ -146,7 +147,8 @@ struct MemberSnapshot: Sendable {
         isHandingOver = core.isHandingOver
         hasFailed = engine.hasFailed
         handoverEnded = core.isMaster && !core.isHandingOver
-        syncSet = core.register?.syncSet ?? []
+        awaitedFounders = core.awaitedFounders(now: now)
+        if let register = core.register, register.storeID != .none { syncSet = register.syncSet }
         members = core.register?.members ?? []
         storeID = core.register?.storeID
         peers = core.peerStatus

@@ -123,7 +123,8 @@ import Testing
             .append(term: 1, entry: entry, commitIndex: 2, heartbeat: 3, nonce: 4),
             .append(term: 1, entry: nil, commitIndex: 2, heartbeat: 3, nonce: 0),
             .appendReply(term: 1, matchIndex: 2, heartbeat: 3), .newcomer(nonces: ["c:1": 5, "c:2": .max]),
-            .founded(nonces: [:]),
+            .founded(nonces: [:]), .newcomer(nonces: ["c:1": 5], host: MemberID(.max)),
+            .founded(nonces: ["c:1": 5, "c:2": 6], hosts: [MemberID(0), MemberID(7)]),
         ]
         for message in raft {
             guard

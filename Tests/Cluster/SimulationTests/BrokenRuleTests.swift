@@ -12,7 +12,7 @@ import Testing
         .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
         .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
         .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
-        .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog,
+        .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog, .foundsWithoutHosts,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

@@ -233,7 +233,7 @@ extension Schedule {
         case .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
             .waitsForEveryMember, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
             .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
-            .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog:
+            .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog, .foundsWithoutHosts:
             break
         case .ordersWhileReadOnly: schedule.faults = [.maintenance, .crash]
         case .overtakesLockHolders:

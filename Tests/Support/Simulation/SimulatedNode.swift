@@ -29,6 +29,8 @@ final class SimulatedNode: MemberHost {
     /// Its part in schedules with a catalog.
     lazy var site = SimulatedSite(at: self)
     var isPaused = false
+    /// Its start ends with the coordinator, until a script has the store opened.
+    var isSlowToOpen = false
     /// An old program does not come back once the operator has replaced it.
     var isUpgraded = false
     /// Frames that came while it was paused.
@@ -159,6 +161,7 @@ final class SimulatedNode: MemberHost {
         offloaded = []
         if let coordinatorAddress {
             var options = RaftCore.Options()
+            options.host = isOld ? nil : memberID
             options.countsWithoutState = cluster.schedule.brokenRules.contains(.countsWithoutState)
             options.answersBeforeSync = cluster.schedule.brokenRules.contains(.answersBeforeSync)
             coordinator = try CoordinatorEngine(
@@ -167,6 +170,7 @@ final class SimulatedNode: MemberHost {
                 note: { [unowned self] in cluster.trace("c\(index) \($1)") },
                 send: { [unowned self] in cluster.send($0, from: index, to: $1) })
         }
+        if isSlowToOpen { return }
         guard cluster.schedule.topology != nil, memberID != nil else { return try openDatabase() }
         site.start()
     }

@@ -73,7 +73,9 @@ package struct ClusterVerdict {
     /// Why no write commits. A master knows best, also one without its quorum.
     private var stop: Finding {
         let rulers = views.filter { $0.id != nil && $0.id == ClusterTool.number($0["master_id"]) }
-        let others = views.filter { ClusterTool.member($0["obstacle"], "code") == .string("no_voters") } + views
+        let causes: [Value] = [.string("no_voters"), .string("not_founded")]
+        let others =
+            views.filter { view in causes.contains { ClusterTool.member(view["obstacle"], "code") == $0 } } + views
         if let obstacle = (rulers + others).lazy.compactMap({ $0["obstacle"] }).first(where: { $0 != .null }) {
             return Finding(
                 text: ClusterTool.text(ClusterTool.member(obstacle, "summary")),

@@ -18,9 +18,10 @@ extension DatabaseFactories {
             logger.critical("this member cannot go on: \(error.message)")
             failure.set(error)
         }
+        let host = configuration.value(Settings.serverID).flatMap { UInt32(exactly: $0) }.map { MemberID($0) }
         let coordinator =
             configuration.value(Settings.coordinator) == nil || configuration.value(Settings.coordination) == .etcd
-            ? nil : try await CoordinatorService.start(configuration, logger: logger, onFailure: onFailure)
+            ? nil : try await CoordinatorService.start(configuration, host: host, logger: logger, onFailure: onFailure)
         let parts: ClusterParts
         do throws(GraphError) {
             parts = try await ClusterParts.start(configuration, coordinator, logger, onFailure: onFailure)

@@ -17,8 +17,11 @@ public final class CoordinatorService: Sendable {
     private let node: CoordinatorNode
 
     /// Opens the state file beside the store and listens at `ha.coordinator`.
+    ///
+    /// - Parameter host: the member in the same process.
     public static func start(
-        _ configuration: Configuration, logger: Logger, onFailure: @escaping @Sendable (GraphError) -> Void
+        _ configuration: Configuration, host: MemberID? = nil, logger: Logger,
+        onFailure: @escaping @Sendable (GraphError) -> Void
     ) async throws(GraphError) -> CoordinatorService {
         if configuration.value(Settings.coordination) == .etcd {
             throw GraphError(
@@ -42,11 +45,13 @@ public final class CoordinatorService: Sendable {
                 fallback: try .configured(configuration, logger)),
             security: security, group: MultiThreadedEventLoopGroup.singleton)
         let network = ProcessNetwork(tcp)
+        var options = RaftCore.Options()
+        options.host = host
         let node: CoordinatorNode
         do throws(GraphError) {
             node = try CoordinatorNode(
                 address: address, coordinators: coordinators,
-                statePath: configuration.path(Settings.location) + ".coordinator",
+                statePath: configuration.path(Settings.location) + ".coordinator", options: options,
                 network: network, note: { logger.note($0, $1) }, onFailure: onFailure)
         } catch {
             throw GraphError(error.code, "\(Settings.coordinator.name): \(error.message)")

@@ -24,7 +24,7 @@ extension MemberGroup {
         let master = home.current.master
         let masterless = all.values.filter { member in
             let snapshot = member.current
-            return snapshot.hasStore && snapshot.master == nil
+            return snapshot.master == nil && (snapshot.hasStore || isSystemWithoutCopy(member))
         }
         if master != nil, masterless.isEmpty { try requireNoOrphanElsewhere() }
         // An election that has just begun may still succeed, and would lose nothing. A member that cannot vote holds none, so
@@ -51,6 +51,12 @@ extension MemberGroup {
                 "\(leftCount) of the databases have no master yet: SHOW DATABASES names them. Repeat the take-over")
         }
         return elected
+    }
+
+    /// Whether it is `system`, no member that is heard has a store of it, and the default store has not given up the users.
+    private func isSystemWithoutCopy(_ member: ClusterMember) -> Bool {
+        guard member.configuration.replication.database == .system, defaultRole == .handingOver else { return false }
+        return !presences.values.contains { $0.reports[.system]?.isCopying == false }
     }
 
     /// Throws `.invalidRequest` for a database that has no master, and no store here.
