@@ -22,6 +22,13 @@ extension MemberCore {
                 .warning,
                 "an operator says that the members which do not answer are gone for good: elects a master without them")
         )
+        // Its first member was lost before anybody had a copy. The default store still has all that it is to begin with.
+        if options.database == .system, options.mayBeginEmpty, store == .missing, let register,
+            register.storeID != .none
+        {
+            store = .founding
+            actions.append(.createStore(register.storeID))
+        }
         goOnWithoutTheSilent(now)
         for member in register?.members ?? [] where member.id != id { actions.append(.send(.takeOver, to: member.id)) }
     }
@@ -49,12 +56,16 @@ extension MemberCore {
         waitsForVotesSince = since
         guard !hasToldMissingVotes, now.milliseconds(since: since) >= options.syncTimeout else { return }
         hasToldMissingVotes = true
-        let missing = register.syncSet.filter { !election.answered.contains($0) }.map { "\($0.rawValue)" }
-        actions.append(
-            .note(
-                .warning,
-                "no master can be elected: \(Quorum.election(register.syncSet.count)) of members \(register.syncSet.map(\.rawValue)) must vote, and \(missing.joined(separator: ", ")) do not: they are down, cut off, or lack what they acknowledged. Start them. If they are gone for good: martlet cluster take-over"
-            ))
+        let missing = register.syncSet.filter { !election.answered.contains($0) }
+        let silent = options.database == .default ? silentMembers(now: now) : server.absent
+        // A take-over can give up acknowledged writes, and members that answer still have them.
+        let advice =
+            missing.contains(where: silent.contains)
+            ? "they are down, cut off, or lack what they acknowledged. Start them. If they are gone for good: martlet cluster take-over"
+            : "they run, but are overloaded, still start, or lack what they acknowledged. Their logs say which"
+        let voters = "\(Quorum.election(register.syncSet.count)) of members \(register.syncSet.map(\.rawValue))"
+        let names = missing.map { "\($0.rawValue)" }.joined(separator: ", ")
+        actions.append(.note(.warning, "no master can be elected: \(voters) must vote, and \(names) do not: \(advice)"))
     }
 
     /// An election found nobody. With few voters one that has promised a later epoch must not stand in the way for ever.

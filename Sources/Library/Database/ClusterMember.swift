@@ -292,7 +292,7 @@ public final class ClusterMember: CommitPipeline {
 
     /// Hands several commits to the member's thread as one job.
     func commit(_ requests: [CommitRequest]) {
-        let accepted = enqueue { engine, now in
+        request { engine, now in
             for request in requests {
                 if let locks = request.authority as? ClusterLocks {
                     locks.commit(request, engine, now)
@@ -300,15 +300,17 @@ public final class ClusterMember: CommitPipeline {
                     engine.commit(request.writeSet, now: now, done: request.done)
                 }
             }
+        } orRefuse: { refusal in
+            for request in requests { request.done(.failure(refusal)) }
         }
-        if !accepted { for request in requests { request.done(.failure(Self.closed)) } }
     }
 
     public func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
-        let accepted = enqueue { engine, now in
+        request { engine, now in
             engine.reserveIDs(nodes: nodes, relationships: relationships, now: now, done: done)
+        } orRefuse: {
+            done($0)
         }
-        if !accepted { done(Self.closed) }
     }
 
     public func waitUntilApplied(

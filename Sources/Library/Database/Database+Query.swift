@@ -252,14 +252,15 @@ extension Database {
     private func makeControl(_ request: RequestOptions, foundCountMaximum: Int) -> ExecutionControl {
         let options = sharedOptions
         let limits = request.origin?.access.limits
-        let limit = Self.tighter(
-            Self.tighter(options.all.queryTimeout, request.timeout, none: 0), limits?.queryTimeout, none: 0)
+        var limit = Self.tighter(options.all.queryTimeout, request.timeout, none: 0)
+        limit = Self.tighter(limit, limits?.queryTimeout, none: 0)
+        if !options.all.limitsByName.isEmpty { limit = Self.tighter(limit, self.limits.queryTimeout, none: 0) }
         return ExecutionControl(
             deadlineNanoseconds: limit.rawValue == 0 ? nil : Self.deadline(after: limit),
             byteCountMaximum: Self.tighter(options.all.queryByteCountMaximum, limits?.queryByteCount, none: 0),
             statementInstant: nil,
             foundCountMaximum: foundCountMaximum, origin: request.origin, passwords: options.all.passwords,
-            form: request.form, surroundings: self, memory: QueryMemory(budget: context.memory, spill: context.spill))
+            form: request.form, surroundings: self, memory: QueryMemory(budget: memory, spill: context.spill))
     }
 
     /// Every statement of a client comes here: this is where it is refused what its sender may not do.

@@ -49,6 +49,7 @@ public final class Database: Sendable {
         package var download: (@Sendable (String, ExecutionControl) throws(GraphError) -> DocumentBytes)?
         package var operations = ServerOperations()
         package var admission = AdmissionLimits()
+        package var limitsByName: [String: DatabaseLimits] = [:]
         /// What captured changes call this member; empty outside a cluster.
         package var serverName = ""
         /// What SHOW SETTINGS tells.
@@ -101,7 +102,9 @@ public final class Database: Sendable {
     package let context: ServerContext
     let identity: DatabaseIdentity
     let hasReadOnlyAccess: Atomic<Bool>
-    var workers: WorkerPool { context.workers }
+    /// The server's budget and threads, as this database uses them.
+    package let memory: MemoryBudget
+    var workers: DatabaseWorkers { DatabaseWorkers(pool: context.workers, database: id) }
     /// The commits of query threads whose outcome is not known yet.
     let openCommitCount = Atomic(0)
     let isPrefetchingIDs = Atomic(false)
@@ -149,13 +152,15 @@ public final class Database: Sendable {
         self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
-        graphs = GraphKeeper(of: clusterMember, in: context)
+        memory = context.memory.used(by: identity.id)
+        graphs = GraphKeeper(of: clusterMember, memory, DatabaseWorkers(pool: context.workers, database: identity.id))
         var engineOptions = QueryEngine.Options()
         engineOptions.extensions = common.options.withLock { $0.all.operations.extensions }
         engineOptions.planCacheByteCountMaximum = min(
             engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
         engine = QueryEngine(engineOptions, beside: otherEngine)
         roles = clusterMember?.roles ?? RoleFeed(.master)
+        imposeLimits()
         context.databases.add(self)
     }
 

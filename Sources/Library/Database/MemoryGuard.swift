@@ -13,7 +13,7 @@ package struct MemoryGuard {
     /// A query that was told to end has so long to free its memory before the next one is.
     private static let graceNanoseconds: UInt64 = 100_000_000
     /// A query that has run for a shorter time, and has reserved nothing, cannot be the cause.
-    private static let suspectNanoseconds: UInt64 = 20_000_000
+    static let suspectNanoseconds: UInt64 = 20_000_000
 
     private let memory: MemoryBudget
     private var lastEnding: (at: UInt64, byteCount: Int)?
@@ -21,8 +21,10 @@ package struct MemoryGuard {
     package init(_ memory: MemoryBudget) { self.memory = memory }
 
     /// Queries can take about 1 GB a second, so it looks more often once half of the limit is in use.
-    static func pauseNanoseconds(after reading: MemoryGauge.Reading?) -> UInt64 {
-        reading.map { $0.byteCount > $0.limit / 2 } == true ? 10_000_000 : 100_000_000
+    ///
+    /// - Parameter isContended: whether several databases share a budget that is nearly full.
+    static func pauseNanoseconds(after reading: MemoryGauge.Reading?, isContended: Bool) -> UInt64 {
+        isContended || reading.map { $0.byteCount > $0.limit / 2 } == true ? 10_000_000 : 100_000_000
     }
 
     package mutating func look(

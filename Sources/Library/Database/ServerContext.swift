@@ -33,11 +33,20 @@ package final class ServerContext: Sendable {
         if let spill { _ = spillDirectory.storeIfNil(spill) }
         let gauge = MemoryGauge()
         let watcher = Monitor(MemoryGuard(memory))
+        let reclaimer = Monitor(ShareReclaimer(memory))
         guardThread.start { [self] in
             let reading = gauge.read()
             watcher.withLock { $0.look(at: reading, now: monotonicNanoseconds(), holders: memoryHolders, note: note) }
-            return MemoryGuard.pauseNanoseconds(after: reading)
+            reclaimer.withLock { $0.look(now: monotonicNanoseconds(), work: work, note: note) }
+            return MemoryGuard.pauseNanoseconds(after: reading, isContended: isMemoryContended)
         }
+    }
+
+    /// Whether a database may soon have to take its share from another one.
+    private var isMemoryContended: Bool { databases.system != nil && memory.byteCount > memory.clientLimit / 4 * 3 }
+
+    private func work(of id: DatabaseID) -> (name: String, holders: [MemoryHolder])? {
+        databases.all.first { $0.id == id }.map { ($0.name, $0.engine.running.memoryHolders) }
     }
 
     private func memoryHolders() -> [MemoryHolder] { databases.all.flatMap(\.engine.running.memoryHolders) }

@@ -65,7 +65,7 @@ public final class SingleDatabase: CommitPipeline {
         preparer.withLock { preparer in
             if isClosed.load(ordering: .sequentiallyConsistent) { return false }
             if preparer == nil { preparer = WorkerPool(threadCount: 1, niceness: 5) }
-            preparer?.submit(job)
+            preparer?.submit(for: .default, job)
             return true
         }
     }

@@ -9,6 +9,9 @@ internal import Synchronization
 /// A query that turns out to be long gives its place to another thread, so short ones never wait for long ones. What
 /// goes beyond the ``AdmissionLimits`` is refused as overload, and the client may retry. Urgent jobs have a lane of their
 /// own.
+///
+/// One database may use all of it. When others come, they get their share: the databases take turns (``JobQueue``), and their
+/// long queries divide the cores (``LongQueries``).
 public final class WorkerPool: Sendable {
     private let queue = Monitor(JobQueue())
     private let threads = Mutex<[DedicatedThread]>([])
@@ -48,7 +51,7 @@ public final class WorkerPool: Sendable {
                     queue.busyCount -= 1
                     hasJob = false
                 }
-                if let job = queue.takeJob(threadCount: threadCount + queue.longCount) {
+                if let job = queue.takeJob(threadCount: threadCount + queue.long.total.long) {
                     hasJob = true
                     return .some(job)
                 }
@@ -59,22 +62,15 @@ public final class WorkerPool: Sendable {
         }
     }
 
-    /// Runs a job on one of the threads and returns what it returns.
-    func run<R: Sendable>(
-        isUrgent: Bool = false, _ job: @escaping @Sendable () -> Result<R, GraphError>
-    ) async throws(GraphError) -> R {
-        try await start(isUrgent: isUrgent) { done in done(job()) }
-    }
-
     /// Runs a job on one of the threads and returns what the job hands to `done`, there or later on any thread; it must
     /// do so exactly once.
     func start<R: Sendable>(
-        isUrgent: Bool = false,
+        for database: DatabaseID, isUrgent: Bool,
         _ job: @escaping @Sendable (_ done: @escaping @Sendable (Result<R, GraphError>) -> Void) -> Void
     ) async throws(GraphError) -> R {
         let result = await withCheckedContinuation {
             (continuation: CheckedContinuation<Result<R, GraphError>, Never>) in
-            let isAccepted = enqueue(isUrgent: isUrgent) { [limits, start = monotonicNanoseconds()] in
+            let isAccepted = enqueue(for: database, isUrgent: isUrgent) { [limits, start = monotonicNanoseconds()] in
                 if limits.isOver(waitSince: start, now: monotonicNanoseconds()) {
                     return continuation.resume(returning: .failure(limits.waitedTooLong))
                 }
@@ -85,11 +81,12 @@ public final class WorkerPool: Sendable {
         return try result.get()
     }
 
-    private func enqueue(isUrgent: Bool, _ job: @escaping @Sendable () -> Void) -> Bool {
+    private func enqueue(for database: DatabaseID, isUrgent: Bool, _ job: @escaping @Sendable () -> Void) -> Bool {
         let isAccepted = queue.withLock { queue -> Bool in
-            let waitingCount = isUrgent ? queue.urgentCount : queue.waitingCount
-            guard !queue.isClosed, waitingCount < limits.waitingCountMaximum else { return false }
-            if isUrgent { queue.appendUrgent(job) } else { queue.append(job) }
+            let maximum = limits.waitingCountMaximum
+            let hasRoom = isUrgent ? queue.urgentCount < maximum : queue.hasRoom(for: database, of: maximum)
+            guard !queue.isClosed, hasRoom else { return false }
+            if isUrgent { queue.appendUrgent(job) } else { queue.append(for: database, job) }
             return true
         }
         guard isAccepted else { return false }
@@ -98,8 +95,8 @@ public final class WorkerPool: Sendable {
     }
 
     /// Runs a job whose caller bounds the number of them.
-    func submit(_ job: @escaping @Sendable () -> Void) {
-        queue.withLock { if !$0.isClosed { $0.append(job) } }
+    func submit(for database: DatabaseID, _ job: @escaping @Sendable () -> Void) {
+        queue.withLock { if !$0.isClosed { $0.append(for: database, job) } }
         queue.signalOne()
     }
 
@@ -108,18 +105,29 @@ public final class WorkerPool: Sendable {
     private static let longNanoseconds: UInt64 = 20_000_000
     /// While all places are taken the cores are crowded, and only processor time tells a long query from a short one.
     private static let longProcessorNanoseconds: UInt64 = 5_000_000
-    private static let pauseNanosecondsMaximum: UInt64 = 200_000_000
+    private static let pauseNanosecondsMaximum: UInt64 = 500_000_000
+
+    /// A query within a job.
+    private final class Attended: Sendable {
+        let database: DatabaseID
+        private let hasPlace: Atomic<Bool> = Atomic(false)
+
+        init(in database: DatabaseID) { self.database = database }
+
+        var isLong: Bool { hasPlace.load(ordering: .relaxed) }
+        func becomeLong() { hasPlace.store(true, ordering: .relaxed) }
+    }
 
     /// Runs a query within a job. When it turns out to be long another thread takes the job's place beside it: short
     /// queries do not wait for long ones, they share the cores with them.
     func attending<R>(
-        _ control: ExecutionControl, _ body: () throws(GraphError) -> R
+        _ control: ExecutionControl, in database: DatabaseID, _ body: () throws(GraphError) -> R
     ) throws(GraphError) -> R {
-        let isLong = SharedFlag()
-        control.whenLong(afterNanoseconds: Self.longNanoseconds) { [self] in admitLong(control, isLong) }
+        let query = Attended(in: database)
+        control.whenLong(afterNanoseconds: Self.longNanoseconds) { [self] in admitLong(control, query) }
         defer {
             control.forgetLong()
-            if isLong.isSet { queue.withLock { $0.longCount -= 1 } }
+            if query.isLong { queue.withLock { $0.long.change(database) { $0.long -= 1 } } }
         }
         return try body()
     }
@@ -127,60 +135,70 @@ public final class WorkerPool: Sendable {
     /// Gives a query a place among the long ones, lets it wait for one, or cancels it. Called on its thread.
     ///
     /// - Parameter since: the thread's processor time when it first found no place.
-    private func admitLong(_ control: ExecutionControl, _ isLong: SharedFlag, since: UInt64? = nil) {
+    private func admitLong(_ control: ExecutionControl, _ query: Attended, since: UInt64? = nil) {
         if memory.isExhausted, !control.isUrgent { return control.cancel(because: memory.refuseWhileExhausted()) }
-        defer { if isLong.isSet { pace(control, since: threadProcessorNanoseconds()) } }
-        if takeLongPlace(isLong) { return }
+        defer { if query.isLong { pace(control, in: query.database, since: threadProcessorNanoseconds()) } }
+        if takeLongPlace(query) { return }
         let now = threadProcessorNanoseconds()
         let since = since ?? now
         if now - since < Self.longProcessorNanoseconds {
             return control.whenLong(afterNanoseconds: Self.longProcessorNanoseconds) { [self] in
-                admitLong(control, isLong, since: since)
+                admitLong(control, query, since: since)
             }
         }
-        waitForLongPlace(control, isLong)
-        if !isLong.isSet, !control.isOver { control.cancel(because: limits.tooManyLong) }
+        waitForLongPlace(control, query)
+        if !query.isLong, !control.isOver { control.cancel(because: limits.tooManyLong) }
     }
 
-    /// While jobs wait, all long queries together take no more than as many threads as there are cores would. Otherwise
-    /// each short job would get a core's share among dozens.
+    /// Makes the long queries of a database pause, so that together they keep to its share of the cores. Otherwise a short job,
+    /// or the one query of another database, would get a core's share among dozens.
     ///
     /// - Parameter since: the thread's processor time at the last call.
-    private func pace(_ control: ExecutionControl, since: UInt64) {
+    private func pace(_ control: ExecutionControl, in database: DatabaseID, since: UInt64) {
         let now = threadProcessorNanoseconds()
-        let longPerCore = queue.withLock { $0.waitingCount > 0 ? $0.runningLongCount / threadCount : 0 }
-        if longPerCore > 1 {
-            pauseThread(nanoseconds: min((now - since) * UInt64(longPerCore - 1), Self.pauseNanosecondsMaximum))
+        let slowdown = queue.withLock {
+            $0.long.slowdown(of: database, coreCount: threadCount, isContended: $0.waitingCount > 0)
         }
-        control.whenLong(afterNanoseconds: Self.longProcessorNanoseconds) { [self] in pace(control, since: now) }
+        if slowdown > 1 {
+            let owed = Double(now - since) * (slowdown - 1)
+            pauseThread(nanoseconds: UInt64(min(owed, Double(Self.pauseNanosecondsMaximum))))
+        }
+        control.whenLong(afterNanoseconds: Self.longProcessorNanoseconds) { [self] in
+            pace(control, in: database, since: now)
+        }
     }
 
-    private func takeLongPlace(_ isLong: SharedFlag) -> Bool {
+    private func takeLongPlace(_ query: Attended) -> Bool {
         addThread { queue in
-            guard queue.runningLongCount < limits.longCountMaximum else { return }
-            queue.longCount += 1
-            isLong.set()
+            guard queue.long.hasPlace(for: query.database, of: limits.longCountMaximum) else { return }
+            queue.long.change(query.database) { $0.long += 1 }
+            query.becomeLong()
         }
-        return isLong.isSet
+        return query.isLong
     }
 
-    private func waitForLongPlace(_ control: ExecutionControl, _ isLong: SharedFlag) {
+    private func waitForLongPlace(_ control: ExecutionControl, _ query: Attended) {
         var isParked = false
         addThread { queue in
-            guard queue.parkedCount < limits.longCountMaximum else { return }
-            queue.parkedCount += 1
-            queue.blockedCount += 1
+            guard queue.long.mayPark(query.database, of: limits.longCountMaximum) else { return }
+            queue.long.change(query.database) { $0.parked += 1 }
             isParked = true
         }
         guard isParked else { return }
         let start = monotonicNanoseconds()
-        while !control.isOver, !limits.isOver(waitSince: start, now: monotonicNanoseconds()), !takeLongPlace(isLong) {
+        while !control.isOver, !limits.isOver(waitSince: start, now: monotonicNanoseconds()), !takeLongPlace(query) {
             pauseThread(nanoseconds: Self.longNanoseconds)
         }
-        queue.withLock { queue in
-            queue.parkedCount -= 1
-            queue.blockedCount -= 1
-        }
+        queue.withLock { $0.long.change(query.database) { $0.parked -= 1 } }
+    }
+
+    /// - Parameter count: the cores that the long queries of a database may keep busy; nil for all.
+    func limit(_ database: DatabaseID, toCoreCount count: Int?) {
+        queue.withLock { $0.long.coreLimits[database] = count }
+    }
+
+    func coreCount(of database: DatabaseID) -> Int {
+        min(threadCount, queue.withLock { $0.long.coreLimits[database] } ?? threadCount)
     }
 
     // MARK: Threads
@@ -192,29 +210,30 @@ public final class WorkerPool: Sendable {
 
     /// Calls `work` until it returns false, or other jobs need the core. It counts as a long job from the start, so no
     /// other job waits for it.
-    func help(_ work: @escaping @Sendable () -> Bool) {
+    func help(_ database: DatabaseID, _ work: @escaping @Sendable () -> Bool) {
         addThread { queue in
             if queue.isClosed { return }
-            queue.longCount += 1
-            queue.append { [self] in
-                while idleCoreCount >= 0, work() {}
-                self.queue.withLock { $0.longCount -= 1 }
+            queue.long.change(database) { $0.long += 1 }
+            queue.append(for: database) { [self] in
+                while mayGoOnHelping(database), work() {}
+                self.queue.withLock { $0.long.change(database) { $0.long -= 1 } }
             }
         }
     }
 
-    private final class SharedFlag: Sendable {
-        private let value = Atomic(false)
-        func set() { value.store(true, ordering: .relaxed) }
-        var isSet: Bool { value.load(ordering: .relaxed) }
+    private func mayGoOnHelping(_ database: DatabaseID) -> Bool {
+        let isWithinShare = queue.withLock {
+            $0.long.slowdown(of: database, coreCount: threadCount, isContended: false) <= 1
+        }
+        return isWithinShare && idleCoreCount >= 0
     }
 
     /// Called within a job that is about to wait for somebody outside, a slow client for instance: another thread takes
     /// its place for that time, up to a number of them.
-    func whileBlocked(_ body: () -> Void) {
-        addThread { $0.blockedCount += 1 }
+    func whileBlocked(in database: DatabaseID, _ body: () -> Void) {
+        addThread { $0.long.change(database) { $0.blocked += 1 } }
         body()
-        queue.withLock { $0.blockedCount -= 1 }
+        queue.withLock { $0.long.change(database) { $0.blocked -= 1 } }
     }
 
     private func addThread(_ change: (inout JobQueue) -> Void) {
@@ -223,7 +242,7 @@ public final class WorkerPool: Sendable {
             change(&queue)
             hasJobs = queue.waitingCount > 0
             let laneCount = 1
-            return threadCount + laneCount + queue.longCount + min(queue.blockedCount, Self.blockedCountMaximum)
+            return threadCount + laneCount + queue.long.total.long + min(queue.blockedCount, Self.blockedCountMaximum)
         }
         threads.withLock { threads in
             // Without it others wait a little longer.

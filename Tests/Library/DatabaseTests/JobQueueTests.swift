@@ -1,4 +1,5 @@
 import Database
+import GraphModel
 import Testing
 
 @Suite struct JobQueueTests {
@@ -31,7 +32,7 @@ import Testing
         for _ in 0..<3 { queue.append {} }
         #expect(queue.takeJob(threadCount: 1) != nil)
         #expect(queue.takeJob(threadCount: 1) == nil)
-        queue.blockedCount = 1
+        queue.long.change(.default) { $0.blocked += 1 }
         #expect(queue.takeJob(threadCount: 1) != nil)
         #expect(queue.takeJob(threadCount: 1) == nil)
         queue.busyCount = 0

@@ -41,8 +41,6 @@ package struct RestWatch: Sendable {
 
     package init(leaseTime: Milliseconds) { self.leaseTime = leaseTime }
 
-    package var restingCount: Int { sleepers.count }
-
     package func position(of database: DatabaseID) -> RestPosition? { sleepers[database]?.position }
 
     mutating func add(_ sleeper: Sleeper, as database: DatabaseID) {

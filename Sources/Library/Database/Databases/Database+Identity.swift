@@ -9,17 +9,19 @@ package enum DatabaseIdentity: Sendable {
     case `default`
     case system
     case other(DatabaseID, name: String)
-}
 
-// A database as one of several.
-extension Database {
-    package var id: DatabaseID {
-        switch identity {
+    var id: DatabaseID {
+        switch self {
         case .default: .default
         case .system: .system
         case .other(let id, _): id
         }
     }
+}
+
+// A database as one of several.
+extension Database {
+    package var id: DatabaseID { identity.id }
 
     /// The one that clients are told.
     package var name: String {

@@ -19,6 +19,12 @@ package struct DatabaseDirectories: Sendable {
         self.options = options
     }
 
+    func options(of id: DatabaseID) -> Store.Options {
+        var own = options
+        own.memory = options.memory?.used(by: id)
+        return own
+    }
+
     var isReadOnly: Bool { options.isReadOnly }
 
     func path(of id: DatabaseID) -> String { layout.path(of: id) }
@@ -37,12 +43,12 @@ package struct DatabaseDirectories: Sendable {
         guard holdsStore(id) else {
             throw GraphError(.storageIO, "\(path(of: id)) holds no store: restore a backup there")
         }
-        return try Store.open(path(of: id), fileSystem: fileSystem, options: options)
+        return try Store.open(path(of: id), fileSystem: fileSystem, options: options(of: id))
     }
 
     func openOrCreate(_ id: DatabaseID) throws(GraphError) -> Store {
         try makeParent()
-        return try Store.open(path(of: id), fileSystem: fileSystem, options: options)
+        return try Store.open(path(of: id), fileSystem: fileSystem, options: options(of: id))
     }
 
     func makeParent() throws(GraphError) {

@@ -192,6 +192,7 @@ package final class DatabaseRegistry: Sendable {
             precondition(state.others[name] == nil, "\(name) is the name of another database")
             state.defaultNames = DefaultDatabaseNames(standard: name)
         }
+        try? resolve(nil).imposeLimits()
     }
 
     /// Has new requests for these open databases go to other members.

@@ -10,7 +10,7 @@ struct ClusterCatalogLink: CatalogLink {
     private static let pauseNanoseconds: UInt64 = 20_000_000
 
     let member: ClusterMember
-    let workers: WorkerPool
+    let workers: DatabaseWorkers
 
     func ownTerm(_ control: any Interruptible) throws(GraphError) -> UInt64? {
         let deadline = Instant.now + Self.masterPatience

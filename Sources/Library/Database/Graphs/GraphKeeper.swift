@@ -16,9 +16,9 @@ final class GraphKeeper: Sendable {
     private let upkeep: Mutex<Upkeep> = Mutex(.unused)
 
     /// - Parameter member: nil for a database that stands alone.
-    init(of member: ClusterMember?, in context: ServerContext) {
-        link = member.map { ClusterCatalogLink(member: $0, workers: context.workers) }
-        kept = GraphCatalog(memory: context.memory, link: link)
+    init(of member: ClusterMember?, _ memory: MemoryBudget, _ workers: DatabaseWorkers) {
+        link = member.map { ClusterCatalogLink(member: $0, workers: workers) }
+        kept = GraphCatalog(memory: memory, link: link)
         link?.serve { [weak self] in self?.catalog }
     }
 

@@ -124,7 +124,7 @@ final class ClusterLocks: LockAuthority {
         _ request: ReplicationMessage.LockRequest, isHeldHere: Bool, _ cancellation: (any CancellationToken)?
     ) throws(GraphError) -> TransactionID {
         let reply = Monitor<Result<TransactionID, GraphError>?>(nil)
-        let accepted = member.enqueue { [self] engine, now in
+        member.request { [self] engine, now in
             engine.lock(request, isHeldHere: isHeldHere, now: now) { [self] wait in
                 state.withLock { $0.wait = wait }
             } done: { [self] result in
@@ -133,8 +133,9 @@ final class ClusterLocks: LockAuthority {
                 reply.withLock { $0 = result }
                 reply.signal()
             }
+        } orRefuse: { refusal in
+            reply.change { $0 = .failure(refusal) }
         }
-        guard accepted else { throw ClusterMember.closed }
         var outcome: Result<TransactionID, GraphError>?
         whileBlocked {
             while outcome == nil {

@@ -101,6 +101,9 @@ struct MetricsPage: Sendable {
         gauge("martlet_database_nodes", "Nodes, by database") { UInt64($0.nodeCount) }
         gauge("martlet_database_relationships", "Relationships, by database") { UInt64($0.relationshipCount) }
         gauge("martlet_database_overlay_bytes", "Recent changes in memory, by database") { UInt64($0.overlayByteCount) }
+        gauge("martlet_database_memory_bytes", "What clients hold of the memory budget, by database") {
+            UInt64(clamping: $0.memory.shareByteCount)
+        }
     }
 
     private func databaseMetrics(_ page: inout Page) {

@@ -47,7 +47,7 @@ struct PipedWork: Sendable {
 extension Database {
     /// The limits of a query for a traversal.
     func traversalControl(_ control: ExecutionControl) -> TraversalControl {
-        TraversalControl(byteCountMaximum: queryByteCountMaximum(of: control), in: context.memory) {
+        TraversalControl(byteCountMaximum: queryByteCountMaximum(of: control), in: memory) {
             () throws(GraphError) in
             try control.check()
         }

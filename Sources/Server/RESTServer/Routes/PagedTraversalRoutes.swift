@@ -86,7 +86,7 @@ struct PagedTraversalRoutes: Sendable {
         client.onLeaving { control.cancel() }
         defer { client.onLeaving(nil) }
         let limits = traversals.limits
-        let walk = TraversalControl(byteCountMaximum: limits.byteCountMaximum, in: database.context.memory) {
+        let walk = TraversalControl(byteCountMaximum: limits.byteCountMaximum, in: database.memory) {
             () throws(GraphError) in
             try control.check()
         }

@@ -10,6 +10,7 @@ extension Database.Options {
         threadCountOfOneQuery = configuration.value(Settings.queryParallelism)
         queryNiceness = configuration.value(Settings.queryNiceness)
         admission.timeout = configuration.value(Settings.queueTimeout)
+        limitsByName = configuration.databaseLimits
         queryTimeout = configuration.value(Settings.queryTimeout)
         queryByteCountMaximum = Int(clamping: configuration.value(Settings.queryMemory))
         dialect = configuration.value(Settings.dialect).dialect

@@ -6,8 +6,8 @@ extension Settings {
         transactionLimit.key, queryParallelism.key, readOnly.key, drained.key,
     ]
 
-    /// Those that exist once for each identity provider or role.
-    static let families: [SettingKey] = OIDCSettings.all + RoleSettings.all
+    /// Those that exist once for each identity provider, role or database.
+    static let families: [SettingKey] = OIDCSettings.all + RoleSettings.all + DatabaseSettings.all
 
     static func key(named name: String) -> SettingKey? { all.first { $0.name == name } ?? keyOfFamily(named: name) }
 

@@ -16,7 +16,10 @@ package struct QueryMemory: Sendable {
     }
 
     /// The most that the operators of one query could ever hold.
-    var byteCountMaximum: Int { budget.limit == .max ? .max : budget.clientLimit / Self.overheadFactor }
+    var byteCountMaximum: Int {
+        let available = min(budget.limit == .max ? .max : budget.clientLimit, budget.shareLimit)
+        return available == .max ? .max : available / Self.overheadFactor
+    }
 
     /// For threads whose work the query can do itself.
     var forHelpers: Self {

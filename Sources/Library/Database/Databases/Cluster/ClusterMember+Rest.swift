@@ -18,6 +18,20 @@ extension ClusterMember {
         return current
     }
 
+    /// Gives the request of a client to the member's thread. One for a database that rests may have to wait at the ``WakeGate``.
+    ///
+    /// - Parameter refuse: is called instead of the job if the member is overloaded, or has ended.
+    func request(_ job: @escaping Job, orRefuse refuse: @escaping @Sendable (GraphError) -> Void) {
+        guard let shared, snapshot.withLock({ $0.isResting }) else {
+            if !enqueue(job) { refuse(Self.closed) }
+            return
+        }
+        shared.wakeGate.enter(configuration.replication.database) { [self] refusal in
+            if let refusal { return refuse(refusal) }
+            if !enqueue(job) { refuse(Self.closed) }
+        }
+    }
+
     /// Whether it is master, and has given up its lease to rest.
     var lacksLeaseForRest: Bool { shared != nil && snapshot.withLock { $0.isMaster && ($0.isResting || $0.isWaking) } }
 

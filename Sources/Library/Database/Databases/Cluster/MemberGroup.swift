@@ -41,8 +41,8 @@ package final class MemberGroup: Sendable {
         var count: UInt64 = 0
     }
 
-    /// So many databases are woken in a heartbeat interval, unless their clients do it. All at once could keep this member from
-    /// answering, and so wake those of the others too.
+    /// So many databases are woken in a heartbeat interval, beside those that the ``WakeGate`` admits for clients. All at once could
+    /// keep this member from answering, and so wake those of the others too.
     private static let wakeCountMaximum: Int = 32
     /// While so many are awake, only a few are woken for work that can wait.
     private static let crowdCount: Int = 32
@@ -78,7 +78,7 @@ package final class MemberGroup: Sendable {
         self.network = network
         self.makeCopier = makeCopier
         told = Mutex(Told(presence: Presence(of: home.id)))
-        shared = SharedConditions(leaseTime: home.configuration.replication.leaseTime)
+        shared = SharedConditions(home.configuration.replication)
         registers = RegisterReader { request, database in home.askCoordinators(request, about: database, network) }
     }
 
@@ -105,7 +105,7 @@ package final class MemberGroup: Sendable {
     ) throws(GraphError) -> ClusterMember {
         var configuration = home.configuration
         configuration.directory = directories.path(of: database)
-        configuration.storeOptions = directories.options
+        configuration.storeOptions = directories.options(of: database)
         configuration.storeOptions.logTailByteCountMaximum = Self.logTailByteCount
         configuration.replication.serve(database, mayBeginEmpty: mayBeginEmpty)
         try directories.makeParent()
@@ -138,7 +138,10 @@ package final class MemberGroup: Sendable {
     }
 
     /// Ends the thread. Call it when the databases are closed.
-    func stop() { beats.stop() }
+    func stop() {
+        beats.stop()
+        shared.wakeGate.close()
+    }
 
     // MARK: The network
 
@@ -172,6 +175,7 @@ package final class MemberGroup: Sendable {
         let now = Instant.now
         shared.restWatch.withLock { $0.received(presence, now: now) }
         news.change { news in
+            if let last = news.presences[presence.sender] { shared.wakeGate.note(gap: now.milliseconds(since: last.at)) }
             news.presences[presence.sender] = (presence, frame, now)
             news.brokenLinks.remove(presence.sender)
             news.count += 1
@@ -248,9 +252,11 @@ package final class MemberGroup: Sendable {
     private func beat() {
         updateConditions()
         let disturbed = tell()
-        let (due, restingCount) = shared.restWatch.withLock { ($0.due(now: .now), $0.restingCount) }
+        let due = shared.restWatch.withLock { $0.due(now: .now) }
+        let awake = Set(awake.map(\.configuration.replication.database))
+        shared.wakeGate.beat(awake: awake, now: .now)
         let urgent = due.slaves.prefix(Self.wakeCountMaximum)
-        let awakeCount = members.withLock { $0.count } - restingCount + urgent.count
+        let awakeCount = awake.count + urgent.count
         let others = (due.masters + disturbed).prefix(max(Self.wakeCountMinimum, Self.crowdCount - awakeCount))
         for database in urgent + others { member(of: database)?.enqueue { _, _ in } }
     }
@@ -313,6 +319,7 @@ package final class MemberGroup: Sendable {
             return (told.presence, told.disturbed)
         }
         news.change { news in
+            if let last = news.presences[home.id] { shared.wakeGate.note(gap: Instant.now.milliseconds(since: last.at)) }
             news.presences[home.id] = (presence, [], .now)
             news.count += 1
         }

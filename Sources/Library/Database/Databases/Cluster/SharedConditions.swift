@@ -13,13 +13,16 @@ package final class SharedConditions: Sendable {
     }
 
     let restWatch: SharedRestWatch
+    let wakeGate: WakeGate
     private let state: BriefMutex<(conditions: ServerConditions, numbers: Numbers)>
     private let hasReadOnlyMode: Atomic<Bool> = Atomic(false)
 
     private let catalogLease: BriefMutex<CatalogLease>
     private let changes: Atomic<UInt64> = Atomic(0)
 
-    init(leaseTime: Milliseconds) {
+    init(_ options: ReplicationOptions) {
+        let leaseTime = options.leaseTime
+        wakeGate = WakeGate(options)
         restWatch = SharedRestWatch(RestWatch(leaseTime: leaseTime))
         state = BriefMutex((ServerConditions(), Numbers()))
         catalogLease = BriefMutex(CatalogLease(leaseTime: leaseTime, isNewProcess: true))
