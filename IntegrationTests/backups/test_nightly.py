@@ -26,7 +26,7 @@ def night(server, directory):
 
 
 def count_in_newest(directory):
-    return ask(max((directory / "daily").glob("0*")), "MATCH (n:N) RETURN count(n)", "--readonly")
+    return ask(max((directory / "daily/default").glob("0*")), "MATCH (n:N) RETURN count(n)", "--readonly")
 
 
 @pytest.mark.parametrize("password", [None, "correct horse"])
@@ -70,7 +70,7 @@ def test_it_recovers_from_a_damaged_generation(tmp_path):
         server.connect().rows("CALL db.checkpoint()")
         night(server, tmp_path)
         for damage in damages:
-            damage(max((tmp_path / "daily").glob("0*")))
+            damage(max((tmp_path / "daily/default").glob("0*")))
             done, _ = night(server, tmp_path)
             assert done.returncode == 0 and "warning" in done.stderr, done.stderr
             assert count_in_newest(tmp_path) == [100]

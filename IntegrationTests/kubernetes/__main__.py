@@ -235,7 +235,7 @@ class Nodes:
         for _ in range(2):
             code = self.run("backup", [self.program, *words]).wait(120)
             assert code == 0, self.log("backup")
-        assert len(os.listdir(os.path.join(directory, "daily"))) >= 2, self.log("backup")
+        assert len(os.listdir(os.path.join(directory, "daily", "default"))) >= 2, self.log("backup")
 
     def check_more(self):
         """A fourth member, as the first lines of martlet.yaml tell to add it."""

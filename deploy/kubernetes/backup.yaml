@@ -37,6 +37,7 @@ spec:
               image: martlet
               args:
                 - backup
+                - --all-databases
                 - --incremental
                 - --fallback-full
                 - --keep=7

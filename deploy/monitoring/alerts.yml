@@ -158,7 +158,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }}: the last backup lacks the users and {{ $value }} databases"
-          description: "Give martlet backup the option --all-databases, and a new directory."
+          description: "Give martlet backup the option --all-databases. It goes on in the same directory."
 
       - alert: MartletDatabaseIsOffline
         expr: martlet_database_online == 0 and on (instance) martlet_database_online{database="system"} == 1

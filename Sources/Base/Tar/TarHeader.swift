@@ -16,7 +16,7 @@ package struct TarHeader: Equatable, Sendable {
     private static let size = 124..<136
     private static let checksum = 148..<156
 
-    /// - Parameter name: at most 100 bytes.
+    /// - Parameter name: at most 100 bytes, and before them a directory of at most 155.
     package init(file name: String, byteCount: UInt64) {
         (self.name, contentByteCount, isFile) = (name, byteCount, true)
     }
@@ -37,7 +37,12 @@ package struct TarHeader: Equatable, Sendable {
             }
             return Array(repeating: UInt8(ascii: "0"), count: width - digits.count) + digits
         }
-        put(name.utf8.prefix(100), at: 0)
+        if name.utf8.count > 100, let slash = name.utf8.lastIndex(of: UInt8(ascii: "/")) {
+            put(name.utf8[..<slash].prefix(155), at: 345)
+            put(name.utf8[slash...].dropFirst().prefix(100), at: 0)
+        } else {
+            put(name.utf8.prefix(100), at: 0)
+        }
         for (offset, number) in [(100, 0o640), (108, 0), (116, 0)] { put(octal(UInt64(number), 7), at: offset) }
         put(octal(contentByteCount, 11), at: Self.size.lowerBound)
         put(octal(seconds, 11), at: 136)

@@ -144,9 +144,6 @@ struct BackupCommand: ParsableCommand {
         if logByteCount < 1 << 20 { throw ValidationError("--log-size \(logSize): expected 1M or more, as 16G") }
         if follow && to == OffsiteOptions.pipe { throw ValidationError("--follow needs a directory or a bucket") }
         if allDatabases && database != nil { throw ValidationError("Say either --database or --all-databases.") }
-        if allDatabases && to == OffsiteOptions.pipe {
-            throw ValidationError("--all-databases needs a directory or a bucket")
-        }
         if maxLag != nil && !follow { throw ValidationError("--max-lag goes with --follow") }
         if metricsFile != nil && follow { throw ValidationError("--metrics-file goes with -full or -incremental") }
         if fallbackFull && full { throw ValidationError("--fallback-full goes with -incremental") }
@@ -229,7 +226,7 @@ struct BackupCommand: ParsableCommand {
         let omittedCount = database == nil ? omissions?.databases.count ?? 0 : 0
         if omittedCount > 0 {
             StandardStream.error.writeLine(
-                "martlet: warning: this is one of \(omittedCount + 1) databases, without the users. --all-databases copies all into a directory or a bucket, and --database one"
+                "martlet: warning: this is one of \(omittedCount + 1) databases, without the users. --all-databases copies all, and --database one"
             )
         }
         try judge([summary])
@@ -242,7 +239,7 @@ struct BackupCommand: ParsableCommand {
             StandardStream.error.writeLine("\(timestampText(wallClockMilliseconds())) \(line)")
         }
         if allDatabases {
-            var follower = InstallationFollower(options, limits, note: note)
+            var follower = try InstallationFollower(options, limits, note: note)
             return try follower.run()
         }
         var follower = try LogFollower(options, limits, note: note)
@@ -257,11 +254,9 @@ struct BackupCommand: ParsableCommand {
     }
 
     private func backUpAll(_ options: BackupTool.Options) throws {
-        let outcomes = try InstallationBackup.run(options) { database, options throws(GraphError) in
-            let summary = try Self.make(options)
+        let outcomes = try InstallationBackup.run(options, make: Self.make) { database, summary in
             let text = "database        \(database.name)\n\(summary.text)\n"
             output.writeLine(json ? Self.json(summary, database: database.name) : text)
-            return summary
         }
         var failures: [GraphError] = []
         for case (let database, .failure(let error)) in outcomes {

@@ -205,7 +205,8 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if let into { try Configuration.noteNewStore(at: into, environment: processEnvironment()) }
         if let into, neo4j.isGiven {
-            return try neo4j.run(into: into, memory: maxMemory, caPath: trust.caPath, asJSON: json)
+            try neo4j.run(into: into, memory: maxMemory, caPath: trust.caPath, asJSON: json)
+            return noteRefusalOfDatabases()
         }
         var options = ImportTool.Options()
         options.directory = into ?? ""
@@ -216,6 +217,13 @@ struct ImportCommand: AsyncParsableCommand {
         if let badTolerance { (options.badRowCountMaximum, options.badRowShareMaximum) = (badTolerance, 1) }
         options.asJSON = json
         try ImportTool.run(options, progress: ProgressDisplay()) { StandardStream.output.writeLine($0) }
+        noteRefusalOfDatabases()
+    }
+
+    private func noteRefusalOfDatabases() {
+        StandardStream.error.writeLine(
+            "martlet: note: a server with this store as its default database refuses CREATE DATABASE, unless martlet.databases.allow_commands=true"
+        )
     }
 
     private var files: SourceFiles {

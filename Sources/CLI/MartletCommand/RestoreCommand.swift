@@ -53,9 +53,6 @@ struct RestoreCommand: ParsableCommand {
         if allDatabases, toTransaction != nil {
             throw ValidationError("Each database counts its own transactions: name a time for --all-databases.")
         }
-        if allDatabases, from == OffsiteOptions.pipe {
-            throw ValidationError("--all-databases needs a directory or a bucket")
-        }
         guard let toTime else { return }
         guard toTransaction == nil else { throw ValidationError("Name either a transaction or a time.") }
         guard case .time? = Moment(toTime) else {
@@ -69,14 +66,33 @@ struct RestoreCommand: ParsableCommand {
         options.replaces = force
         options.moment = toTransaction.map { .transaction(TransactionID($0)) } ?? toTime.flatMap(Moment.init)
         options.checksResult = !noCheck
+        options.restoresInstallation = true
         if allDatabases { return try restoreAll(options) }
         let summary = try Self.restore(options)
+        if summary.lacksUsers {
+            StandardStream.error.writeLine(
+                "martlet: warning: this store is without the users and the other databases of its server. --all-databases restores them, if they were backed up"
+            )
+        }
+        adviseOnFounding(after: summary)
         StandardStream.output.writeLine(json ? Self.json(summary) : summary.text)
         if !summary.isConsistent { throw ExitStatus.inconsistent }
     }
 
+    /// Only the coordinators within members of this release make an empty member wait for the restored one.
+    private func adviseOnFounding(after summary: RestoreTool.Summary) {
+        guard summary.isConsistent, summary.position.epoch > .zero else { return }
+        let key = Settings.mayFound.name
+        StandardStream.error.writeLine(
+            "martlet: note: to found a cluster on this store, keep the empty members from founding one first. That is needed unless this member hosts a coordinator, and all coordinators are of 0.5.0 or later: set \(key)=false on the others, and remove it once martlet cluster status shows a master"
+        )
+    }
+
     private func restoreAll(_ options: RestoreTool.Options) throws(GraphError) {
-        let outcome = try InstallationRestore(options).run(Self.restore)
+        let outcome = try InstallationRestore.run(options, restore: Self.restore) { unpack throws(GraphError) in
+            try BackupDisplay.showing { show throws(GraphError) in try unpack(show) }
+        }
+        if let ofDefault = outcome.summaries.last { adviseOnFounding(after: ofDefault) }
         for summary in outcome.summaries {
             StandardStream.output.writeLine(json ? Self.json(summary) : summary.text + "\n")
         }

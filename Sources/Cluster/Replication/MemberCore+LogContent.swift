@@ -27,12 +27,17 @@ extension MemberCore {
     ///
     /// A member with a ``ReplicationOptions/foundingVersion`` offers it only while there is neither a cluster nor a store
     /// of its own, and later follows the version that the register has recorded. So only a founding on empty stores goes
-    /// beyond the default: an upgrade, a restore or a wiped member never does.
+    /// beyond the default: an upgrade or a wiped member never does, and a restore only as far as CREATE DATABASE needs it.
     func agreedVersion(in register: ClusterRegister?) -> UInt16 {
         let configured = options.member.protocolVersion
         guard let newest = options.foundingVersion, let register else { return configured }
         guard register.storeID == .none else { return max(configured, min(register.clusterVersion, newest)) }
-        return store == .open ? configured : newest
+        guard store == .open else { return newest }
+        return hasStoreThatAllowsDatabases ? max(configured, LogContent.databases.protocolVersion) : configured
+    }
+
+    private var hasStoreThatAllowsDatabases: Bool {
+        store == .open && options.member.storeID == options.storeThatAllowsDatabases
     }
 
     /// The version of a cluster that this member founds with the members of the register.
@@ -40,13 +45,15 @@ extension MemberCore {
         if options.database != .default { return possibleVersion(register, upTo: LogContent.databases.protocolVersion) }
         let isNew = register.members.allSatisfy { $0.storeID == .none }
         if isNew, let newest = options.foundingVersion, register.commonVersion >= newest { return newest }
-        return possibleVersion(register, upTo: Self.usualVersion)
+        // The others keep to a version only if the register has it.
+        let keepsDatabases = options.foundingVersion != nil && hasStoreThatAllowsDatabases && isBornWithDatabases(register)
+        return possibleVersion(register, upTo: keepsDatabases ? LogContent.databases.protocolVersion : Self.usualVersion)
     }
 
-    /// Whether no application can have data in a cluster that is founded with the members of the register, and all of them
-    /// can have several databases.
+    /// Whether no application can rely on the refusal of CREATE DATABASE in a cluster that this member founds with the members
+    /// of the register, and all of them can have several databases.
     func isBornWithDatabases(_ register: ClusterRegister) -> Bool {
-        register.members.allSatisfy { $0.storeID == .none }
+        (hasStoreThatAllowsDatabases || register.members.allSatisfy { $0.storeID == .none })
             && register.commonVersion >= LogContent.databases.protocolVersion
     }
 

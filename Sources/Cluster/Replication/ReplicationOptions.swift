@@ -60,6 +60,8 @@ public struct ReplicationOptions: Sendable {
     package var restDelay: Milliseconds?
     /// Whether a cluster that this member founds on empty stores is marked as one that allows CREATE DATABASE.
     package var foundsWithDatabases: Bool = false
+    /// A store that is from an installation which allowed CREATE DATABASE. A cluster that is founded on it does so too.
+    package var storeThatAllowsDatabases: StoreID?
     /// Rules that this member breaks on purpose: how the simulator proves that it would notice.
     package var brokenRules: Set<BrokenRule> = []
 

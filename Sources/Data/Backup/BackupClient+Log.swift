@@ -94,7 +94,8 @@ extension BackupClient {
                         isLocal: false)
                 }
                 return true
-            case .refusal, .status, .chunk, .fingerprints, .databases: throw .unexpected("something else")
+            case .refusal, .status, .chunk, .fingerprints, .databases, .installation:
+                throw .unexpected("something else")
             }
             return false
         }

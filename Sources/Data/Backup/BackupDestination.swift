@@ -86,7 +86,7 @@ struct BackupDestination {
         let mayHoldGenerations = kind != .empty && kind != .new
         let stranger = try fileSystem.list(path).first {
             $0 != workName && $0 != fileSystemsOwnName
-                && !(mayHoldGenerations && (BackupGeneration.isName($0) || $0 == BackupGeneration.logName))
+                && !(mayHoldGenerations && liesBesideGenerations($0))
         }
         guard let stranger else { return }
         let advice =
@@ -97,6 +97,15 @@ struct BackupDestination {
                 : "name an empty or a new one"
         throw FileError(
             .exists, operation: "back up to", path: path, detail: "the directory is not empty (\(stranger)); \(advice)")
+    }
+
+    private static func liesBesideGenerations(_ name: String) -> Bool {
+        BackupGeneration.isName(name) || name == BackupGeneration.logName || isOfAnotherDatabase(name)
+    }
+
+    /// For the default database's backups that lie on top of an ``InstallationPlace``.
+    private static func isOfAnotherDatabase(_ name: String) -> Bool {
+        name != ServedDatabase.default.backupName && ServedDatabase.isBackupName(name)
     }
 
     private static func latest(_ kind: Kind, _ path: String, _ fileSystem: any FileSystem) throws(GraphError) -> String
@@ -224,7 +233,9 @@ struct BackupDestination {
     }
 
     /// Finishes what ``exchange()`` began when the process ended in the middle of it.
-    private static func recoverReplaced(_ path: String, _ fileSystem: any FileSystem) throws(FileError) {
+    static func recoverReplaced(_ path: String, _ fileSystem: any FileSystem) throws(FileError) {
+        var path = path
+        while path.count > 1, path.hasSuffix("/") { path.removeLast() }
         let replaced = path + "." + replacedSuffix
         guard fileSystem.exists(replaced + "/" + Store.manifestName) else { return }
         if fileSystem.exists(path) { return try removeReplaced(path, fileSystem) }
@@ -234,6 +245,10 @@ struct BackupDestination {
 
     private static func removeReplaced(_ path: String, _ fileSystem: any FileSystem) throws(FileError) {
         let replaced = path + "." + replacedSuffix
+        // First, because only the manifest tells a later run that there is something left to do.
+        let others = try fileSystem.list(replaced).filter(isOfAnotherDatabase)
+        for name in others { try fileSystem.rename(replaced + "/" + name, to: path + "/" + name) }
+        if !others.isEmpty { try fileSystem.syncDirectory(path) }
         for name in try fileSystem.list(replaced) where Store.isOwn(name) || name == BackupListing.fileName {
             try fileSystem.remove(replaced + "/" + name)
         }

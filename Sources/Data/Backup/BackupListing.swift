@@ -28,6 +28,12 @@ public struct BackupListing: Sendable, Equatable {
     public var source: String
     public var files: [File]
 
+    /// Ends ``source`` in a backup of the default database of a server that has begun with CREATE DATABASE allowed. Earlier
+    /// releases take it for a part of that text.
+    static let noteOfDatabases: String = ", which allows CREATE DATABASE"
+
+    var allowsDatabases: Bool { source.hasSuffix(Self.noteOfDatabases) }
+
     // MARK: Text
 
     func encode() -> [UInt8] {

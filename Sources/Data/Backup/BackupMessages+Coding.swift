@@ -57,6 +57,9 @@ extension BackupAnswer {
             writer.write(Tag.databases.rawValue)
             writer.write(UInt32(databases.count))
             for database in databases { database.encode(into: &writer) }
+        case .installation(let hasBegunWithDatabases):
+            writer.write(Tag.installation.rawValue)
+            writer.write(hasBegunWithDatabases)
         }
         return writer.bytes
     }
@@ -123,6 +126,7 @@ extension BackupAnswer {
                     databases.append(try ServedDatabase(&reader))
                 }
                 self = .databases(databases)
+            case .installation: self = .installation(hasBegunWithDatabases: try reader.readBool())
             case .packed:
                 if isUnpacked { throw MalformedBytes(offset: 0, detail: "a response that is compressed twice") }
                 self = try BackupAnswer(decoding: try Self.unpack(&reader), isUnpacked: true)

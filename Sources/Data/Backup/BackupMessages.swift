@@ -58,6 +58,8 @@ package struct BackupRequest: Equatable, Sendable {
         case databases = 5
         /// Role, position and lag in ``BackupRequest/database``. Members of 0.4.0 refuse it.
         case databaseStatus = 6
+        /// Whether the server has begun with CREATE DATABASE allowed. Members of 0.4.0 refuse it.
+        case installation = 7
     }
     package var kind: Kind
     /// Whether the member may compress content.
@@ -234,6 +236,7 @@ package enum BackupAnswer: Equatable, Sendable {
     case fingerprints([UInt64])
     /// The default one first, and `system` last if it has a store.
     case databases([ServedDatabase])
+    case installation(hasBegunWithDatabases: Bool)
 
     /// The kinds by their first byte.
     enum Tag: UInt8 {
@@ -247,5 +250,6 @@ package enum BackupAnswer: Equatable, Sendable {
         /// Another answer, packed.
         case packed = 8
         case databases = 9
+        case installation = 10
     }
 }

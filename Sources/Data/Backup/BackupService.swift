@@ -57,6 +57,8 @@ public final class BackupService: Sendable {
         let holder: @Sendable (DatabaseID) -> MemberID?
         /// Role and lag in a database that is here.
         let member: @Sendable (DatabaseID) -> Member
+        /// Whether CREATE DATABASE is allowed without a setting.
+        package var hasBegunWithDatabases: @Sendable () -> Bool = { false }
 
         /// All are called on a thread of the service.
         package init(
@@ -206,6 +208,9 @@ public final class BackupService: Sendable {
             switch request.kind {
             case .status: return .last(.status(status(of: try? store(), as: member())))
             case .databases: return .last(.databases(try offered.list()))
+            case .installation:
+                let hasBegun = databases.withLock { $0 }?.hasBegunWithDatabases() ?? false
+                return .last(.installation(hasBegunWithDatabases: hasBegun))
             case .databaseStatus, .full, .incremental, .resumed:
                 let holder = mayPassOn && request.database != .default ? try offered.holder(request.database) : nil
                 if let holder { return .elsewhere(holder) }

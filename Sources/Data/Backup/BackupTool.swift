@@ -152,7 +152,8 @@ public struct BackupTool: Sendable {
         do throws(GraphError) {
             let time = wallClockMilliseconds()
             var (summary, checksums) = try tool.make(at: destination, report)
-            try tool.writeListing(summary, checksums, time, destination)
+            let allowsDatabases = tool.allowsDatabases(summary, report)
+            try tool.writeListing(summary, checksums, time, allowsDatabases: allowsDatabases, destination)
             summary.directory = try destination.publish(isFull: summary.kind == .full, time: time)
             summary.seconds = Double(monotonicNanoseconds() - tool.start) / 1e9
             return summary
@@ -216,13 +217,23 @@ public struct BackupTool: Sendable {
         return options.kind == .full && !names.contains(Store.manifestName) && names.contains { $0.hasSuffix(".seg") }
     }
 
+    /// A whole copy is not given up for a member that has gone since.
+    private func allowsDatabases(_ summary: Summary, _ report: (Event) -> Void) -> Bool {
+        guard options.database == .default else { return false }
+        do throws(GraphError) { return try hasBegunWithDatabases(summary.host) } catch {
+            report(.note("warning: a restore will not know whether CREATE DATABASE is allowed: \(error.message)"))
+            return false
+        }
+    }
+
     /// Writes `backup.manifest`, which says what the backup is.
     private func writeListing(
-        _ summary: Summary, _ checksums: [String: UInt32], _ time: Int64, _ destination: BackupDestination
+        _ summary: Summary, _ checksums: [String: UInt32], _ time: Int64, allowsDatabases: Bool,
+        _ destination: BackupDestination
     ) throws(GraphError) {
         let listing = BackupListing(
             storeID: summary.storeID, position: summary.position, previous: summary.previous, time: time,
-            source: "\(summary.host) \(summary.role)",
+            source: "\(summary.host) \(summary.role)" + (allowsDatabases ? BackupListing.noteOfDatabases : ""),
             files: try BackupListing.files(in: destination.storeDirectory, known: checksums, fileSystem))
         try translatingErrors(
             of: fileSystem.replace(

@@ -57,7 +57,7 @@ struct CopyReceiver: ~Copyable {
     mutating func receive(_ answer: BackupAnswer) throws(CopyFailure) -> LogPosition? {
         switch answer {
         case .refusal(let error): throw CopyFailure(error: error, isLocal: false)
-        case .status, .databases: throw .unexpected("a status in the middle of a copy")
+        case .status, .databases, .installation: throw .unexpected("a status in the middle of a copy")
         case .header(let header): try begin(header)
         case .chunk(let file, let offset, let bytes): try write(file, offset, bytes)
         case .records(let records): try append(records)

@@ -19,6 +19,8 @@ public struct RestoreTool: Sendable {
         public var moment: Moment?
         /// Whether a time is accepted around which the log has no entries. Among many databases, some are always idle.
         var mayBeIdle: Bool = false
+        /// Whether the target becomes the default database of a server, and so allows CREATE DATABASE if the backup's did.
+        package var restoresInstallation: Bool = false
 
         public init(source: String, target: String) {
             self.source = source
@@ -37,6 +39,8 @@ public struct RestoreTool: Sendable {
         /// nil when the graph was not walked.
         public var check: BackupTool.Summary.Check?
         public var seconds: Double = 0
+        /// Whether it is a default database whose users have moved to `system`.
+        package var lacksUsers: Bool = false
 
         public var isConsistent: Bool { check?.problems.isEmpty ?? true }
     }
@@ -89,7 +93,7 @@ public struct RestoreTool: Sendable {
         return BackupTool.check(store, report)
     }
 
-    /// Throws what ``run(_:fileSystem:report:)`` would for a missing backup, or a target that is not free.
+    /// Throws what ``run(_:fileSystem:report:)`` would for a missing backup, or a target that is not free. Reads no pipe.
     static func requireFree(_ options: Options) throws(GraphError) {
         try RestoreTool(options, POSIXFileSystem()).requireFree()
     }
@@ -108,11 +112,14 @@ public struct RestoreTool: Sendable {
             throw GraphError(
                 .configuration, "a pipe brings one backup: a point-in-time restore needs generations and their log")
         }
+        var backup = trimmed(options.source)
+        if options.restoresInstallation, !isPipe {
+            backup = try InstallationPlace.onlyBackup(in: backup, options.offsite)
+        }
         plan =
             isPipe
             ? nil
-            : try RestorePlan(
-                trimmed(options.source), to: options.moment, mayBeIdle: options.mayBeIdle, options.offsite, fileSystem)
+            : try RestorePlan(backup, to: options.moment, mayBeIdle: options.mayBeIdle, options.offsite, fileSystem)
         guard target != source, !target.hasPrefix(source + "/") else {
             throw GraphError(.configuration, "the backup \(source) cannot be restored into itself: name another target")
         }
@@ -134,14 +141,12 @@ public struct RestoreTool: Sendable {
         do throws(GraphError) {
             try remove(work + "/store")
             report(.note("restoring \(source)"))
-            let byteCount =
-                if let plan {
-                    try copy(from: plan.fileSystem, to: work + "/store", report)
-                } else {
-                    try PipeBackup.unpack(into: work + "/store", options.offsite, fileSystem, report)
-                }
+            let (byteCount, listing) = try fetch(into: work + "/store", report)
             var summary = try open(work + "/store", byteCount, report)
-            if summary.isConsistent { summary.setAside = try putInPlace(work + "/store") }
+            if summary.isConsistent {
+                summary.setAside = try putInPlace(work + "/store")
+                if listing?.allowsDatabases == true { try allowDatabases(beside: summary.storeID) }
+            }
             try remove(work + "/store")
             try removeWork(work)
             return summary
@@ -212,13 +217,30 @@ public struct RestoreTool: Sendable {
         }
     }
 
+    private func allowDatabases(beside store: StoreID) throws(GraphError) {
+        guard options.restoresInstallation, !InstallationLayout.isOfCreatedDatabase(target) else { return }
+        try translatingErrors(of: InstallationLayout(location: target).allowDatabases(beside: store, fileSystem))
+    }
+
     // MARK: The copy
 
+    private func fetch(into directory: String, _ report: (BackupTool.Event) -> Void) throws(GraphError) -> (
+        byteCount: UInt64, listing: BackupListing?
+    ) {
+        if let plan {
+            let listing = try BackupListing.read(source, fileSystem: plan.fileSystem)
+            return (try copy(from: plan.fileSystem, listing, to: directory, report), listing)
+        }
+        var pipe = try PipeRestore(options.offsite, fileSystem)
+        let listing = try pipe.unpackOne(into: directory, report)
+        return (listing.files.reduce(0) { $0 &+ $1.byteCount }, listing)
+    }
+
     /// Copies the files of the store, the manifest last, and compares each with what the backup's listing says.
-    private func copy(from origin: any FileSystem, to directory: String, _ report: (BackupTool.Event) -> Void)
-        throws(GraphError) -> UInt64
-    {
-        let listing = try BackupListing.read(source, fileSystem: origin)
+    private func copy(
+        from origin: any FileSystem, _ listing: BackupListing?, to directory: String,
+        _ report: (BackupTool.Event) -> Void
+    ) throws(GraphError) -> UInt64 {
         var copied: UInt64 = 0
         do throws(FileError) {
             try fileSystem.createDirectory(directory)
@@ -273,6 +295,7 @@ public struct RestoreTool: Sendable {
         try plan?.replay(on: store, report)
         var summary = Summary(
             source: source, target: target, storeID: store.storeID, position: store.applied, byteCount: byteCount)
+        summary.lacksUsers = Catalog(of: store).role == .handedOver
         if options.checksResult { summary.check = BackupTool.check(store, report) }
         return summary
     }

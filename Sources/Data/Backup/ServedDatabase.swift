@@ -7,6 +7,9 @@ package struct ServedDatabase: Equatable, Sendable {
     package let id: DatabaseID
     package let name: String
 
+    static let `default`: ServedDatabase = ServedDatabase(.default, name: "default")
+    static let system: ServedDatabase = ServedDatabase(.system, name: DatabaseName.system)
+
     package init(_ id: DatabaseID, name: String) {
         self.id = id
         self.name = name
@@ -19,6 +22,13 @@ package struct ServedDatabase: Equatable, Sendable {
         case .system: DatabaseName.system
         default: "\(id.rawValue)-\(name)"
         }
+    }
+
+    /// Whether a database can have this ``backupName``.
+    static func isBackupName(_ text: String) -> Bool {
+        if text == Self.default.backupName || text == system.backupName { return true }
+        let parts = text.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
+        return parts.count == 2 && UInt64(parts[0]) != nil && (try? DatabaseName.checked(String(parts[1]))) != nil
     }
 
     func encode(into writer: inout ByteWriter) {
@@ -55,6 +65,20 @@ extension BackupTool {
             } catch  where error.error.code == .invalidRequest {
                 return [ServedDatabase(.default, name: DatabaseName.usual)]
             }
+        }
+    }
+
+    /// Whether the server of a member has begun with CREATE DATABASE allowed. Earlier releases do not tell.
+    func hasBegunWithDatabases(_ host: HostPort) throws(GraphError) -> Bool {
+        let request = BackupRequest(kind: .installation, clusterName: clusterName, storeID: .none)
+        do throws(CopyFailure) {
+            return try BackupClient.exchange(request, with: host, clientOptions) { answer, _ throws(CopyFailure) in
+                guard case .installation(let allows) = answer else { throw .unexpected("nothing of its installation") }
+                return allows
+            }
+        } catch {
+            if error.error.code == .invalidRequest { return false }
+            throw error.error
         }
     }
 

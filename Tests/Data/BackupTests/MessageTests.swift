@@ -24,7 +24,7 @@ import Testing
         .chunk(file: 1, offset: 1 << 33, bytes: [9, 8, 7]),
         .records([[1, 2, 3], [], [4]]),
         .end(position),
-        .fingerprints([0, 7, .max]),
+        .fingerprints([0, 7, .max]), .installation(hasBegunWithDatabases: true),
         .databases([ServedDatabase(.default, name: "graph_db"), ServedDatabase(DatabaseID(7), name: "shop")]),
     ]
 

@@ -11,13 +11,17 @@ package struct InstallationFollower {
     private static let generationCountMaximum: Int = 999_999
 
     private let options: BackupTool.Options
+    private let place: InstallationPlace
     private let limits: LogFollower.Limits
     private let note: (String) -> Void
     private var followers: [DatabaseID: LogFollower] = [:]
     /// Those that cannot be followed yet. The operator is told of each once.
     private var waiting: Set<DatabaseID> = []
 
-    package init(_ options: BackupTool.Options, _ limits: LogFollower.Limits, note: @escaping (String) -> Void) {
+    package init(_ options: BackupTool.Options, _ limits: LogFollower.Limits, note: @escaping (String) -> Void)
+        throws(GraphError)
+    {
+        place = try InstallationPlace(options.directory, options.offsite)
         self.options = options
         self.limits = limits
         self.note = note
@@ -54,14 +58,14 @@ package struct InstallationFollower {
     }
 
     private mutating func addFollower(for database: ServedDatabase) throws(GraphError) {
-        followers[database.id] = try LogFollower(options.of(database), limits) { [note] in
+        followers[database.id] = try LogFollower(options.of(database, in: place), limits) { [note] in
             note("\(database.name): \($0)")
         }
     }
 
     /// After a failure, the next list of databases brings another try.
     private mutating func beginWithBackup(_ database: ServedDatabase) {
-        var first = options.of(database)
+        var first = options.of(database, in: place)
         first.kind = .full
         first.keep = Self.generationCountMaximum
         do throws(GraphError) {

@@ -20,34 +20,63 @@ package struct InstallationRestore {
     package typealias Restore = (RestoreTool.Options) throws(GraphError) -> RestoreTool.Summary
 
     private let options: RestoreTool.Options
+    private let place: InstallationPlace
     private let layout: InstallationLayout
     private let fileSystem: POSIXFileSystem = POSIXFileSystem()
 
-    package init(_ options: RestoreTool.Options) {
+    package typealias Unpack = (_ report: (BackupTool.Event) -> Void) throws(GraphError) -> Void
+
+    private init(_ options: RestoreTool.Options) throws(GraphError) {
         self.options = options
+        place = try InstallationPlace(options.source, options.offsite)
         layout = InstallationLayout(location: options.target)
     }
 
     /// Blocks. Throws when `system` or the default database cannot be restored, or the disk fails. The target is as it was then.
     ///
-    /// - Parameter restore: restores one backup.
-    package func run(_ restore: Restore) throws(GraphError) -> Outcome {
-        try requireFree()
+    /// - Parameters:
+    ///   - restore: restores one backup.
+    ///   - showing: runs the unpacking of a pipe.
+    package static func run(
+        _ options: RestoreTool.Options, restore: Restore, showing: (Unpack) throws(GraphError) -> Void
+    ) throws(GraphError) -> Outcome {
+        guard options.source == OffsiteOptions.pipe else { return try InstallationRestore(options).run(restore) }
+        try requireFree(options)
+        let disk = POSIXFileSystem()
+        var unpacked = options
+        unpacked.source = InstallationLayout(location: options.target).location + ".unpacking"
+        unpacked.offsite = OffsiteOptions()
+        try translatingErrors(of: disk.removeTree(unpacked.source))
+        // What is left after a failure here goes with the next restore.
+        defer { try? disk.removeTree(unpacked.source) }
+        try showing { [place = unpacked.source] report throws(GraphError) in
+            var pipe = try PipeRestore(options.offsite, disk)
+            try pipe.unpackAll(into: place, report)
+        }
+        var outcome = try InstallationRestore(unpacked).run(restore)
+        for index in outcome.summaries.indices { outcome.summaries[index].source = OffsiteOptions.pipe }
+        return outcome
+    }
+
+    private func run(_ restore: Restore) throws(GraphError) -> Outcome {
+        try Self.requireFree(options(for: .default))
         // Then the target may be a mixture, and the directory has to stay until a restore succeeds.
         let wasInterrupted = fileSystem.exists(layout.restoringDirectory)
         if wasInterrupted { try emptyRestoringDirectory() }
         var outcome = Outcome()
         var ofDefault: RestoreTool.Summary
         do throws(GraphError) {
-            if try hasSystem() { outcome = try restoreOthers(restore) }
-            ofDefault = try restoreWhole(Self.defaultDatabase, restore)
+            // A server with one database has no store for `system`.
+            let hasSystem = try InstallationPlace.holdsBackup(place.directory(of: .system), options.offsite)
+            if hasSystem { outcome = try restoreOthers(restore) }
+            ofDefault = try restoreWhole(.default, restore)
         } catch {
             if !wasInterrupted { try? fileSystem.removeTree(layout.restoringDirectory) }
             throw error
         }
         ofDefault.setAside += try putInPlace()
-        if outcome.summaries.isEmpty, try catalog(in: layout.location).role == .handedOver {
-            let source = options(for: Self.system).source
+        if outcome.summaries.isEmpty, ofDefault.lacksUsers {
+            let source = options(for: .system).source
             outcome.omissions = [
                 GraphError(.configuration, "system, with the users and all others: \(source) holds no backup")
             ]
@@ -73,41 +102,48 @@ package struct InstallationRestore {
         return summary
     }
 
-    private static let defaultDatabase: ServedDatabase = ServedDatabase(.default, name: "default")
-    private static let system: ServedDatabase = ServedDatabase(.system, name: DatabaseName.system)
-
     private func options(for database: ServedDatabase) -> RestoreTool.Options {
         var own = options
         own.mayBeIdle = true
-        own.source = options.source.appendingName(database.backupName)
+        own.source = place.directory(of: database)
         if database.id != .default {
+            own.restoresInstallation = false
             own.target = layout.restoringDirectory + "/" + InstallationLayout.name(of: database.id)
         }
         return own
     }
 
     /// Before any long work. A server that runs has the lock of the default store.
-    private func requireFree() throws(GraphError) {
-        try RestoreTool.requireFree(options(for: Self.defaultDatabase))
-        guard fileSystem.exists(layout.directory), !options.replaces else { return }
+    private static func requireFree(_ ofDefault: RestoreTool.Options) throws(GraphError) {
+        try RestoreTool.requireFree(ofDefault)
+        let layout = InstallationLayout(location: ofDefault.target)
+        guard POSIXFileSystem().exists(layout.directory), !ofDefault.replaces else { return }
         throw GraphError(
             .storageIO, "\(layout.directory) would be replaced: name another target, or say --force to set it aside")
     }
 
-    /// A server with one database has no store for `system`.
-    private func hasSystem() throws(GraphError) -> Bool {
-        do throws(GraphError) {
-            _ = try RestorePlan(options(for: Self.system).source, to: nil, options.offsite, fileSystem)
-            return true
-        } catch  where error.code == .configuration {
-            return false
-        }
+    /// Whether the server had only the default database at the moment to restore. Only its store of then can tell.
+    private func wasAlone(_ restore: Restore) throws(GraphError) -> Bool {
+        var probe = options(for: .default)
+        probe.target = layout.restoringDirectory + "/" + ServedDatabase.default.backupName
+        probe.restoresInstallation = false
+        probe.checksResult = false
+        _ = try restore(probe)
+        let role = try catalog(in: probe.target).role
+        try translatingErrors(of: fileSystem.removeTree(probe.target))
+        return role == .standard
     }
 
     /// One tenant without a usable backup must not keep all others from being restored.
     private func restoreOthers(_ restore: Restore) throws(GraphError) -> Outcome {
-        var outcome = Outcome(summaries: [try restoreWhole(Self.system, restore)])
-        let entries = try catalog(in: options(for: Self.system).target).entries
+        var outcome = Outcome()
+        do throws(GraphError) {
+            outcome.summaries = [try restoreWhole(.system, restore)]
+        } catch  where error.code == .logPruned {
+            guard try wasAlone(restore) else { throw error }
+            return outcome
+        }
+        let entries = try catalog(in: options(for: .system).target).entries
         // One that was being created has no data yet, and the server creates it.
         for entry in entries where entry.holdsName && entry.state != .creating {
             do throws(GraphError) {

@@ -1,3 +1,4 @@
+package import FileSystem
 package import GraphModel
 
 /// Where the stores of a server lie, beside that of its default database.
@@ -16,7 +17,10 @@ package struct InstallationLayout: Sendable {
     }
 
     /// Has the directories of `system` and of the created databases.
-    package var directory: String { location + ".databases" }
+    package var directory: String { location + Self.directorySuffix }
+    private static let directorySuffix: String = ".databases"
+
+    package static func isOfCreatedDatabase(_ path: String) -> Bool { parentDirectory(path).hasSuffix(directorySuffix) }
 
     /// Takes the place of ``directory`` at the end of a restore of all databases.
     package var restoringDirectory: String { directory + ".restoring" }
@@ -25,4 +29,21 @@ package struct InstallationLayout: Sendable {
 
     /// The name within ``directory``.
     package static func name(of id: DatabaseID) -> String { id == .system ? DatabaseName.system : String(id.rawValue) }
+
+    // MARK: Whether CREATE DATABASE is allowed without a setting
+
+    /// Has the id of a store that has begun with the commands allowed. So it does not count for another store in its place.
+    private var allowancePath: String { location + ".several" }
+
+    package func allowDatabases(beside store: StoreID, _ fileSystem: any FileSystem) throws(FileError) {
+        let text = "Store \(store) allows CREATE DATABASE, unless martlet.databases.allow_commands=false.\n"
+        try fileSystem.replace(allowancePath, with: Array(text.utf8))
+    }
+
+    package func storeThatAllowsDatabases(_ fileSystem: any FileSystem) -> StoreID? {
+        guard let bytes = try? fileSystem.readAll(allowancePath) else { return nil }
+        let words = String(decoding: bytes, as: UTF8.self).split(separator: " ")
+        guard words.count > 2, words[0] == "Store", words[2] == "allows" else { return nil }
+        return UInt64(words[1], radix: 16).map { StoreID($0) }
+    }
 }

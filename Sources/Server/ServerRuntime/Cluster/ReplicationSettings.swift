@@ -1,6 +1,8 @@
 internal import Coordination
+internal import FileSystem
 internal import GraphModel
 internal import Replication
+internal import Storage
 
 extension ReplicationOptions {
     /// What the configuration says about this member's part in its cluster.
@@ -17,6 +19,8 @@ extension ReplicationOptions {
             foundingVersion = UInt16(ReplicationMessage.protocolVersion)
         }
         foundsWithDatabases = true
+        let layout = InstallationLayout(location: configuration.path(Settings.location))
+        storeThatAllowsDatabases = layout.storeThatAllowsDatabases(POSIXFileSystem())
         mayFound = configuration.value(Settings.mayFound)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)

@@ -33,6 +33,7 @@ struct SeveralDatabases {
     func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> (any ServerDatabases)? {
         let registry = database.context.databases
         var others: (any ServerDatabases)?
+        var isBornAlone = false
         var policy = DatabasePolicy()
         policy.edition = configuration.value(Settings.edition)
         policy.countMaximum = configuration.value(Settings.databaseLimit)
@@ -49,13 +50,16 @@ struct SeveralDatabases {
                 onFailure: cluster.onFailure)
         } else if !assembly.isClustered {
             let store = try database.pipeline.readableStore()
-            if isNew { try noteNewInstallation(store) }
-            policy.refusal = refusal(hasBegunWithCommands: (try? disk.readAll(markerPath)) == Self.marker(of: store))
+            if isNew { try translatingErrors(of: layout.allowDatabases(beside: store.storeID, disk)) }
+            isBornAlone = layout.storeThatAllowsDatabases(disk) == store.storeID
+            policy.refusal = refusal(hasBegunWithCommands: isBornAlone)
             others = try StandaloneDatabases(
                 beside: database, directories(beside: database, isReadOnly: store.options.isReadOnly), hosting)
         }
         registry.policy = policy
-        assembly.offerForBackups(Self.forBackups(registry))
+        var offered = Self.forBackups(registry)
+        offered.hasBegunWithDatabases = { [isBornAlone] in isBornAlone || registry.ofMember?.allowsCommands == true }
+        assembly.offerForBackups(offered)
         return others
     }
 
@@ -68,17 +72,6 @@ struct SeveralDatabases {
     }
 
     // MARK: Who may create databases
-
-    /// Has the id of a store that has begun with the commands allowed. So it does not count for a store that is restored there.
-    private var markerPath: String { layout.location + ".several" }
-
-    private func noteNewInstallation(_ store: Store) throws(GraphError) {
-        try translatingErrors(of: disk.replace(markerPath, with: Self.marker(of: store)))
-    }
-
-    private static func marker(of store: Store) -> [UInt8] {
-        Array("Store \(store.storeID) allows CREATE DATABASE, unless \(Settings.databaseCommands.name)=false.\n".utf8)
-    }
 
     private func refusal(hasBegunWithCommands: Bool) -> String? {
         let key = Settings.databaseCommands.name

@@ -127,7 +127,7 @@ package final class MemberDatabases: ServerDatabases {
     }
 
     /// Whether the cluster has several databases, or was founded with the commands allowed.
-    var allowsCommands: Bool {
+    package var allowsCommands: Bool {
         isOpen(.system) || group.home.snapshot.withLock { $0.modes.isBornWithDatabases }
     }
 

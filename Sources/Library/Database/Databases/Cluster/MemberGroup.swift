@@ -376,6 +376,7 @@ extension ReplicationOptions {
         member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
         foundingVersion = nil
         foundsWithDatabases = false
+        storeThatAllowsDatabases = nil
         // The setting is about founding a cluster.
         mayFound = true
         // Logins and the sync sets of all others depend on `system` being in touch.
