@@ -14,13 +14,13 @@ def versions(members):
 
 def test_empty_stores_begin_with_the_newest_protocol(tmp_path):
     with Members(PROGRAM, str(tmp_path)) as members:
-        assert versions(members) == {(6, 6)}
+        assert versions(members) == {(7, 7)}
         members.slave().connect().rows(INDEX)
         for member in members:
             member.end()
         for member in members:
             member.start()
-        assert versions(members.whole()) == {(6, 6)}
+        assert versions(members.whole()) == {(7, 7)}
 
 
 def test_a_store_that_is_there_keeps_the_default(tmp_path):

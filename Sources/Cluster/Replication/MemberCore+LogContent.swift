@@ -12,6 +12,7 @@ extension LogContent {
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
         case .analyzerVersions, .databases, .roles: 6
+        case .aliases: 7
         }
     }
 }
@@ -27,13 +28,14 @@ extension MemberCore {
     ///
     /// A member with a ``ReplicationOptions/foundingVersion`` offers it only while there is neither a cluster nor a store
     /// of its own, and later follows the version that the register has recorded. So only a founding on empty stores goes
-    /// beyond the default: an upgrade or a wiped member never does, and a restore only as far as CREATE DATABASE needs it.
+    /// beyond the default: an upgrade or a wiped member never does. A store that allows CREATE DATABASE counts as empty,
+    /// because its `system` may need any version. And `system` begins with the version of the default database.
     func agreedVersion(in register: ClusterRegister?) -> UInt16 {
         let configured = options.member.protocolVersion
         guard let newest = options.foundingVersion, let register else { return configured }
         guard register.storeID == .none else { return max(configured, min(register.clusterVersion, newest)) }
-        guard store == .open else { return newest }
-        return hasStoreThatAllowsDatabases ? max(configured, LogContent.databases.protocolVersion) : configured
+        if options.database == .system { return max(configured, min(server.clusterVersion, newest)) }
+        return store == .open && !hasStoreThatAllowsDatabases ? configured : newest
     }
 
     private var hasStoreThatAllowsDatabases: Bool {
@@ -42,12 +44,15 @@ extension MemberCore {
 
     /// The version of a cluster that this member founds with the members of the register.
     func versionAtFounding(_ register: ClusterRegister) -> UInt16 {
-        if options.database != .default { return possibleVersion(register, upTo: LogContent.databases.protocolVersion) }
-        let isNew = register.members.allSatisfy { $0.storeID == .none }
-        if isNew, let newest = options.foundingVersion, register.commonVersion >= newest { return newest }
-        // The others keep to a version only if the register has it.
-        let keepsDatabases = options.foundingVersion != nil && hasStoreThatAllowsDatabases && isBornWithDatabases(register)
-        return possibleVersion(register, upTo: keepsDatabases ? LogContent.databases.protocolVersion : Self.usualVersion)
+        let ofDatabases = LogContent.databases.protocolVersion
+        if options.database == .system {
+            return possibleVersion(register, upTo: max(ofDatabases, server.clusterVersion))
+        }
+        if options.database != .default { return possibleVersion(register, upTo: ofDatabases) }
+        if let newest = options.foundingVersion, isBornWithDatabases(register) {
+            return min(newest, register.commonVersion)
+        }
+        return possibleVersion(register, upTo: Self.usualVersion)
     }
 
     /// Whether no application can rely on the refusal of CREATE DATABASE in a cluster that this member founds with the members
@@ -81,6 +86,7 @@ extension MemberCore {
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
                 case .databases: (.unsupportedAdministration, "there cannot be a second database")
                 case .roles: (.unsupportedAdministration, "there cannot be custom roles or privileges")
+                case .aliases: (.unsupportedAdministration, "a database cannot have an alias")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

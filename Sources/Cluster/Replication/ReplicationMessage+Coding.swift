@@ -5,9 +5,9 @@ internal import Storage
 
 // Frame: `UInt8` protocol version, `UInt32` member id of the sender, `UInt8` tag, fields. Little-endian.
 extension ReplicationMessage {
-    /// Versions 3 to 6 add to what a store may hold, and 6 also brings further databases. See ``LogContent``.
-    /// Version 6 is released, and so is closed: the next new format or message begins version 7.
-    public static let protocolVersion: UInt8 = 6
+    /// Versions 3 to 7 add to what a store may hold, and 6 also brings further databases. See ``LogContent``.
+    /// Version 6 is released, and so is closed: a new format or message belongs to version 7.
+    public static let protocolVersion: UInt8 = 7
     /// The oldest version that is still spoken.
     public static let oldestProtocolVersion: UInt8 = 1
 

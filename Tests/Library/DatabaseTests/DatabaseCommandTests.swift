@@ -52,7 +52,10 @@ import Testing
             ("CREATE DATABASE two OPTIONS {storeFormat: 'block'}", .argumentError),
             ("CREATE DATABASE two OPTIONS {seedURI: 'file:///two'}", .argumentError),
             ("CREATE COMPOSITE DATABASE two", .unsupportedAdministration),
-            ("CREATE ALIAS two FOR DATABASE shop", .unsupportedAdministration),
+            (
+                "CREATE ALIAS two FOR DATABASE shop AT 'neo4j+s://other' USER ada PASSWORD 'secret'",
+                .unsupportedAdministration
+            ),
             ("CALL dbms.recreateDatabase('shop')", .argumentError),
             ("CALL dbms.recreateDatabase('shop', {clearData: true, seedURI: 'file:///two'})", .argumentError),
             ("CALL dbms.recreateDatabase('shop', {clearData: 'yes'})", .argumentError),

@@ -18,6 +18,8 @@ package struct ServerConditions: Sendable, Equatable {
     /// The members that have not been heard lately.
     package var absent: Set<MemberID> = []
     package var isReadOnly: Bool = false
+    /// That of the default database.
+    package var clusterVersion: UInt16 = 1
     /// Whether this member is in touch with the master of `system`. If not, the others may have closed a database because
     /// it is dropped. Its master must not take that for a failure, and go on alone.
     package var knowsCatalog: Bool = true

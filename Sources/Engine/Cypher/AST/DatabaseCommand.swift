@@ -2,7 +2,7 @@
 package enum DatabaseCommand: String, Sendable, CaseIterable {
     /// Name, IF NOT EXISTS, OR REPLACE, options, primaries, secondaries.
     case create = "CREATE DATABASE"
-    /// Name, IF EXISTS, DESTROY DATA.
+    /// Name, IF EXISTS, DESTROY DATA, CASCADE ALIASES.
     case drop = "DROP DATABASE"
     /// Name, new name.
     case undrop = "UNDROP DATABASE"
@@ -12,6 +12,12 @@ package enum DatabaseCommand: String, Sendable, CaseIterable {
     case stop = "STOP DATABASE"
     /// Name, IF EXISTS, READ ONLY, primaries, secondaries.
     case alter = "ALTER DATABASE"
+    /// Name, target, IF NOT EXISTS, OR REPLACE.
+    case createAlias = "CREATE ALIAS"
+    /// Name, target, IF EXISTS.
+    case alterAlias = "ALTER ALIAS"
+    /// Name, IF EXISTS.
+    case dropAlias = "DROP ALIAS"
     /// DRYRUN.
     case reallocate = "REALLOCATE DATABASES"
     /// DRYRUN, the list of servers.

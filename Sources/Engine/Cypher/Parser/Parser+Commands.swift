@@ -16,9 +16,9 @@ extension Parser {
 
     private mutating func commandClauses(isFirst: Bool) throws(GraphError) -> [Clause] {
         let offset = current.start
-        var words: [String] = []
         var arguments: [Expression] = []
-        let table = try isNext(.show) ? accountCommand(&arguments) : nil
+        var words = try showAliases(&arguments) ?? []
+        let table = try isNext(.show) && words.isEmpty ? accountCommand(&arguments) : nil
         while table == nil, current.kind == .word || current.kind == .quotedName, !isAtRows {
             // Behind the noun of a later command, a word is a variable.
             if !isFirst, words.count == 2 { break }

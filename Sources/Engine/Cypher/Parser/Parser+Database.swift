@@ -17,8 +17,15 @@ extension Parser {
         }
         let replaces = isNext(.create) && isNext(.or, 1) && isWord("REPLACE", 2)
         let verbLength = replaces ? 3 : 1
-        guard let verb = DatabaseCommand(rawValue: text(current).uppercased() + " DATABASE") else { return nil }
-        try refuseAliasOrComposite(at: verbLength)
+        let word = text(current).uppercased()
+        if isWord("ALIAS", verbLength), isDatabaseName(verbLength + 1),
+            let verb = DatabaseCommand(rawValue: word + " ALIAS")
+        {
+            position += verbLength
+            return (verb, call(of: verb.rawValue, try aliasArguments(of: verb, replaces: replaces), from: offset))
+        }
+        guard let verb = DatabaseCommand(rawValue: word + " DATABASE") else { return nil }
+        try refuseComposite(at: verbLength)
         // ALTER DATABASE also takes a string, or any other expression.
         guard isNext(.database, verbLength), verb == .alter || isDatabaseName(verbLength + 1) else { return nil }
         position += verbLength + 1
@@ -50,11 +57,10 @@ extension Parser {
         return (.deallocate, [isDryRun, Expression(.list(servers), at: start)])
     }
 
-    private func refuseAliasOrComposite(at count: Int) throws(GraphError) {
-        let isComposite = isWord("COMPOSITE", count) && isNext(.database, count + 1)
-        guard isComposite || isWord("ALIAS", count) && isDatabaseName(count + 1) else { return }
+    private func refuseComposite(at count: Int) throws(GraphError) {
+        guard isWord("COMPOSITE", count), isNext(.database, count + 1) else { return }
         throw .syntax(
-            "Unsupported administration command: there are neither aliases nor composite databases; name a database itself",
+            "Unsupported administration command: there are no composite databases; name a database itself",
             at: current.start, in: sourceWithoutStrings, code: .unsupportedAdministration)
     }
 
@@ -65,38 +71,43 @@ extension Parser {
     private mutating func clauses(of verb: DatabaseCommand, replaces: Bool) throws(GraphError) -> Call {
         switch verb {
         case .create: return (verb, try creation(replaces: replaces))
-        case .drop: return (verb, [literal(.boolean(try acceptIfExists())), literal(.boolean(try destroysData()))])
+        case .drop: return (verb, try removal())
         case .undrop: return (verb, [accept(.as) ? try databaseName() : literal(.null)])
-        case .start, .stop, .reallocate, .deallocate: return (verb, [])
+        case .start, .stop, .reallocate, .deallocate, .createAlias, .alterAlias, .dropAlias: return (verb, [])
         case .alter, .setOption: return try alteration()
         }
     }
 
     /// `[IF NOT EXISTS] [[SET] TOPOLOGY …] [OPTIONS {…}]`
     private mutating func creation(replaces: Bool) throws(GraphError) -> [Expression] {
-        let ifNotExists = isNext(.if)
-        if ifNotExists {
-            if replaces { throw fail("OR REPLACE and IF NOT EXISTS contradict each other: leave one out") }
-            position += 1
-            try expect(.not)
-            try expect(.exists)
-        }
+        let ifNotExists = try acceptIfNotExists(besideOrReplace: replaces)
         if isNext(.set), isWord("TOPOLOGY", 1) { position += 1 }
         let copies = acceptWord("TOPOLOGY") ? try topology() : [literal(.null), literal(.null)]
         let options = acceptWord("OPTIONS") ? try primary() : literal(.null)
         return [literal(.boolean(ifNotExists)), literal(.boolean(replaces)), options] + copies
     }
 
-    /// `[RESTRICT | CASCADE ALIASES] [DESTROY [DATA]]`
-    private mutating func destroysData() throws(GraphError) -> Bool {
-        if isWord("CASCADE"), isWord("ALIAS", 1) || isWord("ALIASES", 1) { position += 2 }
+    mutating func acceptIfNotExists(besideOrReplace replaces: Bool) throws(GraphError) -> Bool {
+        guard isNext(.if) else { return false }
+        if replaces { throw fail("OR REPLACE and IF NOT EXISTS contradict each other: leave one out") }
+        position += 1
+        try expect(.not)
+        try expect(.exists)
+        return true
+    }
+
+    /// `[IF EXISTS] [RESTRICT | CASCADE ALIASES] [DESTROY [DATA]]`
+    private mutating func removal() throws(GraphError) -> [Expression] {
+        let ifExists = try acceptIfExists()
+        let cascades = isWord("CASCADE") && (isWord("ALIAS", 1) || isWord("ALIASES", 1))
+        if cascades { position += 2 }
         _ = acceptWord("RESTRICT")
         if isWord("DUMP") {
             throw fail("DUMP DATA is not offered: run martlet backup --database first. UNDROP DATABASE undoes a DROP")
         }
-        guard acceptWord("DESTROY") else { return false }
-        _ = acceptWord("DATA")
-        return true
+        let destroys = acceptWord("DESTROY")
+        if destroys { _ = acceptWord("DATA") }
+        return [ifExists, destroys, cascades].map { literal(.boolean($0)) }
     }
 
     /// `[IF EXISTS]`, and then either the option `txLogEnrichment`, or access and topology.

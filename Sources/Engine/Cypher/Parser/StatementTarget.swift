@@ -99,7 +99,7 @@ private struct Words {
         guard accept("CREATE", "DROP", "UNDROP", "START", "STOP") else { return nil }
         if accept("OR") { _ = accept("REPLACE") }
         // `CREATE user = (a)-->(b)` is a pattern.
-        return accept("USER", "ROLE", "DATABASE") && name() != nil ? .administration : nil
+        return accept("USER", "ROLE", "DATABASE", "ALIAS") && name() != nil ? .administration : nil
     }
 
     /// The options of a database are in its own store.

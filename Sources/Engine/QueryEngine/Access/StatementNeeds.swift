@@ -70,6 +70,8 @@ extension DatabaseCommand {
         case .start, .stop: []
         case .alter: [.action(.setDatabaseAccess)]
         case .setOption: [.action(.alterDatabase)]
+        // An alias decides where the writes of other clients go, as the replacement of a database does.
+        case .createAlias, .alterAlias, .dropAlias: [.action(.createDatabase), .action(.dropDatabase)]
         case .reallocate, .deallocate: [.action(.serverManagement)]
         }
     }

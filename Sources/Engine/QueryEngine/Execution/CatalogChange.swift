@@ -57,6 +57,8 @@ struct CatalogChange {
         allocations = try AllocationChange(writer, server)
     }
 
+    var aliases: AliasChange { AliasChange(writer: writer, defaultNames: server.defaultNames) }
+
     /// For what a restricted user needs beyond the command's ``Procedure/needs``.
     private func require(_ action: Action, for name: String) throws(GraphError) {
         guard control.access.isRestricted else { return }
@@ -77,8 +79,9 @@ struct CatalogChange {
         let name = try newName(text)
         if let existing = writer.catalog[named: name] {
             if ifNotExists { return try confirm(existing) }
-            guard replaces else { throw Self.exists(name) }
+            guard replaces, existing.name == name else { throw Self.exists(name) }
             try require(.dropDatabase, for: name)
+            try requireNoAliases(of: existing)
             try makeWay(for: options.seed, inPlaceOf: existing)
             warnOfDenials(endingWith: existing)
         }
@@ -92,7 +95,7 @@ struct CatalogChange {
 
     /// Replaces a database by a new one that has its settings and privileges. The old one is dropped, and keeps its own.
     func recreate(_ name: String, _ recreation: Recreation) throws(GraphError) {
-        guard !server.defaultNames.contains(name) else {
+        guard !isBuiltIn(name) else {
             throw GraphError(
                 .argumentError,
                 "\"\(name)\" cannot be recreated while the server runs: restore the default database and system with martlet restore"
@@ -103,6 +106,7 @@ struct CatalogChange {
         let captureMode = (try? open?.snapshot().beginRead())?.captureMode
         try makeWay(for: recreation.seed, inPlaceOf: former)
         var entry = try newEntry(named: former.name, seed: recreation.seed)
+        entry.aliases = former.aliases
         entry.isReadOnly = former.isReadOnly
         entry.captureMode = captureMode ?? former.captureMode
         let topology = AllocationChange.Request(recreation.topology, or: former.allocation?.topology)
@@ -124,7 +128,7 @@ struct CatalogChange {
                     "the database \"\(existing.name)\" is unchanged, because its seed cannot be used: \(error.message)")
             }
         }
-        try drop(existing.name, ifExists: false, destroys: false)
+        try drop(existing.name, ifExists: false, destroys: false, cascades: true)
     }
 
     private func newEntry(named name: String, seed: String) throws(GraphError) -> DatabaseEntry {
@@ -149,10 +153,17 @@ struct CatalogChange {
         )
     }
 
-    func drop(_ name: String, ifExists: Bool, destroys: Bool) throws(GraphError) {
+    func drop(_ name: String, ifExists: Bool, destroys: Bool, cascades: Bool) throws(GraphError) {
         try requireNotBuiltIn(name, "dropped")
         if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
         var entry = try entry(named: name)
+        guard entry.name == name.lowercased() else {
+            throw GraphError(
+                .argumentError,
+                "\"\(name)\" is an alias: DROP ALIAS removes it, and DROP DATABASE takes a database's own name")
+        }
+        if !cascades { try requireNoAliases(of: entry) }
+        entry.aliases = []
         let keepTime = Int64(clamping: server.policy.keepTime.rawValue)
         // One that is being created has nothing yet that could be missed.
         let isKept = !destroys && keepTime > 0 && entry.state != .creating
@@ -185,7 +196,7 @@ struct CatalogChange {
 
     func start(_ name: String) throws(GraphError) {
         try require(.start, for: name)
-        if server.defaultNames.contains(name) { return }
+        if isBuiltIn(name) { return }
         var entry = try entry(named: name)
         guard entry.state == .stopped else { return try confirm(entry) }
         entry.state = .online
@@ -214,8 +225,8 @@ struct CatalogChange {
         var entry: DatabaseEntry
         if name.lowercased() == DatabaseName.system {
             throw GraphError(.argumentError, "the database system cannot be altered: name another one")
-        } else if server.defaultNames.contains(name) {
-            entry = writer.catalog[.default] ?? DatabaseEntry(.default, name: "", .online)
+        } else if isBuiltIn(name) {
+            entry = writer.catalog[.default] ?? .ofDefault
         } else {
             if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
             entry = try self.entry(named: name)
@@ -250,8 +261,21 @@ struct CatalogChange {
         return name
     }
 
+    /// Whether it means the default database or `system`.
+    private func isBuiltIn(_ name: String) -> Bool {
+        server.defaultNames.contains(name) || writer.catalog[named: name.lowercased()]?.id == .default
+    }
+
+    private func requireNoAliases(of entry: DatabaseEntry) throws(GraphError) {
+        if entry.aliases.isEmpty { return }
+        throw GraphError(
+            .argumentError,
+            "the database \"\(entry.name)\" has the aliases \(entry.aliases.joined(separator: ", ")), which clients may use: move or drop them first, or say DROP DATABASE … CASCADE ALIASES"
+        )
+    }
+
     private func requireNotBuiltIn(_ name: String, _ change: String) throws(GraphError) {
-        guard server.defaultNames.contains(name) else { return }
+        guard isBuiltIn(name) else { return }
         throw GraphError(
             .argumentError,
             "\"\(name)\" cannot be \(change): the default database and system are always online. Keep such data in another database"

@@ -19,9 +19,21 @@ extension Procedure {
             try change.create(
                 name, topology, options, ifNotExists: arguments.boolean(1), replaces: arguments.boolean(2))
         },
-        command(.drop, [.boolean("IF EXISTS"), .boolean("DESTROY DATA")]) {
+        command(.drop, [.boolean("IF EXISTS"), .boolean("DESTROY DATA"), .boolean("CASCADE ALIASES")]) {
             change, name, arguments throws(GraphError) in
-            try change.drop(name, ifExists: arguments.boolean(1), destroys: arguments.boolean(2))
+            try change.drop(
+                name, ifExists: arguments.boolean(1), destroys: arguments.boolean(2), cascades: arguments.boolean(3))
+        },
+        command(.createAlias, [.string("target"), .boolean("IF NOT EXISTS"), .boolean("OR REPLACE")]) {
+            change, name, arguments throws(GraphError) in
+            try change.aliases.create(
+                name, for: arguments.string(1), ifNotExists: arguments.boolean(2), replaces: arguments.boolean(3))
+        },
+        command(.alterAlias, [.string("target"), .boolean("IF EXISTS")]) { change, name, arguments throws(GraphError) in
+            try change.aliases.alter(name, to: arguments.string(1), ifExists: arguments.boolean(2))
+        },
+        command(.dropAlias, [.boolean("IF EXISTS")]) { change, name, arguments throws(GraphError) in
+            try change.aliases.drop(name, ifExists: arguments.boolean(1))
         },
         command(.undrop, [.string("AS")]) { change, name, arguments throws(GraphError) in
             try change.undrop(name, as: arguments[1].isNull ? name : arguments.string(1))

@@ -60,7 +60,7 @@ struct TableCommand: Sendable {
 
     static let all: [TableCommand] = [
         showIndexes, showConstraints, showProcedures, showFunctions, showTransactions, terminateTransactions,
-        showSettings, showDatabases, showServers,
+        showSettings, showDatabases, showAliases, showServers,
     ]
 
     // MARK: Statements

@@ -26,8 +26,28 @@ extension TableCommand {
         },
         rows: { frame, names in
             let wanted = names?.map { $0.lowercased() }
-            let shown = ShownDatabase.all(seenFrom: frame) { wanted?.contains($0) ?? true }
+            let shown = ShownDatabase.all(seenFrom: frame) { wanted?.contains(where: $0.answers) ?? true }
             return shown.flatMap { database in database.servers.map(database.row) }
+        })
+
+    static let showAliases: TableCommand = TableCommand(
+        "ALIASES", singular: "ALIAS", ending: .names,
+        gives: [
+            "name": .string, "composite": .string, "database": .string, "location": .string, "url": .string,
+            "user": .string, "driver*": .map, "properties*": .map,
+        ],
+        needs: .anyUser,
+        rows: { frame, names in
+            let wanted = names?.map { $0.lowercased() }
+            let entries = ShownDatabase.all(seenFrom: frame) { !$0.aliases.isEmpty }.map(\.entry)
+            let all = entries.flatMap { entry in entry.aliases.map { (alias: $0, database: entry.name) } }
+            let shown = all.filter { wanted?.contains($0.alias) ?? true }.sorted { $0.alias < $1.alias }
+            return shown.map { alias, database -> Row in
+                [
+                    "name": .string(alias), "database": .string(database), "location": .string("local"),
+                    "properties": .noOptions,
+                ]
+            }
         })
 }
 
@@ -53,7 +73,7 @@ private struct ShownDatabase {
         let home = frame.control.access.home ?? DatabaseName.usual
         let names = frame.control.administration?.defaultNames ?? DefaultDatabaseNames()
         let isAtDefault = home != DatabaseName.system && names.contains(home)
-        isHome = isAtDefault ? entry.id == .default : entry.name == home
+        isHome = isAtDefault ? entry.id == .default : entry.answers(to: home)
 
         guard listed.database == nil, holders == nil, !isOwn else { return }
         for index in servers.indices {
@@ -66,10 +86,10 @@ private struct ShownDatabase {
     }
 
     /// The default database, the others, and `system`.
-    static func all(seenFrom frame: Frame, where isWanted: (_ name: String) -> Bool) -> [ShownDatabase] {
+    static func all(seenFrom frame: Frame, where isWanted: (DatabaseEntry) -> Bool) -> [ShownDatabase] {
         let listed = frame.control.administration?.listed ?? withoutServer
         let named = listed.filter { $0.entry.id == .default || $0.entry.holdsName }
-        let shown = named.filter { isWanted($0.entry.name) && isKnown($0.entry, to: frame.control) }
+        let shown = named.filter { isWanted($0.entry) && isKnown($0.entry, to: frame.control) }
         return shown.map { ShownDatabase($0, seenFrom: frame) }
     }
 
@@ -98,7 +118,7 @@ private struct ShownDatabase {
         let options: Value = capture == .off ? .noOptions : .map(["txLogEnrichment": .string(capture.name)])
         return [
             "name": .string(entry.name), "type": .string(entry.id == .system ? "system" : "standard"),
-            "aliases": .strings([]), "access": .string(server.isReadOnly ? "read-only" : "read-write"),
+            "aliases": .strings(entry.aliases), "access": .string(server.isReadOnly ? "read-only" : "read-write"),
             "address": .string(server.address), "role": .string(server.isSlaveOnly ? "secondary" : "primary"),
             "writer": .boolean(server.isWriter),
             "requestedStatus": .string(entry.state == .stopped ? "offline" : "online"),

@@ -47,12 +47,13 @@ package struct Catalog: Sendable, Equatable {
     /// By id. The default database has an entry only once it has been altered.
     package var entries: [DatabaseEntry] { byID.values.sorted { $0.id < $1.id } }
     /// Those that clients can name, without the default database and `system`.
-    package var namedCount: Int { idsByName.count }
+    package var namedCount: Int { byID.values.count(where: \.holdsName) }
+    var hasAliases: Bool { byID.values.contains { !$0.aliases.isEmpty } }
     /// Whether any database is held by some members only.
     package var hasAllocations: Bool { byID.values.contains { $0.allocation != nil } }
 
     package subscript(id: DatabaseID) -> DatabaseEntry? { byID[id] }
-    /// - Parameter name: in lower case.
+    /// - Parameter name: of a database or an alias, in lower case.
     package subscript(named name: String) -> DatabaseEntry? { idsByName[name].flatMap { byID[$0] } }
 
     // MARK: Applying commands
@@ -62,18 +63,18 @@ package struct Catalog: Sendable, Equatable {
         guard entry.id != .system, entry.id.rawValue < .max else {
             throw GraphError(.invalidRequest, "no database can have the id \(entry.id.rawValue)")
         }
-        if entry.holdsName, let holder = idsByName[entry.name], holder != entry.id {
-            throw GraphError(.invalidRequest, "database \(holder.rawValue) has the name \"\(entry.name)\" already")
+        for name in entry.names {
+            guard let holder = idsByName[name], holder != entry.id else { continue }
+            throw GraphError(.invalidRequest, "database \(holder.rawValue) has the name \"\(name)\" already")
         }
         forget(entry.id)
         byID[entry.id] = entry
-        if entry.holdsName { idsByName[entry.name] = entry.id }
+        for name in entry.names { idsByName[name] = entry.id }
         nextID = max(nextID, DatabaseID(entry.id.rawValue + 1))
     }
 
     package mutating func forget(_ id: DatabaseID) {
-        guard let entry = byID.removeValue(forKey: id), entry.holdsName else { return }
-        idsByName[entry.name] = nil
+        for name in byID.removeValue(forKey: id)?.names ?? [] { idsByName[name] = nil }
     }
 
     mutating func setRole(_ role: StoreRole) {

@@ -22,12 +22,19 @@ package struct CatalogWriter {
     package func setRole(_ role: StoreRole) throws(GraphError) { try carryOut(.setStoreRole(role)) }
 
     /// The entries that the transaction has set, in that order. This is cheap enough for every commit.
+    ///
+    /// The commit waits until each is in force. An alias must be able to leave a database that does not work, so the entry
+    /// of the default database stands for one of which only the aliases change.
     package var writtenEntries: [DatabaseEntry] {
         guard let role = transaction.writes?.schema?.catalog.role, role == .handingOver || role == .system,
             let writes = transaction.writes
         else { return [] }
+        let before = transaction.view.schema.schema.catalog
         return writes.commands.decoded(0..<writes.commands.count).compactMap { command in
-            if case .setDatabase(let entry) = command { entry } else { nil }
+            guard case .setDatabase(let entry) = command else { return nil }
+            guard var former = before[entry.id], former.aliases != entry.aliases else { return entry }
+            former.aliases = entry.aliases
+            return former == entry ? catalog[.default] ?? .ofDefault : entry
         }
     }
 

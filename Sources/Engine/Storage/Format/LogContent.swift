@@ -18,11 +18,14 @@ package enum LogContent: Comparable, Sendable {
     case databases
     /// Custom roles and their privileges. A program that passed over a denial would show what is hidden.
     case roles
+    /// Entries of the catalog that have aliases.
+    case aliases
 }
 
 extension Command {
     var content: LogContent {
         switch self {
+        case .setDatabase(let entry) where !entry.aliases.isEmpty: .aliases
         case .setRole, .dropRole: .roles
         case .setAccount(let account) where !account.customRoles.isEmpty: .roles
         case .setDatabase, .forgetDatabase, .setStoreRole: .databases
@@ -43,6 +46,7 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
+        if Catalog(of: self).hasAliases { return .aliases }
         if !accounts.roles.stored.isEmpty { return .roles }
         if Catalog(of: self).role != .standard { return .databases }
         if state.view.schema.schema.hasAnalyzerVersions { return .analyzerVersions }

@@ -17,7 +17,8 @@ package import GraphModel
 /// A write set has the oldest version that can hold it, because older masters refuse later ones: 10 for custom roles,
 /// 9 for the catalog, 8 for versions of analyzers, 7 for schema variants, 6 for captured changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 10
+    static let formatVersion: UInt8 = 11
+    private static let formatVersionWithRoles: UInt8 = 10
     private static let formatVersionWithDatabases: UInt8 = 9
     private static let formatVersionWithAnalyzers: UInt8 = 8
     private static let formatVersionWithVariants: UInt8 = 7
@@ -160,14 +161,16 @@ package struct WriteSet: Sendable {
         case .schemaVariants, .segmentFormat3: formatVersionWithVariants
         case .analyzerVersions: formatVersionWithAnalyzers
         case .databases: formatVersionWithDatabases
-        case .roles: formatVersion
+        case .roles: formatVersionWithRoles
+        case .aliases: formatVersion
         }
     }
 
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
         switch bytes.first {
-        case formatVersion: .roles
+        case formatVersion: .aliases
+        case formatVersionWithRoles: .roles
         case formatVersionWithDatabases: .databases
         case formatVersionWithAnalyzers: .analyzerVersions
         case formatVersionWithVariants: .schemaVariants

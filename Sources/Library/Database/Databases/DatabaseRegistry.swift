@@ -102,6 +102,8 @@ package final class DatabaseRegistry: Sendable {
             if current.system == nil, let home = current.defaultDatabase { try requireAdministration(in: home) }
             throw current.defaultNames.notFound(name, hasOthers: current.system != nil || !current.others.isEmpty)
         }
+        // By an alias.
+        if let database = entry.id == .default ? current.defaultDatabase : openDatabase(of: entry) { return database }
         throw unavailability(of: entry)
     }
 
@@ -276,7 +278,8 @@ extension DatabaseRegistry: ServerAdministration {
         let isHome =
             id == .default
             ? user.home.map { $0 != DatabaseName.system && defaultNames.contains($0) } ?? true : user.home == name
-        return user.within(id, isHome: isHome)
+        let isHomeByAlias = !isHome && user.home.map { catalog[named: $0]?.id == id } == true
+        return user.within(id, isHome: isHome || isHomeByAlias)
     }
 
     package func isInForce(_ entry: DatabaseEntry) -> Bool {

@@ -366,7 +366,7 @@ public enum Settings {
     public static let protocolVersion = Setting<Int>(
         "ha.protocol_version", default: "4",
         allowed: "\(ReplicationMessage.oldestProtocolVersion) to \(ReplicationMessage.protocolVersion)",
-        "The newest version of the protocol that this member speaks; a lower one holds the cluster back from what cannot be undone. Without it, a cluster that is founded on empty stores has the newest, and any other at most the default. Delta checkpoints, type constraints, and TEXT, POINT, full-text and vector indexes need 5; analyzers like Lucene's need 6",
+        "The newest version of the protocol that this member speaks; a lower one holds the cluster back from what cannot be undone. Without it, a cluster that is founded on empty stores has the newest, and any other at most the default. Delta checkpoints, type constraints, and TEXT, POINT, full-text and vector indexes need 5; analyzers like Lucene's, further databases and custom roles need 6; aliases need 7",
         parse: Parse.integer(Int(ReplicationMessage.oldestProtocolVersion)...Int(ReplicationMessage.protocolVersion)))
     public static let slaveOnly = Setting<Bool>(
         "ha.slave_only", default: "false", allowed: "true or false",

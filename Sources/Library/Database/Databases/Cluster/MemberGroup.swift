@@ -175,7 +175,9 @@ package final class MemberGroup: Sendable {
         let now = Instant.now
         shared.restWatch.withLock { $0.received(presence, now: now) }
         news.change { news in
-            if let last = news.presences[presence.sender] { shared.wakeGate.note(gap: now.milliseconds(since: last.at)) }
+            if let last = news.presences[presence.sender] {
+                shared.wakeGate.note(gap: now.milliseconds(since: last.at))
+            }
             news.presences[presence.sender] = (presence, frame, now)
             news.brokenLinks.remove(presence.sender)
             news.count += 1
@@ -267,6 +269,7 @@ package final class MemberGroup: Sendable {
         for member in cluster.members { conditions.membership.profiles[member.id] = cluster.placement[member.id] }
         conditions.membership.electable = cluster.members.filter { !$0.isSlaveOnly }.map(\.id)
         conditions.membership.removed = cluster.removed
+        conditions.clusterVersion = cluster.clusterVersion
         conditions.absent = cluster.silentMembers
         conditions.isReadOnly = cluster.modes.isReadOnly
         conditions.coordinators = cluster.coordinators
@@ -319,7 +322,9 @@ package final class MemberGroup: Sendable {
             return (told.presence, told.disturbed)
         }
         news.change { news in
-            if let last = news.presences[home.id] { shared.wakeGate.note(gap: Instant.now.milliseconds(since: last.at)) }
+            if let last = news.presences[home.id] {
+                shared.wakeGate.note(gap: Instant.now.milliseconds(since: last.at))
+            }
             news.presences[home.id] = (presence, [], .now)
             news.count += 1
         }
@@ -374,7 +379,7 @@ extension ReplicationOptions {
         self.database = database
         self.mayBeginEmpty = mayBeginEmpty
         member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
-        foundingVersion = nil
+        if database != .system { foundingVersion = nil }
         foundsWithDatabases = false
         storeThatAllowsDatabases = nil
         // The setting is about founding a cluster.
