@@ -1,5 +1,9 @@
 """The page on a server with several databases."""
 
+import signal
+
+from conftest import Site
+from harness import Members, temporary
 from playwright.sync_api import expect
 from query_view import latest, run
 
@@ -28,3 +32,18 @@ def test_the_page_works_in_the_chosen_database(site, open_page):
     expect(latest(page)).to_contain_text("it is stopped")
     choice.select_option("neo4j")
     expect(names).to_contain_text("OfDefault")
+
+
+def test_the_page_names_a_database_without_a_master(open_page):
+    with temporary(Members) as members:
+        first = Site(members[0].url + "/")
+        first.query("CREATE DATABASE shop TOPOLOGY 1 PRIMARY")
+        [[holder]] = first.query("SHOW DATABASE shop YIELD serverID")
+        lost = members[int(holder) - 1]
+        page = open_page(Site(next(member for member in members if member is not lost).url + "/"), "#/cluster")
+        shop = page.get_by_role("region", name="Databases").get_by_role("row").filter(has_text="shop")
+        expect(shop.get_by_role("cell")).to_have_text(["shop", "online", holder, holder])
+        lost.end(signal.SIGKILL)
+        expect(shop).to_contain_text("no master", timeout=60_000)
+        page.get_by_role("link", name="Overview").click()
+        expect(page.get_by_text("Writes are stopped in shop")).to_be_visible(timeout=60_000)

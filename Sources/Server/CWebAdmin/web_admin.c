@@ -9,6 +9,9 @@ static const unsigned char app_js[] = {
 static const unsigned char cluster_cluster_js[] = {
 #embed "page/cluster/cluster.js"
 };
+static const unsigned char cluster_databases_js[] = {
+#embed "page/cluster/databases.js"
+};
 static const unsigned char console_console_js[] = {
 #embed "page/console/console.js"
 };
@@ -216,6 +219,7 @@ static const unsigned char users_users_js[] = {
 static const struct martlet_web_file files[] = {
     FILE_AT("app.js", app_js),
     FILE_AT("cluster/cluster.js", cluster_cluster_js),
+    FILE_AT("cluster/databases.js", cluster_databases_js),
     FILE_AT("console/console.js", console_console_js),
     FILE_AT("console/gremlin.js", console_gremlin_js),
     FILE_AT("console/http.js", console_http_js),

@@ -5,6 +5,7 @@ import { pageOf } from "../overview/overview.js";
 import { distance, masterOf } from "../overview/assessment.js";
 import { ask } from "../server.js";
 import { refreshStatus, watchStatus } from "../status.js";
+import { databaseList } from "./databases.js";
 
 const path = "db/manage/server/ha";
 
@@ -19,6 +20,7 @@ function faultOf({ members }) {
 export function create() {
   const said = make("p", { class: "note", role: "status", hidden: true });
   const members = make("section", { class: "card scroll" });
+  const databases = databaseList();
   const coordinators = make("section", { class: "card stack", hidden: true });
   const comparison = make("section", { class: "card stack" });
   const branches = make("section", { class: "card stack" });
@@ -28,6 +30,7 @@ export function create() {
     make("h1", {}, "Cluster"),
     said,
     members,
+    databases.element,
     coordinators,
     comparison,
     branches,
@@ -75,7 +78,7 @@ export function create() {
   /** What the server said last is no longer known to hold. */
   function showWithoutContact(status) {
     shown = "";
-    for (const part of [comparison, branches, coordinators]) part.hidden = true;
+    for (const part of [comparison, branches, coordinators, databases.element]) part.hidden = true;
     const others = status.members.filter(member => member.id !== status.server_id && member.http_address);
     put(
       members,
@@ -116,6 +119,7 @@ export function create() {
       return;
     }
     showCoordinators(status);
+    databases.show(status);
     // Nothing is drawn anew that says the same: somebody may be about to press a button.
     const next = JSON.stringify([
       status.members.map(member => ({

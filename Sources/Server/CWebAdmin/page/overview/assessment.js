@@ -26,6 +26,10 @@ export function assess(status, coordinatorCount, now = Date.now()) {
   if (status.problem) note(isStopped ? "bad" : "warning", sentence(status.problem));
   if (isStopped || status.obstacle?.code === "read_only")
     note("warning", sentence(`Next: ${status.obstacle.next_step}`));
+  if (masterless(status)) {
+    const next = status.mode === "HA" ? "Start the members that are down" : "SHOW DATABASES says why";
+    note("bad", `No write commits in ${masterless(status)}. ${next}.`);
+  }
   if (status.draining) note("warning", "This server is about to stop and wants no new work.");
   if (!status.readable) note("bad", "This server answers no queries now.");
   if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
@@ -45,7 +49,16 @@ function headline(status, level) {
   const master = masterOf(status);
   if (!master) return "The cluster has no master";
   if (status.obstacle && status.problem) return `Writes are stopped here: ${status.obstacle.summary}`;
+  if (masterless(status)) return `Writes are stopped in ${masterless(status)}`;
   return `Member ${master.id} is master`;
+}
+
+/** The first few of the other databases that should be online and have no master; empty if there are none. */
+function masterless(status) {
+  const namedCountMaximum = 3;
+  const names = (status.databases_without_master ?? []).map(({ name }) => name);
+  const more = names.length > namedCountMaximum ? ` and ${names.length - namedCountMaximum} more` : "";
+  return names.slice(0, namedCountMaximum).join(", ") + more;
 }
 
 /** Whether something keeps writes from committing here that nobody has asked for. A quick change of master is no problem. */
