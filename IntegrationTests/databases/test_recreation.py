@@ -81,3 +81,29 @@ def test_a_replacement_warns_of_denials_and_a_damaged_seed_changes_nothing(tmp_p
         statuses = driver.execute_query(REPLACE).summary.gql_status_objects
         (warning,) = [status.status_description for status in statuses if status.is_notification]
         assert "2 denial(s) end with the old one: DENY READ {pay} ON GRAPH `sales`" in warning
+
+
+@pytest.mark.parametrize("kind", [Instance, Members])
+def test_the_default_database_is_replaced_and_comes_back(kind, tmp_path):
+    with kind(PROGRAM, str(tmp_path)) as running:
+        members = list(running) if kind is Members else [running]
+        # Each member takes its turn, and the first one is also the first command on databases.
+        for number, member in enumerate(members):
+            with driver_of(member, scheme="bolt") as driver, driver.session() as forgotten:
+                run(driver, "CREATE INDEX pays FOR (n:Clerk) ON (n.pay)")
+                run(driver, "CREATE (:Clerk {pay: $pay})-[:KNOWS]->()", pay=number)
+                run(driver, "CALL gds.graph.project('all', '*', '*')")
+                transaction = forgotten.begin_transaction()
+                transaction.run("MATCH (n:Clerk) SET n.pay = -1").consume()
+
+                run(driver, "CREATE OR REPLACE DATABASE neo4j")
+                assert run(driver, COUNT) == [0]
+                assert run(driver, "SHOW INDEXES YIELD name WHERE name = 'pays'") == []
+                assert run(driver, "CALL gds.graph.list()") == []
+                with pytest.raises(neo4j.exceptions.TransientError, match="is being replaced"):
+                    transaction.commit()
+                run(driver, f"UNDROP DATABASE neo4j AS former{number}")
+        for member in members:
+            with driver_of(member, scheme="bolt") as driver:
+                for number in range(len(members)):
+                    assert run(driver, "MATCH (n:Clerk)-->() RETURN n.pay", f"former{number}") == [number]

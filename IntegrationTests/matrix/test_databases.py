@@ -14,7 +14,7 @@ def test_an_alias_leads_to_its_database_with_the_same_privileges(handle):
         handle.deployment.administer("DROP ALIAS other FOR DATABASE")
 
 
-@promise(needs=WRITES, without={"default": "cannot be recreated while the server runs"})
+@promise(needs=WRITES)
 def test_a_recreated_database_keeps_its_grants_and_denials(handle):
     handle.run("CREATE (:Item {k: 1})")
     handle.deployment.administer(f"CALL dbms.recreateDatabase('{handle.database}', {{clearData: true}})")

@@ -104,14 +104,17 @@ extension ClusterMember {
     /// slave (25.4); only of use with `ha.pull_interval`.
     public func pullUpdates(timeout: Milliseconds) async throws(GraphError) {
         let arrived = await withCheckedContinuation { continuation in
-            let accepted = enqueue { engine, now in
-                engine.pullUpdates(deadline: now + timeout, now: now) { continuation.resume(returning: $0) }
-            }
-            if !accepted { continuation.resume(returning: false) }
+            pullUpdates(timeout: timeout) { continuation.resume(returning: $0) }
         }
         if !arrived {
             throw GraphError(.unavailable, "no master sent its updates within \(timeout): try again")
         }
+    }
+
+    /// The same for a caller that blocks. `done` is told whether the updates have arrived.
+    func pullUpdates(timeout: Milliseconds, done: @escaping @Sendable (Bool) -> Void) {
+        let accepted = enqueue { engine, now in engine.pullUpdates(deadline: now + timeout, now: now, done: done) }
+        if !accepted { done(false) }
     }
 
     /// Has all members say what their graphs come to at one moment; only the master can. Returns the transaction that asks

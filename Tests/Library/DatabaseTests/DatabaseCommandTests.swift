@@ -37,7 +37,7 @@ import Testing
         arguments: [
             ("CREATE DATABASE shop", .databaseExists), ("CREATE DATABASE SHOP IF NOT EXISTS", nil),
             ("CREATE DATABASE neo4j", .databaseExists), ("CREATE DATABASE neo4j IF NOT EXISTS", nil),
-            ("CREATE OR REPLACE DATABASE neo4j", .argumentError),
+            ("CREATE OR REPLACE DATABASE neo4j TOPOLOGY 1 PRIMARY", .argumentError),
             ("CREATE DATABASE data IF NOT EXISTS", .argumentError),
             ("CREATE DATABASE system", .argumentError), ("CREATE DATABASE system2", .argumentError),
             ("CREATE DATABASE manage", .argumentError), ("CREATE DATABASE ab", .argumentError),
@@ -62,7 +62,7 @@ import Testing
             ("CALL dbms.recreateDatabase('shop', {clearData: true, primaries: 2})", .argumentError),
             ("CALL dbms.recreateDatabase('shop', {seedingServers: []})", .argumentError),
             ("CALL dbms.recreateDatabase('shop', {seedURI: 'file:///two'})", .argumentError),
-            ("CALL dbms.recreateDatabase('neo4j', {clearData: true})", .argumentError),
+            ("CALL dbms.recreateDatabase('system', {clearData: true})", .argumentError),
             ("CALL dbms.recreateDatabase('two', {clearData: true})", .databaseNotFound),
             ("CALL dbms.recreateDatabase('shop', {clearData: true}) CREATE ()", .semanticError),
             ("CALL dbms.recreateDatabase('shop', {clearData: true}) CALL db.createLabel('N')", .semanticError),

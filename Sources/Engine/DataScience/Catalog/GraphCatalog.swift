@@ -242,4 +242,9 @@ package final class GraphCatalog: Sendable {
         state.withLock { $0.copies.keep { $0 != graph.id } }
         return dropped
     }
+
+    /// Those of all users.
+    package func dropAll(_ control: any Interruptible) throws(GraphError) {
+        for graph in try list(control) { _ = try drop(graph, control) }
+    }
 }

@@ -72,9 +72,13 @@ struct CatalogChange {
     func create(
         _ text: String, _ topology: AllocationChange.Request, _ options: Options, ifNotExists: Bool, replaces: Bool
     ) throws(GraphError) {
-        if text.lowercased() == server.defaultNames.standard, !replaces {
+        if text.lowercased() == server.defaultNames.standard {
             if ifNotExists { return }
-            throw Self.exists(text)
+            guard replaces else { throw Self.exists(text) }
+            try require(.dropDatabase, for: text)
+            let isPlain = topology.isEmpty && options.seed.isEmpty && options.captureMode == nil
+            try DefaultReplacement.requirePlain(text, isPlain: isPlain)
+            return try replacementOfDefault().replace()
         }
         let name = try newName(text)
         if let existing = writer.catalog[named: name] {
@@ -95,12 +99,10 @@ struct CatalogChange {
 
     /// Replaces a database by a new one that has its settings and privileges. The old one is dropped, and keeps its own.
     func recreate(_ name: String, _ recreation: Recreation) throws(GraphError) {
-        guard !isBuiltIn(name) else {
-            throw GraphError(
-                .argumentError,
-                "\"\(name)\" cannot be recreated while the server runs: restore the default database and system with martlet restore"
-            )
+        if name.lowercased() == DatabaseName.system {
+            throw GraphError(.argumentError, "the database system cannot be recreated: restore it with martlet restore")
         }
+        if isBuiltIn(name) { return try recreateDefault(name, recreation) }
         let former = try entry(named: name)
         let open = server.listed.first { $0.entry.id == former.id }?.database
         let captureMode = (try? open?.snapshot().beginRead())?.captureMode
@@ -116,6 +118,21 @@ struct CatalogChange {
         try frame.transaction.changeAccounts { accounts throws(GraphError) in
             try accounts.copyGrants(from: former.id, to: entry.id) { $0 < .firstCreated || catalog[$0] != nil }
         }
+    }
+
+    private func recreateDefault(_ name: String, _ recreation: Recreation) throws(GraphError) {
+        try DefaultReplacement.requirePlain(name, isPlain: recreation.seed.isEmpty && recreation.topology.isEmpty)
+        if writer.catalog[.default]?.isReadOnly == true {
+            throw GraphError(
+                .readOnly, "the default database \"\(name)\" is read-only: ALTER DATABASE … SET ACCESS READ WRITE first"
+            )
+        }
+        try replacementOfDefault().recreate()
+    }
+
+    private func replacementOfDefault() throws(GraphError) -> DefaultReplacement {
+        let entry = try newEntry(named: server.defaultNames.standard, seed: "")
+        return DefaultReplacement(frame: frame, writer: writer, former: ended(entry, mayBeKept: true))
     }
 
     /// Drops a database, unless the seed of the one that is to replace it is damaged.
@@ -156,21 +173,27 @@ struct CatalogChange {
     func drop(_ name: String, ifExists: Bool, destroys: Bool, cascades: Bool) throws(GraphError) {
         try requireNotBuiltIn(name, "dropped")
         if ifExists, writer.catalog[named: name.lowercased()] == nil { return }
-        var entry = try entry(named: name)
+        let entry = try entry(named: name)
         guard entry.name == name.lowercased() else {
             throw GraphError(
                 .argumentError,
                 "\"\(name)\" is an alias: DROP ALIAS removes it, and DROP DATABASE takes a database's own name")
         }
         if !cascades { try requireNoAliases(of: entry) }
-        entry.aliases = []
-        let keepTime = Int64(clamping: server.policy.keepTime.rawValue)
         // One that is being created has nothing yet that could be missed.
-        let isKept = !destroys && keepTime > 0 && entry.state != .creating
+        try writer.set(ended(entry, mayBeKept: !destroys && entry.state != .creating))
+    }
+
+    /// The entry as dropped, or as destroyed where its files are not to be kept.
+    private func ended(_ living: DatabaseEntry, mayBeKept: Bool) -> DatabaseEntry {
+        let keepTime = Int64(clamping: server.policy.keepTime.rawValue)
+        let isKept = mayBeKept && keepTime > 0
+        var entry = living
+        entry.aliases = []
         entry.state = isKept ? .dropped : .destroyed
         entry.stoppedAt = now
         entry.keptUntil = isKept ? now + min(keepTime, .max - now) : now
-        try writer.set(entry)
+        return entry
     }
 
     /// Brings back the database of this name that was dropped last.
@@ -255,7 +278,7 @@ struct CatalogChange {
         guard !server.defaultNames.contains(name) else {
             throw GraphError(
                 .argumentError,
-                "\"\(name)\" is a name of the default database, which cannot be created or replaced: choose another name"
+                "\"\(name)\" is a name of the default database, which no other can have: choose another name"
             )
         }
         return name

@@ -74,7 +74,20 @@ extension Database {
         "the database system has users and databases, but no graph: name another database in the session, or with USE")
 
     /// Waits until the server has done what a committed transaction has written into the catalog.
-    func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) { try context.databases.ofServer?.settle(entries) }
+    func putIntoForce(_ entries: [DatabaseEntry]) throws(GraphError) {
+        let registry = context.databases
+        guard let server = registry.ofServer else { return }
+        // Only a replacement of the default database writes an entry with its name.
+        let replaced = entries.filter { $0.id != .default && $0.name == registry.defaultNames.standard }
+        let lacksStore = { (entry: DatabaseEntry) in entry.holdsName && replaced.contains { $0.id == entry.id } }
+        try server.settle(entries.filter { !lacksStore($0) })
+        for former in replaced {
+            try DefaultReset(database: registry.resolve(nil), directories: server.directories).carryOut(
+                keepingAs: former)
+        }
+        // The same transaction has brought one of them back.
+        if entries.contains(where: lacksStore) { try server.settle(entries) }
+    }
 
     /// The same on a thread of its own.
     func putIntoForceAside(_ entries: [DatabaseEntry]) async throws(GraphError) {
