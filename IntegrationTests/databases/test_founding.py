@@ -1,7 +1,7 @@
 """A restored cluster is founded on the restored store, however late that member is."""
 
+import fcntl
 import json
-import os
 import shutil
 import signal
 from concurrent.futures import ThreadPoolExecutor
@@ -29,20 +29,20 @@ def backup(tmp_path_factory):
 
 
 def start_and_lose_the_last(members):
-    """Its coordinator runs, and its store never opens, because the manifest is a pipe that nobody writes to."""
+    """Its coordinator runs, and its store never opens, because this process has a lease on the manifest."""
     *others, last = members
-    manifest = f"{last.store}/manifest"
-    shutil.move(manifest, f"{last.directory}/manifest")
-    os.mkfifo(manifest)
-    for member in members:
-        member.start()
-    for member in others:
-        until(
-            "it waits, or has not",
-            lambda member=member: "waits for member 3" in member.log() or "ready http" in member.log(),
-        )
-    last.end(signal.SIGKILL)
-    shutil.move(f"{last.directory}/manifest", manifest)
+    with open(f"{last.store}/manifest") as manifest:
+        # The kernel tells the holder of a lease when somebody waits. Processes ignore this signal.
+        fcntl.fcntl(manifest, fcntl.F_SETSIG, signal.SIGURG)
+        fcntl.fcntl(manifest, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        for member in members:
+            member.start()
+        for member in others:
+            until(
+                "it waits, or has not",
+                lambda member=member: "waits for member 3" in member.log() or "ready http" in member.log(),
+            )
+        last.end(signal.SIGKILL)
 
 
 def test_the_empty_members_wait_for_the_restored_one(backup, tmp_path):
@@ -63,21 +63,24 @@ def test_the_empty_members_wait_for_the_restored_one(backup, tmp_path):
 
 
 @pytest.mark.parametrize("password", [None, PASSWORD])
-def test_an_operator_goes_on_without_it(backup, tmp_path, monkeypatch, password):
+def test_an_operator_goes_on_without_it(backup, tmp_path, password):
     members = Members(PROGRAM, str(tmp_path), CHEAP_LOGINS, password)
     assert martlet("restore", "--from", backup, "--to", members[2].store, "--force").returncode == 0
-    if password:
-        monkeypatch.setenv("NEO4J_USERNAME", "neo4j")
-        monkeypatch.setenv("NEO4J_PASSWORD", password)
     try:
         start_and_lose_the_last(members)
         done = martlet("cluster", "take-over", "--yes", "--from", f"127.0.0.1:{members[1].http}")
-        assert done.returncode == 0, done.stderr
+        assert (done.returncode == 0) == (password is None), done.stderr
+        if password:
+            # Without a store, nobody can log in.
+            assert "ha.wait_for_founders=false" in members[1].log()
+            members[1].end()
+            members[1].configure({"ha.wait_for_founders": "false"})
+            members[1].start()
         with driver_of(members[0].ready()) as driver:
             assert run(driver, COUNT) == [0]
         assert json.loads(members[0].connect().ask("/hastatus")[1])["obstacle"] is None
         assert members[2].start().process.wait(60) != 0
-        assert "and ends at tx 1" in members[2].log() and "was at tx 0 when member 1 became master" in members[2].log()
+        assert "and ends at tx 2" in members[2].log() and "was at tx 0 when member 1 became master" in members[2].log()
     finally:
         members.__exit__()
 

@@ -67,6 +67,6 @@ package struct FoundingWait: Sendable {
     }
 
     package var nextStep: String {
-        "start \(members), or wait for a store that is being opened. If that data is gone for good: martlet cluster take-over"
+        "start \(members), or wait for a store that is being opened. If that data is gone for good: martlet cluster take-over, or where logins are required, a restart with ha.wait_for_founders=false"
     }
 }

@@ -257,7 +257,13 @@ extension MemberCore {
         let since = founding.since ?? now
         founding.since = since
         let waited = now.milliseconds(since: since)
-        if waited >= options.foundingDelay { noteAwaitedFounders(now, &actions) }
+        if waited >= options.foundingDelay {
+            noteAwaitedFounders(now, &actions)
+            if !options.waitsForFounders, !awaitedFounders(now: now).isEmpty, announcedRevision != register.revision {
+                announcedRevision = register.revision
+                return foundWithoutTheSilent(register, now, &actions)
+            }
+        }
         let isOwnTurn =
             options.database == .default
             ? foundsCluster(register, after: waited) : foundsDatabase(register, after: waited)

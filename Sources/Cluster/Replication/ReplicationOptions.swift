@@ -39,6 +39,8 @@ public struct ReplicationOptions: Sendable {
     public var foundingDelay: Milliseconds = 2000
     /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
     public var mayFound = true
+    /// If not, this member has the cluster founded without the missing ones after ``foundingDelay``, as a take-over does.
+    package var waitsForFounders: Bool = true
     /// The newest version of the protocol, for a member whose operator has set none. It founds a new cluster with that
     /// version, and speaks it in a cluster that does. In any other it agrees only to that of ``member``.
     package var foundingVersion: UInt16?

@@ -22,6 +22,7 @@ extension ReplicationOptions {
         let layout = InstallationLayout(location: configuration.path(Settings.location))
         storeThatAllowsDatabases = layout.storeThatAllowsDatabases(POSIXFileSystem())
         mayFound = configuration.value(Settings.mayFound)
+        waitsForFounders = configuration.value(Settings.waitsForFounders)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)
         syncTimeout = configuration.value(Settings.syncTimeout)

@@ -41,7 +41,7 @@ extension Settings {
             transactionLimit.key, checkpointThreshold.key, checkpointInterval.key, scrubInterval.key,
             transactionLogDirectory.key, logRotation.key,
             logRetention.key, changeAge.key, changeSize.key,
-            serverID.key, haServer.key, haListenAddress.key, mayFound.key, coordinators.key,
+            serverID.key, haServer.key, haListenAddress.key, mayFound.key, waitsForFounders.key, coordinators.key,
             coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,
             etcdCertificate.key, etcdKey.key, etcdUser.key, etcdPassword.key,
             peerTLS.key, peerAuthority.key, peerCertificate.key, peerKey.key, peerFallback.key,

@@ -264,6 +264,10 @@ public enum Settings {
         "ha.allow_init_cluster", default: "true", allowed: "true or false",
         "Whether this member may found a cluster. That falls to the member with the most data, else with the lowest id",
         parse: Parse.boolean)
+    static let waitsForFounders: Setting<Bool> = Setting(
+        "ha.wait_for_founders", default: "true", allowed: "true or false",
+        "Whether the founding of a cluster waits for every member that hosts a coordinator. With false, the data of one that is late or lost is passed over",
+        parse: Parse.boolean)
     public static let coordinators = OptionalSetting<[String]>(
         "ha.coordinators", allowed: "a comma-separated list of host:port",
         "All coordinators of the cluster, the voters, or the client addresses of etcd; required in HA mode",
