@@ -88,7 +88,7 @@ public final class ClusterMember: CommitPipeline {
         copier: any StoreCopier, shared: SharedConditions? = nil, note: @escaping @Sendable (NoteLevel, String) -> Void,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) throws(GraphError) {
-        rounds = MemberRounds(on: thread)
+        rounds = MemberRounds(on: thread, gate: configuration.replication.restDelay == nil ? nil : shared?.wakeGate)
         var configuration = configuration
         configuration.storeOptions.isClustered = true
         configuration.storeOptions.appliesWholeLog = false

@@ -21,6 +21,8 @@ final class MemberRounds: @unchecked Sendable {
         var hasStarted = false
         /// Whether the thread has been asked for a round that has not taken the jobs yet.
         var isRoundAsked = false
+        /// When that was, where there is a gate.
+        var askedAt: Instant?
         var isClosed = false
         var hasEnded = false
     }
@@ -30,6 +32,7 @@ final class MemberRounds: @unchecked Sendable {
 
     private let queue = Monitor(Queue())
     private let thread: any MemberThread
+    private let isPaced: Bool
     private var engine: MemberEngine?
     private var beforeRound: ((MemberEngine) -> Void)?
     private var afterRound: ((MemberEngine, Instant, _ isLast: Bool) -> Void)?
@@ -37,8 +40,14 @@ final class MemberRounds: @unchecked Sendable {
     private var spareJobs: [Job] = []
     private var tickAt = Instant(nanoseconds: 0)
     private var alarmAt: Instant?
+    private var pacing: RoundPacing?
 
-    init(on thread: any MemberThread) { self.thread = thread }
+    /// - Parameter gate: for a database that takes turns with others.
+    init(on thread: any MemberThread, gate: WakeGate?) {
+        self.thread = thread
+        pacing = gate.map(RoundPacing.init)
+        isPaced = gate != nil
+    }
 
     /// Jobs that came before wait for this.
     ///
@@ -99,6 +108,7 @@ final class MemberRounds: @unchecked Sendable {
             body(&queue)
             asksForRound = queue.hasStarted && !queue.isRoundAsked
             if asksForRound { queue.isRoundAsked = true }
+            if asksForRound, isPaced { queue.askedAt = .now }
             return true
         }
         if asksForRound { thread.execute { [self] in runRound(isAsked: true) } }
@@ -108,7 +118,9 @@ final class MemberRounds: @unchecked Sendable {
     private func runRound(isAsked: Bool) {
         guard let engine else { return }
         var jobs = exchange(&spareJobs, with: [])
+        var dueAt = tickAt
         let (isSynced, wakes, isLast) = queue.withLock { queue in
+            if let askedAt = queue.askedAt.take() { dueAt = min(dueAt, askedAt) }
             swap(&jobs, &queue.jobs)
             queue.frameByteCount = 0
             if isAsked { queue.isRoundAsked = false }
@@ -116,6 +128,7 @@ final class MemberRounds: @unchecked Sendable {
         }
         let now = Instant.now
         if isAsked || isSynced || !jobs.isEmpty || now >= tickAt || isLast {
+            pacing?.begin(dueAt: dueAt, now: now)
             Wakeups.gathering {
                 if wakes { engine.wake(now: now) }
                 beforeRound?(engine)
@@ -124,12 +137,16 @@ final class MemberRounds: @unchecked Sendable {
                 // A frame among them may have let it rest again.
                 if wakes { engine.wake(now: now) }
                 jobs.removeAll(keepingCapacity: true)
-                if Instant.now >= min(tickAt, engine.nextTickAt(now: now)) { engine.tick(now: .now) }
+                tickIfDue(engine, now)
                 engine.flush(now: .now)
                 Wakeups.release()
                 afterRound?(engine, now, isLast)
             }
             tickAt = engine.nextTickAt(now: .now)
+            if let pauseEnd = pacing?.pauseEnd(of: engine, now: now), !engine.core.isResting {
+                tickAt = max(tickAt, pauseEnd)
+            }
+            pacing?.end(now: .now)
             setAwaitsSync(engine.awaitsOwnDisk)
         }
         spareJobs = jobs
@@ -141,6 +158,14 @@ final class MemberRounds: @unchecked Sendable {
         } else {
             keepAlarm()
         }
+    }
+
+    private func tickIfDue(_ engine: MemberEngine, _ roundStart: Instant) {
+        let now = Instant.now
+        guard now >= min(tickAt, engine.nextTickAt(now: roundStart)) else { return }
+        if let pauseEnd = pacing?.pauseEnd(of: engine, now: now), now < pauseEnd { return }
+        engine.tick(now: now)
+        pacing?.tickedAt = now
     }
 
     /// A sync that has ended during the round went by the old value.

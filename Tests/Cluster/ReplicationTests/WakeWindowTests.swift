@@ -15,6 +15,21 @@ import Testing
         #expect(sizes.suffix(200).allSatisfy { capacity / 2 <= $0 && $0 <= capacity + 8 })
     }
 
+    @Test func electionsTakeTurnsOnlyWhileTheMemberIsCongested() {
+        var window = WakeWindow(leaseTime: 1000, heartbeatInterval: 100)
+        #expect(window.electionPause(electingCount: 300) == 0)
+        #expect(window.wakeAllowance(awakeCount: 300, electingCount: 300) == .max)
+
+        window.note(delay: 400)
+        window.adjust(awakeCount: 300, hasWaiters: false)
+        #expect(window.electionPause(electingCount: 10 * window.size) == 1000)
+        #expect(window.wakeAllowance(awakeCount: 300, electingCount: 300) == 0)
+        #expect(window.wakeAllowance(awakeCount: 300, electingCount: 0) == 1)
+
+        for _ in 0..<50 { window.adjust(awakeCount: 300, hasWaiters: false) }
+        #expect(window.electionPause(electingCount: 300) == 0)
+    }
+
     @Test func aMemberThatReturnsIsNoSignOfOverload() {
         var window = WakeWindow(leaseTime: 1000, heartbeatInterval: 100)
         let before = window.size

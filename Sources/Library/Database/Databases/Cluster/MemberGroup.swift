@@ -255,12 +255,14 @@ package final class MemberGroup: Sendable {
         updateConditions()
         let disturbed = tell()
         let due = shared.restWatch.withLock { $0.due(now: .now) }
-        let awake = Set(awake.map(\.configuration.replication.database))
-        shared.wakeGate.beat(awake: awake, now: .now)
+        let awake = awake
+        let electingCount = awake.count { member in member.snapshot.withLock { !$0.isMaster && $0.master == nil } }
+        let allowance = shared.wakeGate.beat(
+            awake: Set(awake.map(\.configuration.replication.database)), electingCount: electingCount, now: .now)
         let urgent = due.slaves.prefix(Self.wakeCountMaximum)
         let awakeCount = awake.count + urgent.count
         let others = (due.masters + disturbed).prefix(max(Self.wakeCountMinimum, Self.crowdCount - awakeCount))
-        for database in urgent + others { member(of: database)?.enqueue { _, _ in } }
+        for database in (urgent + others).prefix(allowance) { member(of: database)?.enqueue { _, _ in } }
     }
 
     private func updateConditions() {

@@ -29,6 +29,7 @@ final class WakeGate: Sendable {
 
     private let state: BriefMutex<State>
     private let timeout: Milliseconds
+    private let electionPauseMilliseconds: Atomic<UInt64> = Atomic(0)
 
     init(_ options: ReplicationOptions) {
         let window = WakeWindow(leaseTime: options.leaseTime, heartbeatInterval: options.heartbeatInterval)
@@ -37,6 +38,11 @@ final class WakeGate: Sendable {
     }
 
     func note(gap: Milliseconds) { state.withLock { $0.window.note(gap: gap) } }
+
+    func note(delay: Milliseconds) { state.withLock { $0.window.note(delay: delay) } }
+
+    /// See ``WakeWindow/electionPause(electingCount:)``.
+    var electionPause: Milliseconds { Milliseconds(electionPauseMilliseconds.load(ordering: .relaxed)) }
 
     /// For a request to a database that rests.
     func enter(_ database: DatabaseID, _ resume: @escaping Continuation) {
@@ -50,12 +56,15 @@ final class WakeGate: Sendable {
 
     /// Lets the waiting requests go on for which there is a place now, the oldest first, and refuses those that have waited too
     /// long. Call it once in a heartbeat interval.
-    func beat(awake: Set<DatabaseID>, now: Instant) {
+    ///
+    /// - Returns: how many databases the watch may wake.
+    func beat(awake: Set<DatabaseID>, electingCount: Int, now: Instant) -> Int {
         var admitted: [Waiter] = []
         var refused: [Waiter] = []
-        state.withLock { state in
+        let window = state.withLock { state in
             state.awake = awake
-            state.window.adjust(awakeCount: awake.count, hasWaiters: !state.waiters.isEmpty)
+            let hasWaiters = !state.waiters.isEmpty || electingCount > state.window.size
+            state.window.adjust(awakeCount: awake.count, hasWaiters: hasWaiters)
             for waiter in exchange(&state.waiters, with: []) {
                 if state.admits(waiter.database) {
                     admitted.append(waiter)
@@ -65,9 +74,13 @@ final class WakeGate: Sendable {
                     state.waiters.append(waiter)
                 }
             }
+            return state.window
         }
+        let pause = window.electionPause(electingCount: electingCount)
+        electionPauseMilliseconds.store(pause.rawValue, ordering: .relaxed)
         for waiter in admitted { waiter.resume(nil) }
         for waiter in refused { waiter.resume(overloaded(awakeCount: awake.count)) }
+        return window.wakeAllowance(awakeCount: awake.count + admitted.count, electingCount: electingCount)
     }
 
     /// From now on every request passes, and finds its database closed.
