@@ -219,7 +219,8 @@ public struct RestoreTool: Sendable {
 
     private func allowDatabases(beside store: StoreID) throws(GraphError) {
         guard options.restoresInstallation, !InstallationLayout.isOfCreatedDatabase(target) else { return }
-        try translatingErrors(of: InstallationLayout(location: target).allowDatabases(beside: store, fileSystem))
+        try translatingErrors(
+            of: InstallationLayout(location: target).allowDatabases(beside: store, alsoInCluster: true, fileSystem))
     }
 
     // MARK: The copy

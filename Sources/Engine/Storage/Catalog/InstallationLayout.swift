@@ -35,14 +35,21 @@ package struct InstallationLayout: Sendable {
     /// Has the id of a store that has begun with the commands allowed. So it does not count for another store in its place.
     private var allowancePath: String { location + ".several" }
 
-    package func allowDatabases(beside store: StoreID, _ fileSystem: any FileSystem) throws(FileError) {
+    private static let clusterLine: String = "So does a cluster that is founded on it.\n"
+
+    /// - Parameter alsoInCluster: for a restored store. That of a single server founds a cluster which earlier releases can join.
+    package func allowDatabases(beside store: StoreID, alsoInCluster: Bool, _ fileSystem: any FileSystem)
+        throws(FileError)
+    {
         let text = "Store \(store) allows CREATE DATABASE, unless martlet.databases.allow_commands=false.\n"
-        try fileSystem.replace(allowancePath, with: Array(text.utf8))
+        try fileSystem.replace(allowancePath, with: Array((alsoInCluster ? text + Self.clusterLine : text).utf8))
     }
 
-    package func storeThatAllowsDatabases(_ fileSystem: any FileSystem) -> StoreID? {
+    package func storeThatAllowsDatabases(inCluster: Bool, _ fileSystem: any FileSystem) -> StoreID? {
         guard let bytes = try? fileSystem.readAll(allowancePath) else { return nil }
-        let words = String(decoding: bytes, as: UTF8.self).split(separator: " ")
+        let text = String(decoding: bytes, as: UTF8.self)
+        if inCluster, !text.hasSuffix(Self.clusterLine) { return nil }
+        let words = text.split(separator: " ")
         guard words.count > 2, words[0] == "Store", words[2] == "allows" else { return nil }
         return UInt64(words[1], radix: 16).map { StoreID($0) }
     }

@@ -20,7 +20,7 @@ extension ReplicationOptions {
         }
         foundsWithDatabases = true
         let layout = InstallationLayout(location: configuration.path(Settings.location))
-        storeThatAllowsDatabases = layout.storeThatAllowsDatabases(POSIXFileSystem())
+        storeThatAllowsDatabases = layout.storeThatAllowsDatabases(inCluster: true, POSIXFileSystem())
         mayFound = configuration.value(Settings.mayFound)
         waitsForFounders = configuration.value(Settings.waitsForFounders)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)

@@ -50,8 +50,10 @@ struct SeveralDatabases {
                 onFailure: cluster.onFailure)
         } else if !assembly.isClustered {
             let store = try database.pipeline.readableStore()
-            if isNew { try translatingErrors(of: layout.allowDatabases(beside: store.storeID, disk)) }
-            isBornAlone = layout.storeThatAllowsDatabases(disk) == store.storeID
+            if isNew {
+                try translatingErrors(of: layout.allowDatabases(beside: store.storeID, alsoInCluster: false, disk))
+            }
+            isBornAlone = layout.storeThatAllowsDatabases(inCluster: false, disk) == store.storeID
             policy.refusal = refusal(hasBegunWithCommands: isBornAlone)
             others = try StandaloneDatabases(
                 beside: database, directories(beside: database, isReadOnly: store.options.isReadOnly), hosting)
