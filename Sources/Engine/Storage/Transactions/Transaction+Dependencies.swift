@@ -36,7 +36,10 @@ extension Transaction {
         if writes?.touched.count ?? 0 < Self.touchedCountMaximum { try lockAsIfChanged(entity) }
     }
 
-    /// The same for any number of entities.
+    /// Whether a write has had no effect on what this transaction sees.
+    package var hasTouchedEntities: Bool { writes?.touched.isEmpty == false }
+
+    /// As ``touch(_:)``, for any number of entities.
     package func lockAsIfChanged(_ entity: EntityID) throws(GraphError) {
         try requireWritable()
         switch entity {

@@ -352,6 +352,9 @@ extension Database {
     func makeReady(_ transaction: Transaction, hasLocks: Bool = false) throws(GraphError) -> ReadyTransaction? {
         if let failure = transaction.failure { throw failure }
         guard transaction.hasWrites else {
+            if !hasLocks, let session = transaction.locks {
+                try DeferredLocking(self, session).checkWritesWithoutEffect(of: transaction)
+            }
             // A program may guard work outside of the database by a lock.
             try (transaction.locks?.authority as? ClusterLocks)?.confirm(transaction.locks?.cancellation)
             return nil

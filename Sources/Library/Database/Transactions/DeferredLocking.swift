@@ -40,6 +40,15 @@ struct DeferredLocking {
         return single.unlessBusy { single.lastChange(under: batch) }
     }
 
+    /// For a transaction without a write set, which the master would never see. What it has found to be without effect may have
+    /// one on the master's data. Throws ``staleStatement`` then.
+    func checkWritesWithoutEffect(of transaction: Transaction) throws(GraphError) {
+        guard transaction.hasTouchedEntities, session.authority is ClusterLocks else { return }
+        // An event loop must not wait for the master.
+        if transaction.briefByteCountMaximum != nil { throw Self.staleStatement }
+        if try lockWrites(of: transaction, since: .start) { throw Self.staleStatement }
+    }
+
     /// Backward validation (Kung and Robinson 1981): a transaction whose reads are still current at its place in the log
     /// could have run there. The lock keeps that place for it; the claim in its write set proves it to the sequencer.
     func validateSerializable(_ transaction: Transaction) throws(GraphError) -> Transaction {
