@@ -160,3 +160,14 @@ def test_all_members_are_restarted_one_after_the_other(cluster, driver, label):
             load.until(len(load.acknowledged) + 50)
     load.check()
     assert load.unknown == []
+
+
+def test_sessions_without_a_database_outlive_the_member_of_their_address():
+    with temporary(Members) as members:
+        slave = next(member for member in members if member is not members.master())
+        with neo4j.GraphDatabase.driver(f"neo4j://{slave.bolt_address}", auth=None) as driver:
+            driver.execute_query("CREATE ()")
+            slave.end(signal.SIGKILL)
+            for _ in range(5):
+                driver.execute_query("CREATE ()")
+            assert driver.execute_query("MATCH (n) RETURN count(n)").records[0][0] == 6

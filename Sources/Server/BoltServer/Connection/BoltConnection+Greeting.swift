@@ -25,9 +25,12 @@ extension BoltConnection {
         writer.key("connection_id")
         writer.string(name)
         writer.key("hints")
-        writer.map(count: 1)
+        writer.map(count: 2)
         writer.string("connection.recv_timeout_seconds" as StaticString)
         writer.value(backend.receiveTimeoutSeconds)
+        // Any member takes any request. Only then do drivers remember the home database, and need not ask their first address.
+        writer.string("ssr.enabled" as StaticString)
+        writer.value(true)
         if isPatched(greeting) {
             writer.key("patch_bolt")
             writer.list(count: 1)
