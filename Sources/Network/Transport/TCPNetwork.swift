@@ -41,6 +41,8 @@ public final class TCPNetwork: Sendable {
         public var stallTimeout: Milliseconds = 5000
         package var identity = PeerIdentity.anyBut([])
         var fallback: PeerFallback?
+        /// Finds the IP addresses of a name, and may block.
+        package var lookUp: @Sendable (HostPort) -> [SocketAddress] = PeerAddresses.askSystem
         public init() {}
         package init(identity: PeerIdentity, fallback: PeerFallback? = nil) {
             (self.identity, self.fallback) = (identity, fallback)
@@ -76,6 +78,7 @@ public final class TCPNetwork: Sendable {
     private let security: PeerSecurity?
     private let group: any EventLoopGroup
     private let ownLoop: any EventLoop
+    private let addresses: PeerAddresses
     private let channels = OpenChannels()
     /// The threads of all databases send. At the standard mutex the event loop would get one turn for each of theirs, and
     /// could not read as fast as the peers write.
@@ -92,6 +95,7 @@ public final class TCPNetwork: Sendable {
         self.security = security
         self.group = group
         ownLoop = group.next()
+        addresses = PeerAddresses(lookUp: options.lookUp, on: ownLoop)
     }
 
     /// Sets the handlers. Frames that arrive before are dropped.
@@ -186,8 +190,18 @@ public final class TCPNetwork: Sendable {
 
     private func dial(_ address: String) {
         guard let target = HostPort(address) else { return dialFailed(address) }
+        addresses.find(target) { [self] answer in
+            // A look-up may outlast the event loops.
+            guard !answer.addresses.isEmpty, !state.withLock({ $0.isClosed }) else { return dialFailed(address) }
+            connect(to: address, target, at: answer)
+        }
+    }
+
+    private func connect(to address: String, _ target: HostPort, at answer: PeerAddresses.Answer) {
         let tls = state.withLock { $0.fallbackPeers.contains(address) } ? options.fallback?.client : security?.client
-        ClientBootstrap(group: group)
+        let loop = group.next()
+        ClientBootstrap(group: loop)
+            .resolver(KnownAddresses(addresses: answer.addresses, loop: loop))
             .connectTimeout(Self.connectTimeout)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(Self.userTimeout, value: userTimeout)
@@ -199,7 +213,8 @@ public final class TCPNetwork: Sendable {
                 switch result {
                 // With TLS the peer must first prove who it is.
                 case .success(let channel): if tls == nil { self.greet(address, channel) }
-                case .failure(let error): self.dialFailed(address, isRefused: Self.isRefusal(error))
+                // The peer may have moved away from an address that is not current.
+                case .failure(let error): self.dialFailed(address, isRefused: answer.isCurrent && Self.isRefusal(error))
                 }
             }
     }
