@@ -56,33 +56,38 @@ extension Database {
     ) throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         try requireNotReadOnly()
         try WritePacing.block(pipeline, waiting)
-        var deadline = retryDeadline()
-        var session = try makeSession(waiting, isolation)
-        defer { session.release() }
+        var tries = WriteTries(
+            repeating: .transaction, in: self, try makeSession(waiting, isolation), requestID: requestID)
+        defer { tries.session.release() }
         while true {
-            if try pipeline.readableStore().locks !== session.manager { session = try makeSession(waiting, isolation) }
-            try requireNew(requestID)
+            try tries.prepare()
+            let committed: (value: R, ready: ReadyTransaction, transactionID: TransactionID)
             do throws(TryFailure) {
-                let (value, ready) = try run(session, requestID, body)
-                guard let ready else { return (value, nil) }
-                do throws(GraphError) { return (value, try commitBlocking(ready, session)) } catch {
+                let (value, ready) = try run(tries.session, requestID, body)
+                guard let ready else {
+                    writingTransactions.commit(tries.session)
+                    return (value, nil)
+                }
+                do throws(GraphError) { committed = (value, ready, try submit(ready, tries.session)) } catch {
                     throw .failed(error)
                 }
             } catch {
-                // Ids that ran out here are those of a mastership that ended meanwhile.
-                guard case .failed(let error) = error else { continue }
-                // This one comes after the commit, so the request is known by now.
-                if error.code == .constraintCreationFailed { throw error }
-                try requireNew(requestID)
-                if let wait = PopulationWait(after: error, self, session.cancellation) {
-                    session.release()
-                    try wait.block(waiting)
-                    deadline = retryDeadline()
-                    continue
-                }
-                guard isWorthAnotherTry(error, deadline, session) else { throw error }
-                if let winner = error.conflictingTransaction { try waitUntilAppliedBlocking(winner) }
+                try carryOutBlocking(tries.step(after: error), &tries)
+                continue
             }
+            try concludeBlocking(committed.transactionID, committed.ready, waiting)
+            return (committed.value, committed.transactionID)
+        }
+    }
+
+    private func carryOutBlocking(_ step: WriteTries.Step, _ tries: inout WriteTries) throws(GraphError) {
+        switch step {
+        // Such a session waits for its locks in place.
+        case .none, .awaitLock: break
+        case .awaitIndex(let wait):
+            try wait.block(tries.session.waiting)
+            tries.noteIndex()
+        case .awaitWinner(let winner): try waitUntilAppliedBlocking(winner)
         }
     }
 
@@ -97,6 +102,13 @@ extension Database {
 
     /// Commits what is ready, releases its locks, tells the handlers, and waits until what it has created is in force.
     func commitBlocking(_ ready: ReadyTransaction, _ session: LockSession) throws(GraphError) -> TransactionID {
+        let transactionID = try submit(ready, session)
+        try concludeBlocking(transactionID, ready, session.waiting)
+        return transactionID
+    }
+
+    /// Commits what is ready, and releases its locks.
+    private func submit(_ ready: ReadyTransaction, _ session: LockSession) throws(GraphError) -> TransactionID {
         defer { ready.releaseMemory() }
         let transactionID: TransactionID
         do throws(GraphError) {
@@ -115,11 +127,20 @@ extension Database {
         ready.audit?(nil)
         session.release()
         writingTransactions.commit(session)
-        if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
-        ready.events?.afterCommit(transactionID)
-        if let entries = ready.events?.catalogEntries, !entries.isEmpty { try putIntoForce(entries) }
-        try ready.constraints?.block(in: self, session.waiting)
         return transactionID
+    }
+
+    private func concludeBlocking(
+        _ transactionID: TransactionID, _ ready: ReadyTransaction, _ waiting: LockSession.Waiting
+    ) throws(GraphError) {
+        if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
+        for step in StepAfterCommit.all(ready.events, ready.constraints) {
+            switch step {
+            case .tellHandlers(let events): events.afterCommit(transactionID)
+            case .putIntoForce(let entries): try putIntoForce(entries)
+            case .awaitConstraints(let wait): try wait.block(in: self, waiting)
+            }
+        }
     }
 
     func waitUntilAppliedBlocking(_ transactionID: TransactionID) throws(GraphError) {

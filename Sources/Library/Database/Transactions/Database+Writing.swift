@@ -1,7 +1,6 @@
 internal import FileSystem
 public import GraphModel
 internal import QueryEngine
-internal import Replication
 public import Storage
 internal import Synchronization
 
@@ -39,53 +38,69 @@ extension Database {
         _ requestID: RequestID?, _ isolation: IsolationLevel?, begun: BegunWrite<R>? = nil, isSmall: Bool = false,
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
-        var first = begun?.attempt
-        if first == nil {
+        if begun == nil {
             try requireNotReadOnly()
             try await WritePacing.wait(pipeline, isSmall: isSmall)
         }
-        var deadline = begun?.deadline ?? retryDeadline()
-        var session = if let begun { begun.session } else { try makeSession(.suspending, isolation) }
-        defer { session.release() }
+        let session = if let begun { begun.session } else { try makeSession(.suspending, isolation) }
+        var tries = WriteTries(
+            repeating: .transaction, in: self, session, requestID: requestID, deadline: begun?.deadline)
+        defer { tries.session.release() }
+        return try await finish(&tries, after: begun?.attempt) { [self] session in
+            await attempt(session) { [self] () throws(TryFailure) in try run(session, requestID, body) }
+        }
+    }
+
+    /// Carries out the tries of a write in a task, until one commits or the write has failed.
+    ///
+    /// - Parameter first: a try that the caller has made already.
+    func finish<R: Sendable>(
+        _ tries: inout WriteTries, after first: Attempt<R>?, _ tryOnce: (LockSession) async -> Attempt<R>
+    ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
+        var made = first
         while true {
-            let attempt: Attempt<R>
-            if let made = first {
-                attempt = made
-                first = nil
-            } else {
-                if try pipeline.readableStore().locks !== session.manager {
-                    session = try makeSession(.suspending, isolation)
-                }
-                try requireNew(requestID)
-                attempt = await self.attempt(session) { [self, session] () throws(TryFailure) in
-                    try run(session, requestID, body)
-                }
-            }
+            if made == nil { try tries.prepare() }
+            let attempt = if let made = made.take() { made } else { await tryOnce(tries.session) }
             switch attempt {
-            case .runsAgain: continue
-            case .waitsForLock:
-                let listed = listWaiting(session)
-                defer { listed?.close() }
-                let failure = await withCheckedContinuation { continuation in
-                    session.whenLocked { continuation.resume(returning: $0) }
-                }
-                if let failure { throw failure }
-            case .done: return try await outcome(of: attempt)
-            case .lost(let error, let pending):
-                await tell(pending) { $0.ended(error) }
-                // It may have failed on what the same request did before.
-                try requireNew(requestID)
-                if let wait = PopulationWait(after: error, self, session.cancellation) {
-                    let listed = listWaiting(session)
-                    defer { listed?.close() }
-                    session.release()
-                    try await wait.suspend()
-                    deadline = retryDeadline()
-                    continue
-                }
-                guard isWorthAnotherTry(error, deadline, session) else { throw error }
-                // The next snapshot must contain what won.
-                if let winner = error.conflictingTransaction { try await waitUntilApplied(winner) }
+            case .done(let value, let transactionID, let events, let constraints):
+                if let transactionID { try await conclude(transactionID, events, constraints) }
+                return (value, transactionID)
+            case .lost(let failure, let events):
+                if case .failed(let error) = failure { await tell(events) { $0.ended(error) } }
+                try await carryOut(tries.step(after: failure), &tries)
+            }
+        }
+    }
+
+    private func carryOut(_ step: WriteTries.Step, _ tries: inout WriteTries) async throws(GraphError) {
+        let session = tries.session
+        switch step {
+        case .none: break
+        case .awaitLock:
+            let listed = listWaiting(session)
+            defer { listed?.close() }
+            let failure = await withCheckedContinuation { continuation in
+                session.whenLocked { continuation.resume(returning: $0) }
+            }
+            if let failure { throw failure }
+        case .awaitIndex(let wait):
+            let listed = listWaiting(session)
+            defer { listed?.close() }
+            try await wait.suspend()
+            tries.noteIndex()
+        case .awaitWinner(let winner): try await waitUntilApplied(winner)
+        }
+    }
+
+    private func conclude(
+        _ transactionID: TransactionID, _ events: PendingEvents?, _ constraints: ConstraintWait?
+    ) async throws(GraphError) {
+        if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
+        for step in StepAfterCommit.all(events, constraints) {
+            switch step {
+            case .tellHandlers(let events): await tell(events) { $0.afterCommit(transactionID) }
+            case .putIntoForce(let entries): try await putIntoForceAside(entries)
+            case .awaitConstraints(let wait): try await wait.suspend(in: self)
             }
         }
     }
@@ -101,11 +116,7 @@ extension Database {
 
     enum Attempt<R: Sendable>: Sendable {
         case done(R, TransactionID?, PendingEvents?, ConstraintWait?)
-        /// The try has left nothing behind, and the next one can follow at once.
-        case runsAgain
-        case waitsForLock
-        /// The body or the commit failed.
-        case lost(GraphError, PendingEvents?)
+        case lost(TryFailure, PendingEvents?)
     }
 
     /// Runs `work` once on a query thread and commits what it makes ready.
@@ -118,7 +129,7 @@ extension Database {
                 attemptHere(session, work) { done(.success($0)) }
             }
         } catch {
-            return .lost(error, nil)
+            return .lost(.failed(error), nil)
         }
     }
 
@@ -158,7 +169,7 @@ extension Database {
                     done(.done(value, transactionID, events, constraints))
                 case .failure(let error):
                     audit?(error)
-                    done(.lost(error, events))
+                    done(.lost(.failed(error), events))
                 }
             }
             if let batch { return batch.add(request) }
@@ -166,34 +177,12 @@ extension Database {
             let isLong = mayBlock && single != nil && ready.writeSet.count > Self.awaitedByteCountMaximum
             if isLong { workers.whileBlocked { pipeline.commit(request) } } else { pipeline.commit(request) }
         } catch {
-            switch error {
-            case .runsAgain: done(.runsAgain)
-            case .failed(let error): done(session.isSuspended ? .waitsForLock : .lost(error, nil))
-            }
+            if case .failed = error, session.isSuspended { return done(.lost(.waitsForLock, nil)) }
+            done(.lost(error, nil))
         }
     }
 
     private static let awaitedByteCountMaximum = 4 << 20
-
-    /// Ends an attempt that is not to be followed by another one.
-    func outcome<R: Sendable>(of attempt: Attempt<R>) async throws(GraphError) -> (
-        value: R, transactionID: TransactionID?
-    ) {
-        switch attempt {
-        case .done(let value, let transactionID, let pending, let constraints):
-            guard let transactionID else { return (value, nil) }
-            if let refusal = refusalToAcknowledge(transactionID) { throw refusal }
-            await tell(pending) { $0.afterCommit(transactionID) }
-            if let entries = pending?.catalogEntries, !entries.isEmpty { try await putIntoForceAside(entries) }
-            try await constraints?.suspend(in: self)
-            return (value, transactionID)
-        case .lost(let error, let pending):
-            await tell(pending) { $0.ended(error) }
-            throw error
-        case .runsAgain, .waitsForLock:
-            throw GraphError(.conflict, "the transaction has to be run again")
-        }
-    }
 
     /// Lets handlers know, on a thread that they may hold up.
     private func tell(_ pending: PendingEvents?, _ body: @escaping @Sendable (PendingEvents) -> Void) async {
@@ -213,7 +202,7 @@ package struct BegunWrite<R: Sendable>: Sendable {
     let attempt: Database.Attempt<R>
 
     /// False when the try has left nothing behind.
-    package var hasRun: Bool { if case .runsAgain = attempt { false } else { true } }
+    package var hasRun: Bool { if case .lost(.runsAgain, _) = attempt { false } else { true } }
 }
 
 /// What a transaction leaves behind that is ready to be committed.
@@ -230,13 +219,6 @@ struct ReadyTransaction {
     func releaseMemory() { memory?.force(to: 0) }
 }
 
-/// Why a try of a transaction came to nothing.
-enum TryFailure: Error {
-    /// It was not brief, or the master changed between two of its ids.
-    case runsAgain
-    case failed(GraphError)
-}
-
 extension Database {
     /// What every write is refused with; nil where they are not.
     public var refusalToWrite: GraphError? {
@@ -249,7 +231,8 @@ extension Database {
     /// Throws `.requestCommitted` when a request is known here to be carried out. Whoever orders commits has the last word;
     /// a request that is looked up first need not run in vain.
     func requireNew(_ requestID: RequestID?) throws(GraphError) {
-        guard let requestID, let first = try pipeline.readableStore().transaction(of: requestID) else { return }
+        // Without a store nothing is known. That must not replace the error of a commit, whose outcome may be unknown.
+        guard let requestID, let first = (try? pipeline.readableStore())?.transaction(of: requestID) else { return }
         throw .committedBefore(requestID, in: first)
     }
 
@@ -268,22 +251,6 @@ extension Database {
     }
 
     func retryDeadline() -> UInt64 { monotonicNanoseconds() + sharedOptions.all.retryTimeout.rawValue * 1_000_000 }
-
-    /// Whether to run a transaction again, and what has to happen to its locks.
-    func isWorthAnotherTry(_ error: GraphError, _ deadline: UInt64, _ session: LockSession) -> Bool {
-        if error == DeferredLocking.staleStatement { return true }
-        // The first try is optimistic between members. The next one has locks that all of them respect.
-        if error.code == .conflict, !session.defersLocks, let site = (session.authority as? ClusterLocks)?.site,
-            site == .master || site == .here && error.conflictingTransaction != nil
-        {
-            session.deferLocks(name: session.id.description)
-            return true
-        }
-        guard monotonicNanoseconds() < deadline else { return false }
-        // The others in the cycle wait for what this one holds; and what another master granted is worth nothing.
-        if error.code == .deadlock || error.code == .masterChanged { session.release() }
-        return error.code == .deadlock || error.code == .conflict || error.code == .masterChanged
-    }
 
     /// How a session waits for what it cannot give its thread back for.
     func onThread(_ waiting: LockSession.Waiting) -> LockSession.Waiting {

@@ -129,29 +129,22 @@ public final class DetachedTransaction: Sendable {
     private func conclude<R: Sendable>(
         _ first: Database.Attempt<R>, _ control: ExecutionControl?, _ result: R?
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
-        var attempt = first
-        // Locks do not prevent every conflict: a new constraint is one. A newer snapshot resolves those that no read sees.
-        let deadline = database.retryDeadline()
-        while listed != nil, session.isolation != .serializable, case .lost(let error, nil) = attempt,
-            let value = result
-        {
-            if let wait = PopulationWait(after: error, database, control) {
-                try await wait.suspend()
-            } else if error.code == .conflict, let winner = error.conflictingTransaction,
-                monotonicNanoseconds() < deadline
-            {
-                try await database.waitUntilApplied(winner)
-            } else {
-                break
-            }
-            attempt = await attemptCommit(control) { runner throws(GraphError) in
-                guard try runner.refresh() else { throw GraphError(.conflict, error.message) }
-                return value
+        // Handlers of events have seen the changes, and are asked only once.
+        let hasHandlers = if case .lost(_, .some) = first { true } else { false }
+        let isRepeatable = listed != nil && session.isolation != .serializable && result != nil && !hasHandlers
+        var tries = WriteTries(
+            repeating: isRepeatable ? .commit : .nothing, in: database, session, requestID: requestID, control: control)
+        let (value, transactionID) = try await database.finish(&tries, after: first) { [self] _ in
+            await attemptCommit(control) { runner throws(GraphError) in
+                guard let result, try runner.refresh() else { throw Self.readsAreStale }
+                return result
             }
         }
-        let (value, transactionID) = try await database.outcome(of: attempt)
         return (value, transactionID ?? state.withLock { $0.runner?.transaction.lastSeparateCommit })
     }
+
+    private static let readsAreStale: GraphError = GraphError(
+        .conflict, "another transaction has changed data that this one has read: nothing was applied, run it again")
 
     /// Whether the commit waits for nothing, and takes less time than a change of thread.
     private var isQuickToCommit: Bool {
