@@ -252,6 +252,8 @@ public struct GraphError: Error, Sendable, Equatable, CustomStringConvertible {
     /// Whether the failed query sends rows to the client while it still runs. Other queries send nothing before they
     /// have found and changed everything.
     public var endedStream = false
+    /// For ``ErrorCode/readOnly``: whether the database is read-only at all members, so that no other one would do better.
+    package var isOfReadOnlyAccess: Bool = false
     /// For ``ErrorCode/unavailable``: the id of the index that the commit needs, and this member is still populating.
     package var awaitedIndex: UInt32?
 

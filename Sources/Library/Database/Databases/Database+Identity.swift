@@ -45,7 +45,9 @@ extension Database {
             isBySetting
             ? "server.databases.read_only or default_to_read_only says so"
             : "ALTER DATABASE … SET ACCESS READ WRITE changes that"
-        return GraphError(.readOnly, "the database \"\(name)\" is read-only: \(remedy)")
+        var refusal = GraphError(.readOnly, "the database \"\(name)\" is read-only: \(remedy)")
+        refusal.isOfReadOnlyAccess = !isBySetting
+        return refusal
     }
 
     /// The bookmark for the answer to a request that brought one, and has made or seen a transaction here.

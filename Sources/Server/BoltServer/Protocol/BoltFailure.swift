@@ -13,7 +13,7 @@ package struct BoltFailure: Sendable, Equatable {
 
     package init(_ error: GraphError) {
         let entry = Self.table[error.code] ?? Self.entry(ofClass: error.code)
-        code = entry.code ?? error.code.name
+        code = error.isOfReadOnlyAccess ? Self.readOnlyAccess : entry.code ?? error.code.name
         status = entry.status
         message = error.message
         description = "error: \(entry.condition). \(error.message)"
@@ -31,6 +31,9 @@ package struct BoltFailure: Sendable, Equatable {
             self.condition = condition
         }
     }
+
+    /// After the usual code of ``ErrorCode/readOnly`` a driver looks for another writer, for half a minute.
+    private static let readOnlyAccess: String = "Neo.ClientError.General.WriteOnReadOnlyAccessDatabase"
 
     private static let invalidSyntax = "syntax error or access rule violation"
     private static let connection = "connection exception"
