@@ -212,8 +212,8 @@ var targets: [Target] = [
     module(
         "Server/BoltServer",
         [
-            "GraphModel", "FileSystem", "Security", "Storage", "QueryEngine", "Database", "Transport", "HTTPServer",
-            "BoltProtocol", "Authentication", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
+            "GraphModel", "FileSystem", "Cryptography", "Security", "Storage", "QueryEngine", "Database", "Transport",
+            "HTTPServer", "BoltProtocol", "Authentication", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/ServerRuntime",

@@ -77,6 +77,7 @@ extension ErrorCode {
         (.overloaded, "Too many requests wait. Nothing was applied: retry later"),
         (.outcomeUnknown, "**The write may or may not be committed.** Send it again with its request id"),
         (.requestCommitted, "Not an error: a request with this id was committed before, and was not carried out again"),
+        (.requestIDReused, "`martlet.request_id` was committed before, with other statements. Nothing was applied now"),
         (.requestIDUnsupported, "A member of an older version does not know request ids yet"),
         (.corrupt, "A file of the store is damaged"),
         (.storageIO, "The disk refused to read or write"),

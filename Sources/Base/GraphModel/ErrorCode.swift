@@ -215,6 +215,9 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
     public static let requestCommitted = ErrorCode(
         "Neo.ClientNotification.Request.AlreadyCommitted", httpStatus: 200, legacyException: "AlreadyCommittedException"
     )
+    /// Over Bolt: the id was committed before, with other statements or parameters.
+    public static let requestIDReused: ErrorCode = ErrorCode(
+        "Neo.ClientError.Request.IdAlreadyUsed", httpStatus: 409, legacyException: "OperationFailureException")
     /// The cluster still has a member whose protocol version does not know request ids.
     public static let requestIDUnsupported = ErrorCode(
         "Neo.ClientError.Cluster.RequestIdNotSupported", httpStatus: 409, legacyException: "OperationFailureException")

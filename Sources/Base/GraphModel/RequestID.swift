@@ -33,6 +33,29 @@ public struct RequestID: Hashable, Sendable, CustomStringConvertible {
         self.text = text
     }
 
+    /// A name under which only one request may ever be committed, whatever its content.
+    ///
+    /// - Parameters:
+    ///   - nameDigest: of the name and its owner, up to 32 bytes.
+    ///   - content: a digest of the request, up to 32 bytes.
+    package init(nameDigest: some Sequence<UInt8>, content: some Sequence<UInt8>) {
+        func hex(_ bytes: some Sequence<UInt8>) -> String {
+            bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        }
+        text = Self.exclusivePrefix + hex(nameDigest) + "=" + hex(content)
+    }
+
+    private static let exclusivePrefix: String = "~once~"
+
+    /// Whether it was made by ``init(nameDigest:content:)``.
+    package var isExclusive: Bool { text.utf8.starts(with: Self.exclusivePrefix.utf8) }
+
+    /// Of all requests with the same key only one is committed.
+    package var key: RequestID {
+        guard isExclusive else { return self }
+        return RequestID(stored: String(text.prefix { $0 != "=" })) ?? self
+    }
+
     public var description: String { text }
 }
 

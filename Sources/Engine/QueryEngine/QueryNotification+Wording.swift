@@ -54,6 +54,10 @@ extension QueryNotification {
                     "Statement.ParameterNotProvided", status: "01N60", .warning, "GENERIC",
                     title: "The statement uses a parameter that was not given.",
                     "It could not run without a value for: \(names.joined(separator: ", ")).")
+            case .requestCommitted(let text):
+                self.init(
+                    "Request.AlreadyCommitted", status: "03N00", .information, "GENERIC",
+                    title: "The request was committed before.", text)
             case .cartesianProduct:
                 self.init(
                     "Statement.CartesianProduct", status: "03N90", .information, "PERFORMANCE",

@@ -18,6 +18,8 @@ package struct QueryNotification: Sendable {
         /// What a procedure or function has said while it ran.
         case procedureWarning(String)
         case parametersNotProvided([String])
+        /// The statement was skipped, because its request is committed. With the description.
+        case requestCommitted(String)
 
         /// A statement that writes may introduce such a name itself.
         var isUnknownName: Bool {
@@ -35,7 +37,7 @@ package struct QueryNotification: Sendable {
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
             case .unsatisfiableTypes, .hintNotObeyed, .ignoredDirective, .unknownOption, .cartesianProduct: true
-            case .procedureWarning, .parametersNotProvided: true
+            case .procedureWarning, .parametersNotProvided, .requestCommitted: true
             }
         }
 
@@ -53,6 +55,11 @@ package struct QueryNotification: Sendable {
     package let offset: Int
     /// Counted from 1.
     package let position: (line: Int, column: Int)
+}
+
+extension QueryNotification {
+    /// About a statement as a whole.
+    package init(_ subject: Subject) { self.init(subject: subject, offset: 0, position: (line: 1, column: 1)) }
 }
 
 extension PlanContext {

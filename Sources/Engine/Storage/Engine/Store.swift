@@ -148,7 +148,7 @@ public final class Store: Sendable {
     public let locks = LockManager()
     let populations = Populations()
     let searchMerges = SearchMerges()
-    let requests: AppliedRequests
+    package let requests: AppliedRequests
     package let schemaWatch = StoreWatch()
     package let checkpointMeter = CheckpointMeter()
     /// Tells of transactions that have become readable.

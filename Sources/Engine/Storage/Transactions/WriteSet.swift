@@ -143,11 +143,16 @@ package struct WriteSet: Sendable {
     }
 
     /// Adds a tag to a write set that has no request id.
-    package static func tagged(_ bytes: [UInt8], with tag: CommitTag) -> [UInt8] {
+    package static func tagged(_ bytes: [UInt8], with tag: CommitTag) -> [UInt8] { inserting(tag.text, into: bytes) }
+
+    /// The same with a request id.
+    package static func named(_ bytes: [UInt8], _ id: RequestID) -> [UInt8] { inserting(id.text, into: bytes) }
+
+    private static func inserting(_ id: String, into bytes: [UInt8]) -> [UInt8] {
         guard let version = bytes.first, version >= formatVersionWithoutRequest else { return bytes }
-        var writer = ByteWriter(reservingByteCount: bytes.count + 40)
+        var writer = ByteWriter(reservingByteCount: bytes.count + 4 + id.utf8.count)
         writer.write(max(version, formatVersionWithRequest))
-        writer.write(string: tag.text)
+        writer.write(string: id)
         // Later versions have an empty string there.
         writer.write(raw: bytes.dropFirst(version == formatVersionWithoutRequest ? 1 : 5))
         return writer.bytes

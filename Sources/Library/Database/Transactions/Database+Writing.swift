@@ -207,7 +207,7 @@ package struct BegunWrite<R: Sendable>: Sendable {
 
 /// What a transaction leaves behind that is ready to be committed.
 struct ReadyTransaction {
-    let writeSet: [UInt8]
+    var writeSet: [UInt8]
     let events: PendingEvents?
     let constraints: ConstraintWait?
     /// Gets the error of the commit, or nil when it has succeeded.
@@ -232,8 +232,13 @@ extension Database {
     /// a request that is looked up first need not run in vain.
     func requireNew(_ requestID: RequestID?) throws(GraphError) {
         // Without a store nothing is known. That must not replace the error of a commit, whose outcome may be unknown.
-        guard let requestID, let first = (try? pipeline.readableStore())?.transaction(of: requestID) else { return }
+        guard let requestID, let first = committedRequest(like: requestID)?.transaction else { return }
         throw .committedBefore(requestID, in: first)
+    }
+
+    /// The request with the same ``RequestID/key``, if it is known here to be carried out.
+    package func committedRequest(like id: RequestID) -> CommittedRequest? {
+        (try? pipeline.readableStore())?.requests.first(like: id)
     }
 
     func makeSession(_ waiting: LockSession.Waiting, _ isolation: IsolationLevel?) throws(GraphError) -> LockSession {

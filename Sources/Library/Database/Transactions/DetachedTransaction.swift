@@ -28,6 +28,8 @@ public final class DetachedTransaction: Sendable {
     /// Locked for the time of a step; ``isBusy`` sees to it that nobody waits for that.
     private let state = Monitor(State())
     private let isBusy = Atomic<Bool>(false)
+    /// See ``name(_:)``.
+    private let lateRequestID: Mutex<RequestID?> = Mutex(nil)
 
     /// Steps that may be under way at once. Each may wait for a lock and needs a thread that stands in for its own.
     static let stepCountMaximum = 1024
@@ -70,6 +72,12 @@ public final class DetachedTransaction: Sendable {
             end()
             throw error
         }
+    }
+
+    /// Gives a request id to a transaction that has begun without one, because the id depends on its statements.
+    package func name(_ id: RequestID) {
+        invariant(requestID == nil, "a transaction gets a second request id")
+        lateRequestID.withLock { $0 = id }
     }
 
     /// Runs a last step and commits; the transaction has ended then, in any case but those in which ``run(_:)`` changes
@@ -179,8 +187,11 @@ public final class DetachedTransaction: Sendable {
         do throws(GraphError) {
             return try step(control) { runner throws(GraphError) in
                 let value = try prepare(&runner)
-                let ready = try runner.execute { transaction throws(GraphError) in
+                var ready = try runner.execute { transaction throws(GraphError) in
                     try database.makeReady(transaction, hasLocks: transaction.defersLocks)
+                }
+                if let id = lateRequestID.withLock({ $0 }), let unnamed = ready?.writeSet {
+                    ready?.writeSet = WriteSet.named(unnamed, id)
                 }
                 try listed?.requireNotTerminated()
                 return (value, ready)

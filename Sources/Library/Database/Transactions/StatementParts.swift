@@ -72,15 +72,17 @@ extension Database {
         guard query.commitsParts, statement.request.snapshot == nil, transaction.isReadOnly else {
             return (try run(query, statement, control, consumer, in: transaction), nil)
         }
-        if let requestID = statement.request.requestID {
-            throw GraphError(
-                .invalidRequest,
-                "a statement that commits in parts cannot have a request id (\(requestID)): it is more than one transaction"
-            )
-        }
+        if let requestID = statement.request.requestID { throw Self.refusalOfParts(with: requestID) }
         let parts = StatementParts(self, query, control, statement.request.isolation)
         let consumer = try run(query, statement, control, consumer, in: transaction, parts)
         return (consumer, parts.lastTransactionID)
+    }
+
+    private static func refusalOfParts(with requestID: RequestID) -> GraphError {
+        let name = requestID.isExclusive ? "martlet.request_id" : requestID.text
+        return GraphError(
+            .invalidRequest,
+            "a statement that commits in parts cannot have a request id (\(name)): it is more than one transaction")
     }
 
     /// Runs a statement of an open transaction. With ``Options/commitsBatchesSeparately``, a procedure commits its
@@ -93,6 +95,7 @@ extension Database {
         guard query.commitsParts, !query.needsCommits, options.commitsBatchesSeparately, transaction.defersLocks,
             !transaction.hasWrites
         else { return try run(query, statement, control, consumer, in: transaction) }
+        if let id = statement.request.requestID, id.isExclusive { throw Self.refusalOfParts(with: id) }
         let parts = StatementParts(self, query, control, transaction.locks?.isolation)
         defer { transaction.lastSeparateCommit = parts.lastTransactionID ?? transaction.lastSeparateCommit }
         return try run(query, statement, control, consumer, in: transaction, parts)

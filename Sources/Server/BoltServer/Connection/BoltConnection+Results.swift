@@ -49,12 +49,18 @@ extension BoltConnection {
         statement.request.isolation = settings.isolation
         statement.request.timeout = query.transaction.timeout
         statement.request.origin = origin(of: query.transaction)
-        guard database.isReady(for: statement.request) else {
+        var named = try NamedRequest(query.transaction, of: identity)
+        named?.add(query)
+        statement.request.requestID = named?.id
+        guard named == nil, database.isReady(for: statement.request) else {
             let control = database.makeControl(statement.request)
             statement.control = control
             return start(control, queryID: nil, keepsWritten: true) {
-                [database, statement] _, makeEncoder throws(GraphError) in
-                try await database.query(statement, makeEncoder)
+                [database, statement, named] pipe, makeEncoder throws(GraphError) in
+                do throws(GraphError) { return try await database.query(statement, makeEncoder) } catch {
+                    guard let named else { throw error }
+                    return try named.replay(after: error, in: database, pipe, makeEncoder())
+                }
             }
         }
         guard let ready = try runAtOnce(statement, queryID: nil) else { return .done }

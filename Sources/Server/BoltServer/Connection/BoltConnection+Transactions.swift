@@ -19,6 +19,8 @@ struct OpenTransaction {
     let origin: QueryOrigin
     /// What BEGIN has said, until the first statement comes. That one may take the transaction to another database.
     var request: TransactionRequest?
+    /// Set if it has a request id.
+    var named: NamedRequest?
     /// Whether a statement has run that may have written.
     var hasRun = false
     /// The last transaction that it has seen.
@@ -114,7 +116,9 @@ extension BoltConnection {
     private func open(_ request: TransactionRequest, until deadline: UInt64?) throws(GraphError) {
         let work: OpenTransaction.Work
         let origin = origin(of: request)
-        if let refusal = request.isReadOnly ? .writeInReadMode : database.refusalToWrite {
+        var named = try NamedRequest(request, of: identity)
+        if let refusal = request.isReadOnly ? .writeInReadMode : named?.lookUp(in: database) ?? database.refusalToWrite
+        {
             let (snapshot, level) = (try database.snapshot(), settings.isolation ?? database.defaultIsolation)
             let listed = ListedTransaction(in: database.engine.running, origin: origin)
             if level != .readCommitted { listed.snapshot = snapshot }
@@ -126,6 +130,7 @@ extension BoltConnection {
         }
         lastStep = nil
         transaction = OpenTransaction(work, deadline: deadline, origin)
+        transaction?.named = named
         if let deadline, case .writes(let detached) = work {
             let timeLeft = deadline - min(deadline, monotonicNanoseconds())
             // While a client does nothing its locks would be held for ever. A statement that runs has the limit itself.
@@ -170,9 +175,12 @@ extension BoltConnection {
     }
 
     private func run(_ query: Query, queryID: Int?, isFirst: Bool) throws(GraphError) -> BoltSession.Ending? {
+        transaction?.named?.add(query)
         guard let transaction else { throw GraphError(.transactionClosed, "there is no transaction") }
         try transaction.requireTime()
+        let named = transaction.named
         var statement = Statement(query.text, parameters: query.parameters)
+        statement.request.requestID = named?.id
         statement.memory = query.memory
         statement.request.origin = current(transaction.origin)
         if let deadline = transaction.deadline {
@@ -188,8 +196,11 @@ extension BoltConnection {
             guard let ready = try runAtOnce(statement, queryID: queryID) else { return .done }
             listed.control = ready.control
             return start(ready.control, queryID: queryID, keepsWritten: false) {
-                [database] _, makeEncoder throws(GraphError) in
-                try await database.query(ready, makeEncoder)
+                [database] pipe, makeEncoder throws(GraphError) in
+                do throws(GraphError) { return try await database.query(ready, makeEncoder) } catch {
+                    guard let named, let first = error.committedTransaction else { throw error }
+                    return (named.skip(after: first, pipe, makeEncoder()), nil)
+                }
             }
         case .writes(let detached):
             // One statement runs at a time: the rest of what the others give is kept meanwhile.
@@ -215,6 +226,7 @@ extension BoltConnection {
                     } catch {
                         // The transaction goes on.
                         if pipe.mayEndEarly { return nil }
+                        let error = named?.translate(error, in: database) ?? error
                         throw isFirst && database.id == .default ? error.asTransientAfterMove : error
                     }
                 }
@@ -235,12 +247,17 @@ extension BoltConnection {
         // What has rows left is carried out to its end all the same.
         for case (_, .running(let pipe)) in results { pipe.drop() }
         results = []
+        if let named = transaction.named, let first = named.replayed { return endReplay(named, of: first, transaction) }
         guard case .writes(let detached) = transaction.work, transaction.hasRun else {
             if case .writes(let detached) = transaction.work { try? detached.rollBack() }
             answerCommit(transaction.snapshot ?? (try? database.snapshot())?.beginRead().snapshotTransactionID)
             return .done
         }
-        if commitBriefly(detached, snapshot: transaction.snapshot) { return nil }
+        if let named = transaction.named {
+            detached.name(named.id)
+        } else if commitBriefly(detached, snapshot: transaction.snapshot) {
+            return nil
+        }
         let lastStep = lastStep.take()
         Task(executorPreference: executor) { [self] in
             await lastStep?.value
@@ -249,10 +266,23 @@ extension BoltConnection {
                 answerCommit(result.transactionID ?? transaction.snapshot)
                 ended(.done)
             } catch {
-                ended(.failed(error))
+                ended(.failed(transaction.named?.translate(error, in: database) ?? error))
             }
         }
         return nil
+    }
+
+    /// A replay that has only read has skipped nothing, and may differ from the first try.
+    private func endReplay(
+        _ named: NamedRequest, of first: CommittedRequest, _ transaction: OpenTransaction
+    ) -> BoltSession.Ending {
+        do throws(GraphError) {
+            if named.skipped.withLock({ $0 }) { _ = try named.requireSame(as: first) }
+        } catch {
+            return .failed(error)
+        }
+        answerCommit(max(first.transaction, transaction.snapshot ?? .zero))
+        return .done
     }
 
     func answerCommit(_ transactionID: TransactionID?) {

@@ -49,6 +49,13 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         changesSystem = query.changesSystem
     }
 
+    /// Stands for a statement that writes, and does not run.
+    mutating func skip(_ notification: QueryNotification, seeing snapshot: TransactionID) {
+        summary.kind = .writes
+        summary.snapshot = snapshot
+        summary.notifications = [notification]
+    }
+
     package mutating func begin(columns: [String], in transaction: Transaction) {
         meter = MemoryMeter(.results, in: transaction.memory)
         writer.meter = meter

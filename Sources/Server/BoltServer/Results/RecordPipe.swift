@@ -74,6 +74,9 @@ package final class RecordPipe: Sendable {
         if isNews { tellNews() }
     }
 
+    /// The same for a statement that is skipped. It may have run in vain, and its client may know its columns.
+    func beginUnlessBegun(_ summary: ResultSummary) { if state.withLock({ $0.beginning == nil }) { begin(summary) } }
+
     /// Whether records are to be made at all.
     package var wantsRecords: Bool {
         state.withLock { state in
