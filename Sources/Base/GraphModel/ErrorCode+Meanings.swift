@@ -75,6 +75,7 @@ extension ErrorCode {
         (.unavailable, "The server starts, stops, or copies a store. Ask another member"),
         (.memoryBudget, "The memory budget or the space for spilled rows is used up. Nothing was applied: retry later"),
         (.overloaded, "Too many requests wait. Nothing was applied: retry later"),
+        (.diskFull, "The disk has only its reserve left. Nothing was applied: delete data, or enlarge the disk"),
         (.outcomeUnknown, "**The write may or may not be committed.** Send it again with its request id"),
         (.requestCommitted, "Not an error: a request with this id was committed before, and was not carried out again"),
         (.requestIDReused, "`martlet.request_id` was committed before, with other statements. Nothing was applied now"),

@@ -202,6 +202,9 @@ public struct ErrorCode: Hashable, Sendable, CustomStringConvertible {
         legacyException: "DatabaseUnavailableException")
     public static let overloaded = ErrorCode(
         "Neo.TransientError.General.Overloaded", httpStatus: 503, legacyException: "OverloadedException")
+    /// The disk has only its reserve left, which is for deletions. Nothing was applied.
+    public static let diskFull: ErrorCode = ErrorCode(
+        "Neo.TransientError.General.DiskFull", httpStatus: 503, legacyException: "DiskFullException")
     /// The server's memory budget has no room now. Nothing was applied.
     public static let memoryBudget = ErrorCode(
         "Neo.TransientError.General.MemoryPoolOutOfMemoryError", httpStatus: 503,

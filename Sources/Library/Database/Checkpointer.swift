@@ -10,6 +10,7 @@ final class Checkpointer: Sendable {
     private let lockChore: Chore = Chore(.lockWaits)
     private let scrubChore: Chore = Chore(.scrubs)
     private let mergeChore: Chore = Chore(.searchMerges)
+    private let spaceKeeper: SpaceKeeper = SpaceKeeper()
     private let checkpoints = BackgroundJob("checkpoints")
     private let merges = BackgroundJob("merges of search indexes")
     private let schedule = Mutex(CheckpointSchedule())
@@ -32,6 +33,7 @@ final class Checkpointer: Sendable {
         }
         mergeChore.start(on: currentStore, dozing: .atRest, when: isMergeDue) { [self] in mergeSearchIndexes($0, note) }
         scrubChore.start(on: currentStore, when: isScrubDue, scrubNext)
+        spaceKeeper.start(note: note, currentStore)
     }
 
     // MARK: Checkpoints
@@ -108,5 +110,6 @@ final class Checkpointer: Sendable {
         checkpointChore.stop()
         lockChore.stop()
         scrubChore.stop()
+        spaceKeeper.stop()
     }
 }

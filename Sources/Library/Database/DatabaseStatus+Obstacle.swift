@@ -19,6 +19,11 @@ extension DatabaseStatus {
             code: "store_failed", summary: "the store has failed", description: "the store cannot be written",
             nextStep: "read the server's log, and follow docs/operating/repair.md")
 
+        static let diskFull: Self = Self(
+            code: "disk_full", summary: "the disks are full",
+            description: "the disks are full: writes that add data are refused, and deletions go on",
+            nextStep: "delete data or enlarge the disks; writes resume by themselves")
+
         static let memberStalled = Self(
             code: "member_stalled", summary: "the member stands still",
             description: "this member takes no part in the cluster: it waits for its disk, or for a processor",

@@ -111,12 +111,14 @@ public final class SingleDatabase: CommitPipeline {
         let failure = store.failure ?? store.foundDamage
         status.isReadable = !isClosed.load(ordering: .relaxed) && store.foundDamage == nil
         status.isWritableMaster = status.isReadable && failure == nil && !store.options.isReadOnly
+        let lackOfSpace = store.options.isReadOnly ? nil : store.space.problem
+        if lackOfSpace != nil { status.obstacle = .diskFull }
         if failure != nil { status.obstacle = .storeFailed }
         status.storeID = store.storeID
         status.last = store.last
         status.applied = store.applied
         status.problem =
-            failure?.message
+            failure?.message ?? lackOfSpace
             ?? (store.options.isReadOnly ? "the store is open read-only (read_only=true)" : checkpointer.problem)
         return status
     }

@@ -11,6 +11,8 @@ extension ChoreCrew {
     static let schemaSteps: ChoreCrew = ChoreCrew(name: "martlet-schema", intervalNanoseconds: 50 * millisecond)
     static let searchMerges: ChoreCrew = ChoreCrew(name: "martlet-search", intervalNanoseconds: 500 * millisecond)
 
+    static let diskSpace: ChoreCrew = ChoreCrew(name: "martlet-space", intervalNanoseconds: 200 * millisecond)
+
     static let scrubs: ChoreCrew = {
         var limits = Limits()
         limits.runningCountMaximum = 1

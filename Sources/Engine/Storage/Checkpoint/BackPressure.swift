@@ -11,6 +11,8 @@ internal import Synchronization
 /// One large transaction may exceed the limit by itself, and its checkpoint takes long. Meanwhile small commits go on, until
 /// they have used up an allowance.
 ///
+/// While checkpoints fail, a member's log stands still a little above the limit. Its master goes on without it.
+///
 /// The stores of a server share one budget. Together they get what one of them would get alone, in equal parts.
 final class BackPressure: Sendable {
     private static let stallNanoseconds: UInt64 = 1_000_000_000
@@ -26,7 +28,15 @@ final class BackPressure: Sendable {
     private let checkpointing = Monitor(false)
     private let reservation: MemoryReservation
 
-    init(checkpointByteCount: Int, _ memory: MemoryBudget) {
+    private let isClustered: Bool
+    private let isClosed: Atomic<Bool> = Atomic(false)
+    /// Of checkpoints in a row.
+    private let failureCount: Atomic<Int> = Atomic(0)
+    let space: DiskSpace
+
+    init(checkpointByteCount: Int, _ memory: MemoryBudget, _ space: DiskSpace, isClustered: Bool) {
+        self.space = space
+        self.isClustered = isClustered
         limit = max(min(checkpointByteCount, .max / 3) * 3, 8 << 20)
         allowance = limit / 8
         reservation = MemoryReservation(.unmergedChanges, in: memory)
@@ -83,8 +93,32 @@ final class BackPressure: Sendable {
         set { checkpointing.change { $0 = newValue } }
     }
 
+    /// One failure may be an accident.
+    var checkpointsFail: Bool { failureCount.load(ordering: .relaxed) >= 2 }
+
+    func noteCheckpoint(hasFailed: Bool) {
+        if hasFailed { failureCount.add(1, ordering: .relaxed) } else { failureCount.store(0, ordering: .relaxed) }
+    }
+
+    /// Ends a stall that waits for checkpoints to work again.
+    func close() {
+        isClosed.store(true, ordering: .relaxed)
+        checkpointing.signal()
+    }
+
+    /// A master stops at the limit. The margin lets slaves in the same state take all that it has ordered, and a new epoch.
+    private var holdsLog: Bool {
+        isClustered && checkpointsFail && backlogByteCount >= limit + 2 * allowance
+            && !isClosed.load(ordering: .relaxed)
+    }
+
     /// - Parameter byteCount: of the entries that are about to be written.
     func stall(before byteCount: Int) {
+        while holdsLog {
+            _ = checkpointing.wait(untilNanoseconds: monotonicNanoseconds() + Self.stallNanoseconds) { _ in
+                holdsLog ? nil : true
+            }
+        }
         guard byteCount <= Self.smallByteCountMaximum ? holdsBackSmallCommits : isSaturated else { return }
         _ = checkpointing.wait(untilNanoseconds: monotonicNanoseconds() + Self.stallNanoseconds) {
             $0 && isSaturated ? nil : true

@@ -8,7 +8,11 @@ extension Store {
 
     /// Whether the overlay has grown enough for the next checkpoint.
     public var isCheckpointDue: Bool {
-        !options.isReadOnly && (backlogByteCount >= options.checkpointByteCount || backPressure.crowdsOthers)
+        guard !options.isReadOnly else { return false }
+        // Only a checkpoint returns the space of what was deleted.
+        if space.level == .full, applied.transactionID > checkpointed.transactionID { return true }
+        let threshold = min(options.checkpointByteCount, space.portionByteCount ?? .max)
+        return backlogByteCount >= threshold || backPressure.crowdsOthers
     }
 
     /// Roughly the time that readers have lost to unmerged changes since the last checkpoint.
@@ -48,6 +52,7 @@ extension Store {
             let hasOtherWork = populated != nil || built != nil
             let freezing = applying.withLock { _ in freeze(installing: populated?.rule, evenIfUnchanged: hasOtherWork) }
             guard let (frozen, freshSchema, requests) = freezing else { return checkpointed.transactionID }
+            defer { backPressure.noteCheckpoint(hasFailed: checkpointed != frozen.position) }
             var search = SearchCheckpoint()
             let manifest: Manifest
             do throws(GraphError) {

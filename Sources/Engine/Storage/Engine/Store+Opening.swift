@@ -42,7 +42,12 @@ extension Store {
         // Without slaves, only transactions that refresh their snapshots read the latest entries often, and they read few.
         // A server may have a thousand such logs.
         logOptions.tailByteCountMaximum = options.isClustered ? options.logTailByteCountMaximum : 64 << 10
-        let backPressure = BackPressure(checkpointByteCount: options.checkpointByteCount, memory)
+        let space = DiskSpace(of: directory, fileSystem, reserveByteCount: options.reserveByteCount, memory)
+        logOptions.space = space
+        // The other members go on meanwhile. A store that stands alone has to tell its clients.
+        logOptions.waitsForSpace = options.isClustered && options.usesLogThread
+        let backPressure = BackPressure(
+            checkpointByteCount: options.checkpointByteCount, memory, space, isClustered: options.isClustered)
         if options.usesLogThread { logOptions.beforeWrite = backPressure.stall(before:) }
         let (log, recovery) = try TransactionLog.open(
             directory: directory, fileSystem: fileSystem, storeID: manifest.storeID, checkpoint: manifest.position,

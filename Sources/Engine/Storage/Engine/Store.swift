@@ -74,6 +74,8 @@ public final class Store: Sendable {
         /// A write set of this size is a ``PreparedCommit``. Smaller ones are not worth a layer of their own.
         package var preparedByteCountMinimum = 4 << 20
         package var compaction = CompactionPolicy()
+        /// What ``DiskSpace`` keeps free; nil goes by the size of the disk.
+        package var reserveByteCount: Int?
         /// The budget of the server that has the store; nil gives the store one of its own, without a limit.
         package var memory: MemoryBudget?
         /// The longest delay of a single commit, in ms. Commits are delayed when the overlay is larger than twice
@@ -258,6 +260,9 @@ public final class Store: Sendable {
     package var backlogByteCount: Int { backPressure.backlogByteCount }
     /// Whether writers have to wait for a checkpoint.
     package var isSaturated: Bool { backPressure.isSaturated }
+    /// Whether the last checkpoints have failed.
+    package var checkpointsFail: Bool { backPressure.checkpointsFail }
+    package var space: DiskSpace { backPressure.space }
     /// Whether a small commit need not wait: checkpoints keep up, or one of them is merging what is too much.
     package var admitsSmallCommits: Bool {
         isSaturated ? !backPressure.holdsBackSmallCommits : commitDelayNanoseconds == 0
@@ -363,6 +368,7 @@ public final class Store: Sendable {
     /// of indexes has stopped. Snapshots can still be read, but this store no longer changes its directory, and another
     /// one may open it.
     public func close() {
+        backPressure.close()
         log.stop()
         populations.stop()
         searchMerges.running.withLock { _ in }

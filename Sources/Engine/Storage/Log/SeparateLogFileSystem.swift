@@ -2,7 +2,7 @@ package import FileSystem
 
 /// The machine's file system, but new log files lie in a directory of their own. The store has a symbolic link to each, so
 /// tools find the log without a setting, and a store directory that is renamed takes its log along.
-package struct SeparateLogFileSystem: FileSystem {
+package struct SeparateLogFileSystem: MeasurableFileSystem {
     private let disk = POSIXFileSystem()
     private let logDirectory: String
 
@@ -29,6 +29,10 @@ package struct SeparateLogFileSystem: FileSystem {
         try disk.remove(path)
         try disk.syncDirectory(parentDirectory(path))
         try disk.remove(target)
+    }
+
+    package func volumes(of directory: String) -> [VolumeSpace] {
+        disk.volumes(of: directory) + disk.volumes(of: logDirectory)
     }
 
     package func exists(_ path: String) -> Bool { disk.exists(path) }

@@ -39,7 +39,7 @@ extension TransactionLog {
             while count < last, state.files[count + 1].before.transactionID <= checkpoint { count += 1 }
             return (Array(state.files[..<count]), Array(state.files[count...]))
         }
-        var count = try removableCount(superfluous, kept, now, options.retention)
+        var count = try removableCount(superfluous, kept, now, retention)
         if let changes, count > 0 {
             let uncaptured = followers(superfluous, kept).count { $0.before.transactionID <= changes.start }
             let tooOld = try removableCount(superfluous, kept, now, .age(changes.kept.age.rawValue))

@@ -23,6 +23,9 @@ package final class TransactionLog: Sendable {
         package var syncs = true
         /// Called with the size of each write before it, which it may delay.
         var beforeWrite: (@Sendable (_ byteCount: Int) -> Void)?
+        var space: DiskSpace?
+        /// Whether a full disk holds the log up until there is room. Otherwise the log fails.
+        var waitsForSpace: Bool = false
         /// See ``Store/Options/logIdleNanoseconds``.
         var idleNanoseconds: UInt64 = Store.Options().logIdleNanoseconds
         package init() {}
@@ -39,6 +42,8 @@ package final class TransactionLog: Sendable {
         var tail = ReleasingQueue<LogRecord>()
         var tailByteCount = 0
         var isWriting = false
+        /// Whether the next file has been begun, and is not in ``files`` yet.
+        var isRotating: Bool = false
         /// Whether entries are written without a call of ``TransactionLog/flush()``.
         var usesThread: Bool = false
         /// Whether the log's thread runs or has been asked for. With `usesThread`, it holds while anything is pending.
@@ -176,12 +181,9 @@ package final class TransactionLog: Sendable {
         guard let end = batch.last?.position else { return }
         options.beforeWrite?(batch.reduce(0) { $0 + $1.bytes.count })
         do throws(FileError) {
-            var current = state.withLock { $0.files[$0.files.count - 1] }
-            if current.endOffset >= options.rotationByteCount, let first = batch.first {
-                current = try rotate(
-                    before: LogPosition(
-                        epoch: durable.epoch, transactionID: durable.transactionID, checksum: first.previousChecksum))
-            }
+            var current: LogFile
+            let allocated: UInt64
+            (current, allocated) = try makeRoom(for: batch)
             // Drops this copy's reference to the offsets. With two references the array would be copied as a whole when
             // the new ones are appended.
             current.offsets = nil
@@ -191,13 +193,6 @@ package final class TransactionLog: Sendable {
             for record in batch {
                 offsets.append(newEnd)
                 newEnd += UInt64(record.bytes.count)
-            }
-            var allocated = current.allocatedByteCount
-            if newEnd > allocated {
-                // Files that are rotated early also grow in smaller steps.
-                let step = min(options.preallocationByteCount, max(options.rotationByteCount, 4096))
-                allocated = (newEnd / step + 1) * step
-                try current.file.preallocate(to: allocated)
             }
             let zeroCount = options.syncs ? Self.zeroCount(behind: current.endOffset..<newEnd, within: allocated) : 0
             let start = monotonicNanoseconds()
@@ -268,12 +263,6 @@ package final class TransactionLog: Sendable {
         }
         joined += repeatElement(0, count: zeroCount)
         try write(joined)
-    }
-
-    private func rotate(before: LogPosition) throws(FileError) -> LogFile {
-        let file = try LogFile.create(in: directory, fileSystem, storeID: storeID, before: before)
-        state.withLock { $0.files.append(file) }
-        return file
     }
 
     /// Removes every entry after a transaction, including those that are not written yet. Only entries that were never

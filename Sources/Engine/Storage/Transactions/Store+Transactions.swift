@@ -99,6 +99,7 @@ public final class LocalCommitter: Sendable {
     ) throws(GraphError) -> TransactionID {
         if let failure = failure.withLock({ $0 }) { throw failure }
         try store.requireAppendable()
+        try store.space.admit(writeSet)
         do throws(GraphError) { return try order(writeSet, wakesLog: wakesLog, done: done) } catch {
             guard let first = error.committedTransaction else { throw error }
             whenApplied(first) { isApplied in

@@ -174,6 +174,14 @@ struct MetricsPage: Sendable {
         page.gauge(
             "martlet_captured_since_transaction", "Last transaction before the oldest captured change",
             changes?.start.rawValue ?? 0)
+        if let space = store.space.reading {
+            page.gauge(
+                "martlet_spare_disk_bytes", "What writes may still add before they are refused",
+                UInt64(clamping: space.spareByteCount))
+        }
+        page.flag(
+            "martlet_disk_short", "Whether less than twice the reserve is spare, so that old log is given up",
+            store.space.level != .ample)
         checkpointMetrics(store.checkpointMeter.figures, &page)
         lockMetrics(store.locks.statistics, &page)
     }

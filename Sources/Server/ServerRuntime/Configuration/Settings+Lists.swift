@@ -39,7 +39,7 @@ extension Settings {
             relationshipAutoIndexing.key,
             relationshipKeys.key, readOnly.key, referenceNode.key, lockTimeout.key, isolation.key, separateBatches.key,
             transactionLimit.key, checkpointThreshold.key, checkpointInterval.key, scrubInterval.key,
-            transactionLogDirectory.key, logRotation.key,
+            diskReserve.key, transactionLogDirectory.key, logRotation.key,
             logRetention.key, changeAge.key, changeSize.key,
             serverID.key, haServer.key, haListenAddress.key, mayFound.key, waitsForFounders.key, coordinators.key,
             coordinator.key, coordinatorClientPort.key, coordination.key, etcdTLS.key, etcdAuthority.key,

@@ -33,6 +33,10 @@ extension Settings {
     static let scrubInterval = Setting<Milliseconds>(
         "martlet.scrub.interval", default: "1d", allowed: "a duration; 0 is never",
         "Pause between two passes that compare the store files with their checksums, at 16 MB/s", parse: Parse.duration)
+    static let diskReserve: OptionalSetting<UInt64> = OptionalSetting<UInt64>(
+        "martlet.disk.reserve", allowed: "bytes, or with k, M, G; 0 refuses no write",
+        "Disk space that is kept for checkpoints and deletions; absent: an eighth of the disk, and at most 256M",
+        parse: { Parse.byteCount($0).flatMap { $0 <= 1 << 50 ? $0 : nil } })
     static let transactionLogDirectory = OptionalSetting<String>(
         "martlet.transaction_log.directory", allowed: "the path of a directory that exists",
         "Where new files of the transaction log go, for a disk of their own; absent: into the store", parse: Parse.text)

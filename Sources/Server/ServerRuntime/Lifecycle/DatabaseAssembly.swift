@@ -103,6 +103,7 @@ extension Store.Options {
         checkpointInterval = configuration.value(Settings.checkpointInterval)
         createsReferenceNode = configuration.value(Settings.referenceNode) == .true
         defersReferenceNode = configuration.value(Settings.referenceNode) == .auto
+        reserveByteCount = configuration.value(Settings.diskReserve).map { Int($0) }
         scrubInterval = configuration.value(Settings.scrubInterval)
         logRotationByteCount = configuration.value(Settings.logRotation)
         logRetention = configuration.value(Settings.logRetention)

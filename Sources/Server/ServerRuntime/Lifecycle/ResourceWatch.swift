@@ -99,7 +99,7 @@ package struct ResourceWarnings: Sendable {
             let left = usage.availableDiskByteCount
             return (
                 left, usage.diskByteCount,
-                "the disk of the store has \(left >> 20) MiB left; when it is full, no write is taken"
+                "the disk of the store has \(left >> 20) MiB left; when only martlet.disk.reserve is, no write that adds data is taken"
             )
         }
     }
