@@ -67,6 +67,12 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case electsInFixedTime
     /// A master stays, however slow its disk is.
     case keepsSlowMaster
+    /// A slave with a slow disk takes writes, and keeps its locks while it waits for that.
+    case waitsForOwnDisk
+    /// Of two members, a slow one stays in the sync set.
+    case keepsSlowPartner
+    /// A master stays although its disk is full, or its checkpoints fail.
+    case keepsFullMaster
     /// A master that no quorum answers goes on sending heartbeats to all.
     case rulesWithoutQuorum
     /// The preferred member gets the mastership whenever it answers the master.

@@ -1,3 +1,4 @@
+internal import Coordination
 internal import GraphModel
 
 // Who ought to be in the sync set, and why.
@@ -9,7 +10,9 @@ extension MasterReplication {
     ) -> (set: [MemberID], reason: Reason)? {
         guard proposal == nil, let epochStart else { return nil }
         if commitPoint >= epochStart,
-            let id = electable.first(where: { !syncSet.contains($0) && followsClosely($0, now: now) })
+            let id = electable.first(where: {
+                !syncSet.contains($0) && followsClosely($0, now: now) && peers[$0]?.slowness == nil
+            })
         {
             return ((syncSet + [id]).sorted(), Reason(members: [id], cause: .caughtUp))
         }
@@ -42,6 +45,7 @@ extension MasterReplication {
         // A member talks but takes no part: it copies a store, or its disk hangs. A large transaction looks like the
         // latter for a while, hence the longer time.
         guard let peer = peers[id] else { return nil }
+        if let time = peer.slowness?.heldUpFor, time >= options.leaseTime * 3 { return .slowDisk(time) }
         let time = now.milliseconds(since: peer.movedAt ?? peer.beganAt ?? startedAt)
         if peer.isCopyingStore { return time >= options.syncTimeout ? .copiesStore(time) : nil }
         return time >= Milliseconds(options.syncTimeout.rawValue * 3) ? .standsStill(time) : nil

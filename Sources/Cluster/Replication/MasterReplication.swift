@@ -23,6 +23,7 @@ struct MasterReplication: Sendable {
             case silent(Milliseconds)
             case gone(Milliseconds)
             case standsStill(Milliseconds)
+            case slowDisk(Milliseconds)
             case copiesStore(Milliseconds)
             case removed
             case slaveOnly
@@ -34,7 +35,7 @@ struct MasterReplication: Sendable {
         var isTrouble: Bool {
             switch cause {
             case .caughtUp, .removed, .slaveOnly: false
-            case .silent, .gone, .standsStill, .copiesStore: true
+            case .silent, .gone, .standsStill, .slowDisk, .copiesStore: true
             }
         }
 
@@ -46,6 +47,7 @@ struct MasterReplication: Sendable {
             case .silent(let time): "\(who) out: silent for \(time)"
             case .gone(let time): "\(who) out: connection refused, silent for \(time)"
             case .standsStill(let time): "\(who) out: has written nothing to its disk for \(time)"
+            case .slowDisk(let time): "\(who) out: its slow disk has held up commits for \(time)"
             case .copiesStore(let time): "\(who) out: has copied a store for \(time)"
             case .removed: "\(who) out: an operator takes it out of the cluster"
             case .slaveOnly: "\(who) out: is slave-only now"

@@ -13,7 +13,7 @@ extension MemberCore {
         }
         return Vitals(
             diskWait: disk.wait(now: now), heard: heard.sorted(), roundTrip: roundTripToQuorum(now),
-            obstacle: isMaster ? obstacle(now: now) : nil, revision: register?.revision ?? 0)
+            obstacle: isMaster ? obstacle(now: now) : disk.conditions.defect, revision: register?.revision ?? 0)
     }
 
     private func hears(_ member: MemberID, _ now: Instant) -> Bool { isRecent(health.heardAt[member], now) }
@@ -24,8 +24,8 @@ extension MemberCore {
 
     // MARK: Successors
 
-    /// Whether a member would do as well as master as this one: it reaches a quorum, and its disk and its links are not
-    /// much slower.
+    /// Whether a member would do as well as master as this one: it reaches a quorum, its disk and its links are not
+    /// much slower, and it has room.
     func isFit(_ member: MemberID, _ master: MasterReplication, _ now: Instant) -> Bool {
         guard choosesFitSuccessors, let own = health.vitals[member] else { return true }
         let linkedCount = answering(master, now).count { other in
@@ -36,7 +36,17 @@ extension MemberCore {
         // Half of what makes a master leave, so that no member is good enough to get the mastership and too slow to keep it.
         let hasQuickDisk = own.diskWait <= toleratedWait(beside: disk.wait(now: now)) / 2
         let hasQuickLinks = own.roundTrip ?? 0 <= toleratedWait(beside: roundTripToQuorum(now) ?? 0) / 2
-        return reachesQuorum && hasQuickDisk && hasQuickLinks
+        return reachesQuorum && hasQuickDisk && hasQuickLinks && (!hasDefect(member) || disk.conditions.defect != nil)
+    }
+
+    private func hasDefect(_ slave: MemberID) -> Bool {
+        let told = health.vitals[slave]?.obstacle
+        return told == .ownDiskFull || told == .ownCheckpointsFail
+    }
+
+    /// How many other members it takes to commit without this master.
+    private func neededCount(without master: MasterReplication) -> Int {
+        maySplitPair(master) ? 1 : Quorum.write(master.syncSet.count)
     }
 
     // MARK: A slow disk
@@ -47,20 +57,30 @@ extension MemberCore {
         return wait * factor + options.leaseTime / 2
     }
 
-    /// Hands over once a quorum of other members has been waiting for this one's disk for three leases, without one quick
-    /// write between. Where all disks are slow, none is beyond the tolerance. Called once per heartbeat.
+    /// A slave gets more time than a master, which every commit waits for.
+    func toleratedWaitOfSlave(beside wait: Milliseconds) -> Milliseconds {
+        toleratedWait(beside: wait) + options.leaseTime / 2
+    }
+
+    /// Hands over once a quorum of other members has been waiting for this one's disk for three leases in all, or at once
+    /// when that hangs. The count begins anew only when the mean wait is tolerable again, so bursts add up. Where all disks
+    /// are slow, none is beyond the tolerance. Called once per heartbeat.
     mutating func leaveIfSlow(_ now: Instant, _ actions: inout [Action]) {
         withMaster { core, master in
             let others = core.answering(master, now)
-            let quorum = Quorum.write(master.syncSet.count)
+            let quorum = core.neededCount(without: master)
             let waits = others.compactMap { core.health.vitals[$0]?.diskWait }.sorted()
             let ownWait = core.disk.wait(now: now)
             guard core.leavesWhenSlow, master.handover?.awaitsOwnDiskUntil == nil, waits.count >= quorum,
                 ownWait > core.toleratedWait(beside: waits[quorum - 1])
             else { return master.behindFor = 0 }
             let aheadCount = others.count { master.acknowledged($0) > master.ownDurable }
-            if aheadCount >= quorum { master.behindFor = master.behindFor + core.beatInterval(now) }
-            guard master.behindFor >= core.options.leaseTime * 3 else { return }
+            let tolerated = core.toleratedWait(beside: waits[quorum - 1])
+            if aheadCount >= quorum, core.disk.latestWait(now: now) > tolerated {
+                master.behindFor = master.behindFor + core.beatInterval(now)
+            }
+            let hangs = core.disk.conditions.hangs && core.disk.conditions.hangTime > tolerated
+            guard master.behindFor >= core.options.leaseTime * 3 || hangs else { return }
             // A switchover that has begun for another reason is waiting for this disk too.
             var handover = master.handover ?? .init(target: nil, deadline: now)
             handover.deadline = now + core.options.handoverTimeout
@@ -72,6 +92,51 @@ extension MemberCore {
                     "begins a switchover: its disk takes \(ownWait) for a write, a quorum of the others \(waits[quorum - 1])"
                 ))
         }
+    }
+
+    /// Notes which slaves keep entries waiting for their disks, and for how long commits have waited with them.
+    mutating func watchSlavesDisks(_ now: Instant) {
+        withMaster { core, master in
+            let tolerated = core.toleratedWaitOfSlave(beside: core.disk.wait(now: now))
+            for (id, peer) in master.peers {
+                // The entries may also be waiting for a slow link.
+                let blamesDisk = core.health.vitals[id].map { $0.diskWait > tolerated } ?? false || core.hasDefect(id)
+                guard blamesDisk, let oldest = peer.oldestInFlight, now.milliseconds(since: oldest.sentAt) > tolerated
+                else {
+                    if let slowness = peer.slowness, now >= slowness.until { master.peers[id]?.slowness = nil }
+                    continue
+                }
+                let holdsUpCommits = core.maySplitPair(master) && master.commitPoint < master.ownDurable
+                let heldUpFor = (peer.slowness?.heldUpFor ?? 0) + (holdsUpCommits ? core.beatInterval(now) : 0)
+                master.peers[id]?.slowness = (now + core.options.leaseTime * 2, heldUpFor)
+            }
+        }
+    }
+
+    // MARK: No room
+
+    /// Hands over when its disk is full or its checkpoints fail, unless too many others are no better off.
+    mutating func leaveIfFull(_ now: Instant, _ actions: inout [Action]) {
+        guard leavesWhenFull, let defect = disk.conditions.defect else { return }
+        withMaster { core, master in
+            let sound = core.answering(master, now).filter { core.health.vitals[$0] != nil && !core.hasDefect($0) }
+            guard master.handover == nil, sound.count >= core.neededCount(without: master),
+                let next = core.best(of: sound, master, now), core.isFit(next, master, now)
+            else { return }
+            var handover = MasterReplication.Handover(target: next, deadline: now + core.options.handoverTimeout)
+            // Its log may be waiting for room.
+            handover.awaitsOwnDiskUntil = now + core.options.leaseTime / 2
+            master.handover = handover
+            let reason = defect == .ownDiskFull ? "its disk is full" : "its checkpoints fail"
+            actions.append(.note(.warning, "begins a switchover to member \(next.rawValue): \(reason)"))
+        }
+    }
+
+    /// Whether too few slaves have room for a quorum. They would fill their reserves, and then stand still.
+    var slavesLackSpace: Bool {
+        guard case .master(let master) = role, master.syncSet.count > 2 else { return false }
+        let fullCount = master.syncSet.count { $0 != id && health.vitals[$0]?.obstacle == .ownDiskFull }
+        return master.syncSet.count - fullCount < Quorum.write(master.syncSet.count)
     }
 
     // MARK: Slow links

@@ -133,6 +133,7 @@ extension MemberCore {
             var named = register
             let start = core.startPosition(of: next, master, log)
             named.begin(max(master.epoch, core.hard.promised).next, master: next, at: start)
+            if core.leavesPair(master) { named.syncSet = [next] }
             if handover.isChosen, core.placement.isOutranked(next, among: register.members) {
                 named.modes.chosenMaster = next
             }

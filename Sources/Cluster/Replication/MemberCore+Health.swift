@@ -17,6 +17,8 @@ extension MemberCore {
         }
         if isUnheard(now: now) { return .unheard }
         if isFarBehind(now: now) { return .farBehind }
+        // Where the master waits for its slaves, this one is not alone with its disk.
+        if slave.report?.obstacle != .slowSlaves, let own = obstacleOfOwnDisk(now: now) { return own }
         if let report = slave.report { return report.obstacle ?? (modes.isReadOnly ? .readOnly : nil) }
         // A master of an earlier release sends no report.
         if now < slave.followsSince + options.leaseTime / 2 { return .masterChanges }
@@ -29,8 +31,10 @@ extension MemberCore {
         if claimWhileWaking(now: now) != nil { return modes.isReadOnly ? .readOnly : nil }
         if !mayOrder(master, now) { return isNew ? .masterChanges : .noQuorum }
         if master.lacksZones(now: now, leaseTime: options.leaseTime) { return isNew ? .masterChanges : .noSecondZone }
+        if disk.conditions.isStuck { return .checkpointsFail }
         if reportsStalls, let stall = master.stall, now >= stall.since + Self.stallTime { return stall.cause }
         guard master.hasCommitted else { return .masterChanges }
+        if disk.conditions.isFull || slavesLackSpace { return .disksFull }
         return modes.isReadOnly ? .readOnly : nil
     }
 
@@ -76,6 +80,38 @@ extension MemberCore {
         slave.report = vitals
         slave.unheardSince = vitals.heard.contains(id) ? nil : slave.unheardSince ?? now
         role = .slave(slave)
+    }
+
+    /// nil unless this is a slave whose master tells.
+    var mastersDiskWait: Milliseconds? {
+        guard case .slave(let slave) = role else { return nil }
+        return slave.report?.diskWait
+    }
+
+    /// Notes when the cluster commits without this member because of its disk, or when that hangs and the master's does not.
+    mutating func watchOwnDisk(_ log: any ReplicatedLog, _ now: Instant) {
+        guard let mastersDiskWait else { return }
+        let tolerated = toleratedWaitOfSlave(beside: mastersDiskWait)
+        let isLeftBehind = commitPoint > log.durable.transactionID && disk.presentWait(now: now) > tolerated
+        if isLeftBehind || disk.conditions.hangs && disk.conditions.hangTime > tolerated { countAsSlow(now) }
+    }
+
+    mutating func countAsSlow(_ now: Instant) { disk.lagsUntil = now + options.leaseTime * 2 }
+
+    /// Why another member would serve a client better than this slave. Where the master has the same trouble, none would.
+    package func obstacleOfOwnDisk(now: Instant) -> WriteObstacle? {
+        guard yieldsLocks, case .slave(let slave) = role else { return nil }
+        let isShared = slave.report?.obstacle == .disksFull || slave.report?.obstacle == .checkpointsFail
+        if !isShared, disk.conditions.isFull || disk.conditions.isStuck { return disk.conditions.defect }
+        return disk.lags(now: now) ? .ownDiskSlow : nil
+    }
+
+    /// Whether nobody should wait any longer for something to become readable here.
+    func isHeldUpByOwnDisk(now: Instant) -> Bool {
+        guard obstacleOfOwnDisk(now: now) != nil else { return false }
+        // The log of a member that is stuck stalls on purpose, which no sample shows.
+        let lagsLong = disk.conditions.isStuck && behindSince.map { now >= $0 + options.leaseTime * 2 } ?? false
+        return disk.presentWait(now: now) >= options.leaseTime * 2 || lagsLong
     }
 
     /// One report does not count: this member may have stood still for a moment.

@@ -51,7 +51,9 @@ extension MemberCore {
             removeSilentSurplus(now, &actions)
             resignAsSlaveOnly(now, &actions)
             watchProgress(log, now)
+            watchSlavesDisks(now)
             leaveIfSlow(now, &actions)
+            leaveIfFull(now, &actions)
             leaveIfFar(now, &actions)
             failBack(now, &actions)
         }

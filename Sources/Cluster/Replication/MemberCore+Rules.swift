@@ -151,8 +151,14 @@ extension MemberCore {
     var mayOrderNow: Bool { !isHandingOver || breaks(.ordersDuringHandover) }
 
     /// A master names another one only after everything in its log is committed. Optimistic commits rest on the successor alone.
+    /// So does the log of a master that leaves a sync set of two: the successor has all of it, and is the whole set then.
     func mayNameSuccessor(_ master: MasterReplication, _ log: any ReplicatedLog) -> Bool {
-        master.commitPoint == log.last.transactionID || master.commitMode == .optimistic || breaks(.handsOverTooEarly)
+        master.commitPoint == log.last.transactionID || master.commitMode == .optimistic || leavesPair(master)
+            || breaks(.handsOverTooEarly)
+    }
+
+    func leavesPair(_ master: MasterReplication) -> Bool {
+        master.handover?.awaitsOwnDiskUntil != nil && maySplitPair(master)
     }
 
     /// The next master has all that this one has.
@@ -203,6 +209,18 @@ extension MemberCore {
 
     /// A master whose disk is much slower than a quorum's hands over.
     var leavesWhenSlow: Bool { !breaks(.keepsSlowMaster) }
+
+    /// So does one whose disk is full, or whose checkpoints fail, if a quorum has room.
+    var leavesWhenFull: Bool { !breaks(.keepsFullMaster) }
+
+    /// A slave whose disk is much slower than its master's takes no writes, and holds no lock while it waits for that.
+    var yieldsLocks: Bool { !breaks(.waitsForOwnDisk) }
+
+    /// Where each commit needs both members, the one with the much slower disk leaves the sync set like a silent one.
+    func maySplitPair(_ master: MasterReplication) -> Bool {
+        master.syncSet.count == 2 && options.syncSetMinimum < 2 && !master.needsTwoZones && mayNarrowSyncSet
+            && master.commitMode == .quorum && !breaks(.keepsSlowPartner)
+    }
 
     /// So does one whose links are much slower than another member's.
     var leavesWhenFar: Bool { !breaks(.keepsFarMaster) }

@@ -235,6 +235,7 @@ public struct MemberCore: ~Copyable, Sendable {
         switch role {
         case .master: masterTick(log, now, &actions)
         case .slave, .pending:
+            watchOwnDisk(log, now)
             if let register = askForNamesake(now, &actions) { notice(register, log, now, &actions) }
             completeWhenRegained(log, &actions)
             announce(log, now, &actions)

@@ -8,6 +8,8 @@ extension MemberEngine {
     func perform(_ action: MemberCore.Action, _ now: Instant) throws(GraphError) {
         switch action {
         case .persist(let hard):
+            // Nobody whose commit is certain waits for this too.
+            if core.disk.presentWait(now: now) >= options.leaseTime { confirmed.tellAll() }
             do throws(FileError) {
                 let syncTime = try host.waitForDisk { () throws(FileError) in
                     try fileSystem.replace(hardStatePath, with: hard.encode())
@@ -79,7 +81,7 @@ extension MemberEngine {
         }
         epochs.note(ordered.transactionID, epoch)
         tellOnceApplied(
-            ordered.transactionID, .init(completion: completion, deadline: ordered.deadline), ordered.result)
+            ordered.transactionID, of: epoch, .init(completion: completion, deadline: ordered.deadline), ordered.result)
     }
 
     /// The store that an action needs; without one the core and this shell disagree.

@@ -45,6 +45,7 @@ extension MemberEngine {
             let message = "the master does not hear this member: nothing was applied, try another member"
             return done(.failure(GraphError(.noMaster, message)))
         }
+        if let refusal = refusalForOwnDisk(now: now) { return done(.failure(refusal)) }
         forward(writeSet, lockSession: lockSession, to: master, now, done)
     }
 
@@ -73,6 +74,9 @@ extension MemberEngine {
         guard let store, let epoch = core.masterEpoch, sharedSequencer.value.withLock({ $0 != nil }) else {
             return reply(
                 owner, .failure(GraphError(.noMaster, "member \(options.member.id.rawValue) is not the master")))
+        }
+        do throws(GraphError) { try requireRoom(for: writeSet, in: store) } catch {
+            return reply(owner, .failure(error))
         }
         let (isOptimistic, commitPoint, time) = (core.isOptimistic, core.commitPoint, host.entryTimestamp())
         let ownLocks = lockSession(of: owner)
@@ -194,7 +198,9 @@ extension MemberEngine {
                         winner: nil)
                 case .success(let transactionID): .committed(transactionID, epoch ?? .zero)
                 case .failure(let error):
-                    .failed(.init(error.code), message: error.message, winner: error.conflictingTransaction)
+                    .failed(
+                        .init(error.code, in: core.clusterVersion), message: error.message,
+                        winner: error.conflictingTransaction)
                 }
             recentRequests.answer(id, of: member, outcome)
             send(.commitReply(id: id, outcome), to: member)

@@ -105,33 +105,27 @@ extension MemberEngine {
         guard let waiting = waiters.forwarded.removeValue(forKey: id) else { return }
         switch outcome {
         case .failed(.requestCommitted, let message, let first?):
-            tellOnceApplied(
-                first, waiting, .failure(GraphError(.requestCommitted, message, conflictingTransaction: first)))
+            let repetition = GraphError(.requestCommitted, message, conflictingTransaction: first)
+            tellOnceApplied(first, of: core.hard.promised, waiting, .failure(repetition))
         case .failed(.unavailable, _, _) where core.modes.isReadOnly: waiting.completion(.failure(Self.readOnlyRefusal))
         case .failed(let reason, let message, let winner):
             waiting.completion(.failure(GraphError(reason.code, message, conflictingTransaction: winner)))
         case .committed(let transactionID, let epoch):
             epochs.note(transactionID, epoch)
-            tellOnceApplied(transactionID, waiting, .success(transactionID))
+            if let session = waiting.repetition?.lockSession { releaseExplicitLocks(of: session) }
+            tellOnceApplied(transactionID, of: epoch, waiting, .success(transactionID))
         }
     }
 
     /// Committed for good; the client is told once it can read it here.
     func tellOnceApplied(
-        _ transactionID: TransactionID, _ waiting: CommitWaiters.Forwarded, _ result: Result<TransactionID, GraphError>
+        _ transactionID: TransactionID, of epoch: Epoch, _ waiting: CommitWaiters.Forwarded,
+        _ result: Result<TransactionID, GraphError>
     ) {
-        let completion = waiting.completion
-        waiters.applied.append(
-            .init(transactionID: transactionID, deadline: waiting.deadline + options.writeTimeout, isOfCommit: true) {
-                arrived in
-                completion(
-                    arrived
-                        ? result
-                        : .failure(
-                            GraphError(
-                                .outcomeUnknown,
-                                "\(transactionID) is committed, but this member has not received it yet")))
-            })
+        confirmed.add(
+            .init(
+                transactionID: transactionID, epoch: epoch, deadline: waiting.deadline + options.writeTimeout,
+                result: result, completion: waiting.completion))
     }
 
     /// A live old master still answers what it has: it gets the time of a lease for that.

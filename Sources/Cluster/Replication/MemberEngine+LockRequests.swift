@@ -64,22 +64,34 @@ extension MemberEngine {
         if request.batch != nil, !capabilities.includes(master) {
             return done(.failure(Self.lostLocks("this member follows another master")))
         }
+        if let refusal = refusalForOwnDisk(now: now) { return done(.failure(refusal)) }
         lockRequests.sessions.insert(request.session)
         // A master of the version before knows no locks of others.
         if core.clusterVersion < 2 { return done(.success(.zero)) }
-        let id = waiters.makeID()
+        if request.batch == nil { lockRequests.explicitSessions.insert(request.session) }
         var request = request
         request.timeout = min(request.timeout, Self.lockTimeMaximum)
-        lockRequests.pending[id] = .init(
-            request: request, completion: done, onWait: onWait,
-            deadline: now + request.timeout + LockRequests.answerTime,
-            sentAt: now)
-        send(.lock(id: id, request), to: master)
+        askMaster(.init(request: request, completion: done, onWait: onWait, deadline: now, sentAt: now), now)
+    }
+
+    func askMaster(_ pending: LockRequests.Pending, _ now: Instant) {
+        var pending = pending
+        pending.deadline = now + pending.request.timeout + LockRequests.answerTime
+        pending.sentAt = now
+        let id = waiters.makeID()
+        lockRequests.pending[id] = pending
+        if let master = core.followed { send(.lock(id: id, pending.request), to: master) }
+    }
+
+    /// The transaction is committed. Its client waits until it can read that here, and others need not wait so long.
+    func releaseExplicitLocks(of session: UInt64) {
+        guard lockRequests.explicitSessions.remove(session) != nil, let master = core.followed else { return }
+        send(.unlock(session: session), to: master)
     }
 
     /// The transaction has ended: what it has from the master is released.
     public func unlock(session: UInt64, now: Instant) {
-        lockRequests.sessions.remove(session)
+        forgetLocks(session: session)
         for pending in lockRequests.removePending(where: { $0.request.session == session }) {
             pending.completion(
                 .failure(GraphError(.transactionClosed, "the transaction ended while it waited for a lock")))
@@ -91,7 +103,10 @@ extension MemberEngine {
     }
 
     /// The same after the commit of a transaction with batches, whose locks the master has released by itself.
-    package func forgetLocks(session: UInt64) { lockRequests.sessions.remove(session) }
+    package func forgetLocks(session: UInt64) {
+        lockRequests.sessions.remove(session)
+        lockRequests.explicitSessions.remove(session)
+    }
 
     private static let lockTimeMaximum: Milliseconds = 86_400_000
 
@@ -103,7 +118,7 @@ extension MemberEngine {
             return answerLockCheck([session], from: sender)
         }
         switch outcome {
-        case .granted(let lastChange): finishLock(pending.request.entity, lastChange, now, pending.completion)
+        case .granted(let lastChange): catchUp(for: pending, through: lastChange, now)
         case .failed(let reason, let message):
             pending.completion(.failure(GraphError(reason.code.fromPresumedMaster, message)))
         }
@@ -121,17 +136,22 @@ extension MemberEngine {
     ) {
         let timeout = options.writeTimeout
         waitUntilApplied(lastChange, deadline: now + timeout, isOfCommit: true) { arrived in
-            if arrived { return done(.success(lastChange)) }
-            let message =
-                "\(lastChange), which changed \(LockTable.Key(entity)) last, did not become readable here within \(timeout): try again"
-            done(.failure(GraphError(.lockTimeout, message)))
+            done(arrived ? .success(lastChange) : .failure(Self.lateness(of: lastChange, entity, after: timeout)))
         }
+    }
+
+    static func lateness(of lastChange: TransactionID, _ entity: EntityID, after timeout: Milliseconds) -> GraphError {
+        GraphError(
+            .lockTimeout,
+            "\(lastChange), which changed \(LockTable.Key(entity)) last, did not become readable here within \(timeout): try again"
+        )
     }
 
     /// The mastership under which transactions of this member have locks is over.
     func loseLocks(_ reason: String) {
         if lockRequests.sessions.isEmpty { return }
         lockRequests.sessions = []
+        lockRequests.explicitSessions = []
         for pending in lockRequests.removePending(where: { _ in true }) {
             pending.completion(.failure(Self.lostLocks(reason)))
         }

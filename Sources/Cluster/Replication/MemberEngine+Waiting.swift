@@ -40,7 +40,8 @@ extension MemberEngine {
     }
 
     func fulfilAppliedWaits() {
-        guard !waiters.applied.isEmpty, let applied = store?.applied.transactionID else { return }
+        guard !waiters.applied.isEmpty || !confirmed.isEmpty, let applied = store?.applied.transactionID else { return }
+        confirmed.tell(appliedThrough: applied)
         var ready: [CommitWaiters.Applied] = []
         waiters.applied.removeAll { wait in
             guard wait.transactionID <= applied else { return false }
@@ -63,6 +64,7 @@ extension MemberEngine {
 
     func expire(_ now: Instant) {
         let time = capabilities.clock.time(now: now)
+        confirmed.tellEarly(dueAt: time)
         while let first = waiters.ordered.first, first.deadline <= time {
             waiters.ordered.removeFirst()
             reply(

@@ -18,6 +18,11 @@ public final class MemberEngine {
     var client: RegisterClient
     package var sharedSequencer = SharedSequencer()
     package var readIndex = ReadIndex()
+    package var confirmed: ConfirmedCommits = ConfirmedCommits()
+    /// The time of the latest step, for what follows from it without one.
+    private(set) var lastEventAt: Instant
+    /// Why the last store copies have failed at this member's disk, and how many in a row.
+    package private(set) var copyFailure: (error: GraphError, count: Int)?
     /// Needed with ``ReplicationOptions/restDelay``.
     package var restWatch: SharedRestWatch?
     /// Keeps the database from coming to rest, for a host that waits for something.
@@ -82,6 +87,7 @@ public final class MemberEngine {
         self.host = host
         waiters = CommitWaiters(firstID: seed)
         expiredAt = now
+        lastEventAt = now
         var hard = MemberHardState()
         do {
             try fileSystem.createDirectory(parentDirectory(hardStatePath))
@@ -128,7 +134,7 @@ public final class MemberEngine {
         client.isUrgent = core.knownMaster(now: now) == nil || core.isForming(now)
         clientStep(now) { client, actions in client.tick(now: now, into: &actions) }
         if store?.foundDamage != nil { step(.storeDamaged, now) }
-        core.disk.isThrottled = store?.commitDelayNanoseconds ?? 0 > 0
+        readDiskConditions()
         step(.tick, now)
         if now >= expiredAt + Self.expiryInterval {
             expiredAt = now
@@ -139,6 +145,7 @@ public final class MemberEngine {
                 repeatForwarded(now)
                 negotiateSegmentFormat(now)
             }
+            endWaitsForSickDisk(now)
             expire(now)
             expireLocks(now)
         }
@@ -226,6 +233,7 @@ public final class MemberEngine {
             if let readFloor { store.readFloor.set(readFloor) }
             publish(store)
             comparisons.divergence = nil
+            copyFailure = nil
             host.note(.info, "store copy finished at \(store.applied)")
             // The copy is applied to its end, which a restart must find too.
             actions.append(.apply(upTo: store.applied.transactionID))
@@ -236,9 +244,19 @@ public final class MemberEngine {
             if let divergence = comparisons.divergence { store?.markDamaged(divergence) }
             if let store { publish(store) }
             step(.storeCopyFailed(isBack: store != nil), now)
+            pauseCopies(after: error, now)
         }
         comparisons.openedAt = store?.applied.transactionID ?? .zero
         fulfilAppliedWaits()
+    }
+
+    /// A disk without room has none a second later either, and each try costs the source a whole store.
+    private func pauseCopies(after error: GraphError, _ now: Instant) {
+        guard error.code == .storageIO else { return copyFailure = nil }
+        let doublingCountMaximum = 5
+        let earlierCount = copyFailure?.count ?? 0
+        copyFailure = (error, earlierCount + 1)
+        core.copyAgainAt = now + MemberCore.copyPause.doubled(earlierCount, atMost: doublingCountMaximum)
     }
 
     /// A store that is opened again knows of commits what its log says; this member had heard more, and showed it to readers.
@@ -271,6 +289,7 @@ public final class MemberEngine {
         stagedDraft.drop()
         background.endMastership()
         background.drain(expiredAt)
+        confirmed.tellAll()
         waiters.failAll(GraphError(.outcomeUnknown, reason), reply)
         releaseAllLocks()
         loseLocks(reason)
@@ -337,6 +356,7 @@ public final class MemberEngine {
 
     func step(_ event: MemberCore.Event, _ now: Instant) {
         if hasFailed { return }
+        lastEventAt = now
         core.backlog = MemberCore.Backlog(
             appliedThrough: background.hasBacklog ? store?.applied.transactionID : nil,
             isSequencing: background.isSequencing, shippingTargets: bulk.shippingTargets)

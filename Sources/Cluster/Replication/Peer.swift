@@ -65,6 +65,8 @@ struct Peer: Sendable {
     var heardBefore: Instant?
     /// When it last acknowledged something new, or all there was.
     var movedAt: Instant?
+    /// Set while entries have lately waited long for its disk: until when that counts, and how long commits waited too.
+    var slowness: (until: Instant, heldUpFor: Milliseconds)?
     var commitPointSent = TransactionID.zero
     /// When a commit point that travels with no entries is sent at the latest.
     var commitPointDueAt: Instant?

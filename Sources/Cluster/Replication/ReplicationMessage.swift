@@ -182,6 +182,14 @@ public enum ReplicationMessage: Sendable, Equatable {
         case deadlock, lockTimeout, overloaded
         /// Not a failure: the request is in the log already, in the transaction that is named as winner.
         case requestCommitted
+        // From version 7 on.
+        case diskFull
+
+        /// The nearest one that a cluster of this version knows.
+        init(_ code: ErrorCode, in version: UInt16) {
+            let versionWithDiskFull: UInt16 = 7
+            self.init(code == .diskFull && version < versionWithDiskFull ? .overloaded : code)
+        }
 
         public init(_ code: ErrorCode) {
             switch code {
@@ -195,6 +203,7 @@ public enum ReplicationMessage: Sendable, Equatable {
             case .lockTimeout: self = .lockTimeout
             case .overloaded: self = .overloaded
             case .requestCommitted: self = .requestCommitted
+            case .diskFull: self = .diskFull
             default: self = .invalid
             }
         }
@@ -212,6 +221,7 @@ public enum ReplicationMessage: Sendable, Equatable {
             case .lockTimeout: .lockTimeout
             case .overloaded: .overloaded
             case .requestCommitted: .requestCommitted
+            case .diskFull: .diskFull
             }
         }
     }

@@ -22,8 +22,8 @@ extension ClusterMember {
         // A store that is known to be damaged answers every query with an error.
         let isSound = store?.failure == nil && store?.foundDamage == nil
         status.isWritableMaster = hasLease && isSound
-        status.isReadable =
-            store?.isBelowReadFloor == false && store?.foundDamage == nil && !member.isCopying && member.hasJoined
+        let isReadable = (try? readableStore()).map { $0.foundDamage == nil } ?? false
+        status.isReadable = isReadable && !member.isCopying && member.hasJoined
         status.serverID = configuration.replication.member.id
         status.clusterName = configuration.replication.clusterName
         status.storeID = store?.storeID ?? member.storeID
@@ -105,11 +105,18 @@ extension ClusterMember {
             status.obstacle = DatabaseStatus.Obstacle(wait)
             status.problem = wait.description
         } else if store == nil {
-            status.problem = member.isCopying ? "copying a store" : "no store yet"
+            let failure = member.copyFailure.map { "the copy of a store fails, and is tried again: \($0)" }
+            status.problem = failure ?? (member.isCopying ? "copying a store" : "no store yet")
         } else {
             let grave = storeFailure?.message ?? (isGrave ? status.obstacle?.description : nil)
-            status.problem = grave ?? lesserProblem(of: member)
+            status.problem = grave.map { detailed($0, store) } ?? store?.space.problem ?? lesserProblem(of: member)
         }
+    }
+
+    /// Adds what this member knows of its disks to the description of an obstacle.
+    private func detailed(_ description: String, _ store: Store?) -> String {
+        guard let detail = store?.space.problem ?? checkpointer.problem else { return description }
+        return "\(description); \(detail)"
     }
 
     /// What stops no write, or does so on purpose.

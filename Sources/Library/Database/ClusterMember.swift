@@ -57,6 +57,7 @@ public final class ClusterMember: CommitPipeline {
     public let reserve = IDReserve()
     let sequencer = SharedSequencer()
     let readIndex = ReadIndex()
+    let confirmed: ConfirmedCommits = ConfirmedCommits()
     let calls: MasterCalls
     private let epochs = CommitEpochs()
     private let fileSystem: any FileSystem
@@ -153,6 +154,7 @@ public final class ClusterMember: CommitPipeline {
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
         engine.sharedSequencer = sequencer
         engine.readIndex = readIndex
+        engine.confirmed = confirmed
         engine.restWatch = shared?.restWatch
         host.enqueue = { [weak self] job in self?.enqueue(job) ?? false }
         host.noteSync = { [weak rounds] in rounds?.noteSync() }
@@ -285,8 +287,15 @@ public final class ClusterMember: CommitPipeline {
         guard let store = openStore.withLock({ $0 }), !store.isBelowReadFloor else {
             throw GraphError(.unavailable, "this member has no store to read yet: it is starting or copying one")
         }
+        if let missed = confirmed.missedCommit(at: store.applied) {
+            throw GraphError(
+                .unavailable, "this member has confirmed \(missed), and cannot read it yet: use another member")
+        }
         return store
     }
+
+    /// Why a client had better go to another member than wait here; nil if there is no such reason.
+    var refusal: GraphError? { snapshot.withLock { $0.refusal } }
 
     public func commit(_ request: CommitRequest) { commit([request]) }
 

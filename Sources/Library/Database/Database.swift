@@ -302,11 +302,17 @@ public final class Database: Sendable {
                 continuation.resume(returning: $0)
             }
         }
-        if !arrived {
-            throw GraphError(
-                .bookmarkTimeout,
-                "\(transactionID) did not become readable here within \(options.bookmarkTimeout): try again or ask another member"
-            )
+        if !arrived { throw lateness(of: transactionID) }
+    }
+
+    /// The error after a wait for a transaction has ended in vain. A sick member ends such waits early.
+    func lateness(of transactionID: TransactionID) -> GraphError {
+        if let refusal = clusterMember?.refusal {
+            return GraphError(.unavailable, "\(transactionID) is not readable here: \(refusal.message)")
         }
+        return GraphError(
+            .bookmarkTimeout,
+            "\(transactionID) did not become readable here within \(options.bookmarkTimeout): try again or ask another member"
+        )
     }
 }

@@ -102,6 +102,28 @@ extension DatabaseStatus.Obstacle {
                 code: "unheard", summary: "the master does not hear the member",
                 description: "this member takes no writes: it hears the master, but the master does not hear it",
                 nextStep: "mend the network from the member to the master")
+        case .disksFull: self = .diskFull
+        case .checkpointsFail:
+            self.init(
+                code: "checkpoints_fail", summary: "checkpoints fail",
+                description:
+                    "\(master) takes no writes: its checkpoints fail, and its changes have reached their limit",
+                nextStep: "mend the disk of the master's store; its log names the error")
+        case .ownDiskSlow:
+            self.init(
+                code: "member_disk_slow", summary: "the member's disk is slow",
+                description: "this member takes no writes: its disk is slow, and the others commit without it",
+                nextStep: "look at the member's disk. It takes writes again by itself")
+        case .ownDiskFull:
+            self.init(
+                code: "member_disk_full", summary: "the member's disk is full",
+                description: "this member takes no writes: its disk is full",
+                nextStep: "enlarge the member's disk, or remove what else fills it")
+        case .ownCheckpointsFail:
+            self.init(
+                code: "member_checkpoints_fail", summary: "the member's checkpoints fail",
+                description: "this member takes no writes: its checkpoints fail",
+                nextStep: "mend the disk of the member's store; its log names the error")
         case .farBehind:
             self.init(
                 code: "far_behind", summary: "the member is far behind",

@@ -33,6 +33,9 @@ struct MemberSnapshot: Sendable {
     var obstacle: WriteObstacle? = .noStore
     /// Since when there has been one obstacle or another.
     var obstructedSince: Instant?
+    /// What its disk makes it refuse writes with.
+    var refusal: GraphError?
+    var copyFailure: String?
     var isFarBehind = false
     var silentMembers: Set<MemberID> = []
     var modes = ClusterModes()
@@ -138,7 +141,11 @@ struct MemberSnapshot: Sendable {
         hasStore = engine.store != nil
         takenAt = now
         obstacle = core.obstacle(now: now)
-        isFarBehind = core.isFarBehind(now: now)
+        let ofOwnDisk = core.obstacleOfOwnDisk(now: now)
+        refusal = (ofOwnDisk ?? (obstacle == .checkpointsFail ? obstacle : nil))?.refusal
+        copyFailure = engine.copyFailure?.error.message
+        // Readers with a bookmark would wait for its disk too.
+        isFarBehind = core.isFarBehind(now: now) || ofOwnDisk != nil
         silentMembers = core.silentMembers(now: now)
         modes = core.modes
         modesInForce = engine.modesInForce(now: now)

@@ -8,7 +8,7 @@ extension MemberEngine {
     private var isIdle: Bool {
         let hasWaiters =
             !waiters.ordered.isEmpty || !waiters.forwarded.isEmpty || !waiters.forwardedReserves.isEmpty
-            || !waiters.pulls.isEmpty || !waiters.held.isEmpty || !waiters.applied.isEmpty
+            || !waiters.pulls.isEmpty || !waiters.held.isEmpty || !waiters.applied.isEmpty || !confirmed.isEmpty
         let hasWork =
             background.jobCount > 0 || staging.isWorking || !stagedDraft.isEmpty || comparisons.running != nil
             || addressFile.isWriting || client.isWriting

@@ -134,6 +134,10 @@ package final class DiskSpace: Sendable {
     }
 }
 
+extension Submission {
+    package func addsData() throws(GraphError) -> Bool { try writeSet().commands.effectOnSpace == .adds }
+}
+
 extension CommandList {
     fileprivate enum EffectOnSpace {
         /// Users, the catalog, dropped indexes: a few bytes, which may free many.

@@ -1,3 +1,4 @@
+internal import FileSystem
 internal import GraphModel
 internal import QueryEngine
 internal import Storage
@@ -31,12 +32,12 @@ struct ConstraintWait: Sendable {
     /// Throws `.constraintCreationFailed`, or what has ended the statement.
     func suspend(in database: Database) async throws(GraphError) {
         while true {
-            let store = try database.pipeline.readableStore()
+            let store = try store(of: database)
             let wakening = Wakening()
             let watcher = store.schemaWatch.add { wakening.wake() }
             defer { store.schemaWatch.remove(watcher) }
             switch try progress(in: store) {
-            case .underWay: await wakening.wait(control)
+            case .underWay: await wakening.wait(control, until: Self.nextLook)
             case .inForce: return
             case .violated(let violation):
                 // The client must hear of the violation, whether or not this commit succeeds.
@@ -51,12 +52,12 @@ struct ConstraintWait: Sendable {
     /// The same on the caller's thread.
     func block(in database: Database, _ waiting: LockSession.Waiting) throws(GraphError) {
         while true {
-            let store = try database.pipeline.readableStore()
+            let store = try store(of: database)
             let wakening = Wakening()
             let watcher = store.schemaWatch.add { wakening.wake() }
             defer { store.schemaWatch.remove(watcher) }
             switch try progress(in: store) {
-            case .underWay: waiting.around { wakening.block(control) }
+            case .underWay: waiting.around { wakening.block(control, until: Self.nextLook) }
             case .inForce: return
             case .violated(let violation):
                 _ = try? database.writeHere(waiting, requestID: nil, nil) { transaction throws(GraphError) in
@@ -65,6 +66,19 @@ struct ConstraintWait: Sendable {
                 throw violation
             }
         }
+    }
+
+    /// No event tells that a member has fallen sick.
+    private static var nextLook: UInt64 { monotonicNanoseconds() + 1_000_000_000 }
+
+    /// A member that cannot follow the further commits must not say that nothing was applied.
+    private func store(of database: Database) throws(GraphError) -> Store {
+        guard let member = database.clusterMember else { return try database.pipeline.readableStore() }
+        if member.refusal == nil, let store = try? member.readableStore() { return store }
+        throw GraphError(
+            .outcomeUnknown,
+            "the constraint is committed, but this member cannot tell whether it is in force: SHOW CONSTRAINTS at another one does"
+        )
     }
 
     private enum Progress {

@@ -148,11 +148,7 @@ extension Database {
         let arrived = waitForOutcome { done in
             pipeline.waitUntilApplied(transactionID, timeout: options.bookmarkTimeout, done: done)
         }
-        if !arrived {
-            throw GraphError(
-                .bookmarkTimeout,
-                "\(transactionID) did not become readable here within \(options.bookmarkTimeout): try again")
-        }
+        if !arrived { throw lateness(of: transactionID) }
     }
 
     /// Runs one statement on this thread: in this thread's open transaction, else in one of its own. The consumer is made

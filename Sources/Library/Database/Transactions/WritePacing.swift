@@ -40,6 +40,8 @@ struct WritePacing {
         }
         // The commit tells of a failed store.
         guard store.isSaturated, store.failure == nil, store.foundDamage == nil else { return nil }
+        let member = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
+        if let refusal = member?.refusal { throw refusal }
         if monotonicNanoseconds() < deadline { return Self.pollNanoseconds }
         throw GraphError(
             .overloaded,
