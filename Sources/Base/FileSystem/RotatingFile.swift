@@ -81,7 +81,7 @@ package final class RotatingFile: Sendable {
             }
             guard let work else { return }
             if work.wantsReopening { writer.reopen() }
-            writer.write(work.bytes)
+            DiskMonitor.ofLogFiles.watching("write", writer.path) { writer.write(work.bytes) }
             if work.droppedCount > 0 {
                 writer.write(Array("\(work.droppedCount) lines are missing here: the disk took nothing\n".utf8))
             }

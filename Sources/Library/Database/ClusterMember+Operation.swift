@@ -113,8 +113,9 @@ extension ClusterMember {
 
     /// The same for a caller that blocks. `done` is told whether the updates have arrived.
     func pullUpdates(timeout: Milliseconds, done: @escaping @Sendable (Bool) -> Void) {
-        let accepted = enqueue { engine, now in engine.pullUpdates(deadline: now + timeout, now: now, done: done) }
-        if !accepted { done(false) }
+        guard let wait = waits.begin(done, inStall: { _ in false }) else { return }
+        let accepted = enqueue { engine, now in engine.pullUpdates(deadline: now + timeout, now: now) { wait.end($0) } }
+        if !accepted { wait.end(false) }
     }
 
     /// Has all members say what their graphs come to at one moment; only the master can. Returns the transaction that asks

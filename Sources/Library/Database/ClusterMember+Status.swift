@@ -76,7 +76,10 @@ extension ClusterMember {
         var obstacle = member.obstacle
         // The lease may have run out since the snapshot.
         if member.isMaster, status.role != .master, obstacle ?? .readOnly == .readOnly { obstacle = .masterChanges }
-        let isStalled = member.startedAt != nil && now >= member.takenAt + leaseTime * 2
+        let finding = findings.latest
+        status.isStalled = waits.isStalled
+        status.isFenced = finding.isFenced
+        let isStalled = status.isStalled || member.startedAt != nil && now >= member.takenAt + leaseTime * 2
         let storeFailure = store?.failure ?? store?.foundDamage
         status.obstacle =
             if storeFailure != nil { .storeFailed } else if isStalled { .memberStalled } else {
@@ -109,15 +112,17 @@ extension ClusterMember {
             status.problem = failure ?? (member.isCopying ? "copying a store" : "no store yet")
         } else {
             let grave = storeFailure?.message ?? (isGrave ? status.obstacle?.description : nil)
-            status.problem = grave.map { detailed($0, store) } ?? store?.space.problem ?? lesserProblem(of: member)
+            status.problem = grave.map { detailed($0, store) } ?? troubleOfDisks(store) ?? lesserProblem(of: member)
         }
     }
 
     /// Adds what this member knows of its disks to the description of an obstacle.
     private func detailed(_ description: String, _ store: Store?) -> String {
-        guard let detail = store?.space.problem ?? checkpointer.problem else { return description }
+        guard let detail = troubleOfDisks(store) ?? checkpointer.problem else { return description }
         return "\(description); \(detail)"
     }
+
+    private func troubleOfDisks(_ store: Store?) -> String? { store?.space.problem ?? findings.latest.cause }
 
     /// What stops no write, or does so on purpose.
     private func lesserProblem(of member: MemberSnapshot) -> String? {
@@ -128,6 +133,7 @@ extension ClusterMember {
         if member.diskWait >= MemberSnapshot.slowDiskWait {
             return "this member's disk is slow: its log has waited \(member.diskWait) for the last write"
         }
+        if let hang = findings.latest.logProblem { return "lines of its log are held back, and then dropped: \(hang)" }
         return member.modes.isReadOnly ? DatabaseStatus.Obstacle(.readOnly, isMaster: false).description : nil
     }
 

@@ -57,10 +57,11 @@ public final class ClusterMember: CommitPipeline {
     public let reserve = IDReserve()
     let sequencer = SharedSequencer()
     let readIndex = ReadIndex()
-    let confirmed: ConfirmedCommits = ConfirmedCommits()
+    let waits: ClientWaits = ClientWaits()
+    let findings: WatchdogFindings = WatchdogFindings()
     let calls: MasterCalls
     private let epochs = CommitEpochs()
-    private let fileSystem: any FileSystem
+    let fileSystem: any FileSystem
     private let directory: StoreDirectory
     private let network: any FrameNetwork
     private let copier: any StoreCopier
@@ -154,7 +155,7 @@ public final class ClusterMember: CommitPipeline {
             epochs: epochs, seed: UInt64.random(in: .min ... .max), now: .now, host: host)
         engine.sharedSequencer = sequencer
         engine.readIndex = readIndex
-        engine.confirmed = confirmed
+        engine.confirmed = waits.confirmed
         engine.restWatch = shared?.restWatch
         host.enqueue = { [weak self] job in self?.enqueue(job) ?? false }
         host.noteSync = { [weak rounds] in rounds?.noteSync() }
@@ -175,13 +176,12 @@ public final class ClusterMember: CommitPipeline {
     private func startRounds(_ engine: MemberEngine, _ host: ClusterMemberHost) {
         var published: (gist: MemberSnapshot.Gist, at: Instant)?
         var adopted = SharedConditions.Numbers()
-        let adopt = shared.map { [self] shared in
-            { (engine: MemberEngine) in
-                shared.pass(to: engine, since: &adopted)
-                engine.assign(self.assignment.withLock { $0 })
-            }
-        }
-        rounds.start(engine, beforeRound: adopt) { [self] engine, now, isLast in
+        rounds.start(engine) { [self] engine in
+            engine.noteDiskHang(findings.diskHang)
+            guard let shared else { return }
+            shared.pass(to: engine, since: &adopted)
+            engine.assign(assignment.withLock { $0 })
+        } afterRound: { [self] engine, now, isLast in
             defer { if isLast { end(engine, host) } }
             let gist = MemberSnapshot.Gist(engine, now: now)
             if gist.isResting, published?.gist.isResting == true { return }
@@ -201,6 +201,13 @@ public final class ClusterMember: CommitPipeline {
 
     /// Whether frames have come that it has not got to.
     var isAskedFor: Bool { rounds.hasWaitingJobs }
+
+    var roundUnderWay: UInt64? { rounds.roundUnderWay }
+
+    /// Their `ha.server`.
+    package var addressesOfOthers: [String] {
+        snapshot.withLock { $0.members }.filter { $0.id != id }.map(\.address)
+    }
 
     /// Gives a job to the member's thread; false when it has ended.
     @discardableResult
@@ -258,8 +265,17 @@ public final class ClusterMember: CommitPipeline {
         if !accepted { done() }
     }
 
+    /// The same for a client, who does not wait for a member that stands still.
+    func letClientWait(
+        deadline: Instant?, until holds: @escaping @Sendable (MemberSnapshot) -> Bool,
+        done: @escaping @Sendable () -> Void
+    ) {
+        guard let client = waits.begin({ (_: Void) in done() }, inStall: { _ in () }) else { return }
+        wait(deadline: deadline, until: holds) { client.end(()) }
+    }
+
     public func waitForMaster(timeout: Milliseconds, done: @escaping @Sendable () -> Void) {
-        wait(deadline: .now + timeout, until: { $0.isMaster || $0.master != nil }, done: done)
+        letClientWait(deadline: .now + timeout, until: { $0.isMaster || $0.master != nil }, done: done)
     }
 
     /// Hands over a frame that came for this member.
@@ -287,7 +303,11 @@ public final class ClusterMember: CommitPipeline {
         guard let store = openStore.withLock({ $0 }), !store.isBelowReadFloor else {
             throw GraphError(.unavailable, "this member has no store to read yet: it is starting or copying one")
         }
-        if let missed = confirmed.missedCommit(at: store.applied) {
+        if findings.isFenced {
+            let cause = findings.latest.cause ?? "it stands still"
+            throw GraphError(.unavailable, "this member serves nothing, because \(cause): use another member")
+        }
+        if let missed = waits.confirmed.missedCommit(at: store.applied) {
             throw GraphError(
                 .unavailable, "this member has confirmed \(missed), and cannot read it yet: use another member")
         }
@@ -295,40 +315,44 @@ public final class ClusterMember: CommitPipeline {
     }
 
     /// Why a client had better go to another member than wait here; nil if there is no such reason.
-    var refusal: GraphError? { snapshot.withLock { $0.refusal } }
+    var refusal: GraphError? { waits.isStalled ? ClientWaits.refusal : snapshot.withLock { $0.refusal } }
 
     public func commit(_ request: CommitRequest) { commit([request]) }
 
     /// Hands several commits to the member's thread as one job.
     func commit(_ requests: [CommitRequest]) {
+        let waiting = requests.compactMap { request in waits.beginCommit(request.done).map { (request, $0) } }
+        if waiting.isEmpty { return }
         request { engine, now in
-            for request in requests {
+            for (request, wait) in waiting where wait.take() {
                 if let locks = request.authority as? ClusterLocks {
-                    locks.commit(request, engine, now)
+                    locks.commit(request.writeSet, engine, now) { wait.end($0) }
                 } else {
-                    engine.commit(request.writeSet, now: now, done: request.done)
+                    engine.commit(request.writeSet, now: now) { wait.end($0) }
                 }
             }
         } orRefuse: { refusal in
-            for request in requests { request.done(.failure(refusal)) }
+            for (_, wait) in waiting { wait.end(.failure(refusal)) }
         }
     }
 
     public func reserveIDs(nodes: Int, relationships: Int, done: @escaping @Sendable (GraphError?) -> Void) {
+        guard let wait = waits.begin(done, inStall: { _ in ClientWaits.refusal }) else { return }
         request { engine, now in
-            engine.reserveIDs(nodes: nodes, relationships: relationships, now: now, done: done)
+            engine.reserveIDs(nodes: nodes, relationships: relationships, now: now) { wait.end($0) }
         } orRefuse: {
-            done($0)
+            wait.end($0)
         }
     }
 
     public func waitUntilApplied(
         _ transactionID: TransactionID, timeout: Milliseconds, done: @escaping @Sendable (Bool) -> Void
     ) {
+        guard let wait = waits.begin(done, inStall: { _ in false }) else { return }
         let accepted = enqueue { engine, now in
-            engine.waitUntilApplied(transactionID, deadline: now + timeout, done: done)
+            engine.waitUntilApplied(transactionID, deadline: now + timeout) { wait.end($0) }
         }
-        if !accepted { done(false) }
+        if !accepted { wait.end(false) }
     }
 
     public func epoch(of transactionID: TransactionID) -> Epoch? { epochs.epoch(of: transactionID) }

@@ -196,6 +196,9 @@ public final class Database: Sendable {
     /// Whether somebody orders what is written now.
     package var hasMaster: Bool { clusterMember?.snapshot.withLock { $0.isMaster || $0.master != nil } ?? true }
 
+    /// Whether this member serves nothing, because its disk hangs and the others work.
+    package var isFenced: Bool { clusterMember?.findings.isFenced ?? false }
+
     /// Stops taking work, finishes what runs, and closes the store. A master of a cluster hands over first.
     public func close() async {
         await pipeline.close()

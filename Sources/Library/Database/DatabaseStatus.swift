@@ -30,6 +30,8 @@ public struct DatabaseStatus: Sendable, Equatable {
         public var protocolVersion: UInt16
         /// `host:port` where its clients reach it for Bolt; empty while it serves none, or is silent.
         public var boltAddress = ""
+        /// Where it served Bolt when it was last heard.
+        package var lastBoltAddress: String = ""
         /// The release of another member's program; nil if it has not told.
         package var version: String?
         /// Whether the member has been heard lately. If not, ``role`` is a guess.
@@ -146,6 +148,12 @@ public struct DatabaseStatus: Sendable, Equatable {
     /// Whether it is out of touch with a master that has its quorum, or far behind that.
     package var isCutOff = false
     package var isFarBehind = false
+    /// Whether it hears no other member, and no majority of the coordinators. Its clients may still reach those.
+    package var isIsolated: Bool = false
+    /// Whether the member's thread stands still, so that all it says of the cluster is old.
+    package var isStalled: Bool = false
+    /// Whether it serves nothing, because it is sick and the others are not.
+    package var isFenced: Bool = false
     /// How long the log has lately waited for the disk; measured in a cluster only.
     package var diskWait: Milliseconds = 0
 

@@ -23,6 +23,9 @@ final class MemberRounds: @unchecked Sendable {
         var isRoundAsked = false
         /// When that was, where there is a gate.
         var askedAt: Instant?
+        /// How many rounds have ended, and whether another one has begun.
+        var endedCount: UInt64 = 0
+        var isRunning: Bool = false
         var isClosed = false
         var hasEnded = false
     }
@@ -53,7 +56,7 @@ final class MemberRounds: @unchecked Sendable {
     ///
     /// The closures are called on the member's thread, and released after the last round.
     func start(
-        _ engine: MemberEngine, beforeRound: ((MemberEngine) -> Void)?,
+        _ engine: MemberEngine, beforeRound: @escaping (MemberEngine) -> Void,
         afterRound: @escaping (MemberEngine, Instant, _ isLast: Bool) -> Void
     ) {
         self.engine = engine
@@ -72,6 +75,9 @@ final class MemberRounds: @unchecked Sendable {
 
     /// The same for news that a database at rest does without.
     func notify(_ job: @escaping Job) { change { if $0.hasStarted { $0.jobs.append(job) } } }
+
+    /// The number of the round that is due or under way; nil if there is none.
+    var roundUnderWay: UInt64? { queue.withLock { $0.isRunning || $0.isRoundAsked ? $0.endedCount : nil } }
 
     var hasWaitingJobs: Bool { queue.withLock { !$0.jobs.isEmpty } }
 
@@ -123,6 +129,7 @@ final class MemberRounds: @unchecked Sendable {
             if let askedAt = queue.askedAt.take() { dueAt = min(dueAt, askedAt) }
             swap(&jobs, &queue.jobs)
             queue.frameByteCount = 0
+            queue.isRunning = true
             if isAsked { queue.isRoundAsked = false }
             return (exchange(&queue.isSynced, with: false), exchange(&queue.wakes, with: false), queue.isClosed)
         }
@@ -150,6 +157,10 @@ final class MemberRounds: @unchecked Sendable {
             setAwaitsSync(engine.awaitsOwnDisk)
         }
         spareJobs = jobs
+        queue.withLock { queue in
+            queue.isRunning = false
+            queue.endedCount += 1
+        }
         if isLast {
             end()
         } else if engine.core.isResting {

@@ -149,6 +149,11 @@ public final class TCPNetwork: Sendable {
         }
     }
 
+    /// The same for a peer that must not be dialled. The frame is dropped if its connection has ended.
+    package func answer(_ frame: [UInt8], to address: String) {
+        if state.withLock({ $0.peers[address]?.links.isEmpty == false }) { send(frame, to: address) }
+    }
+
     /// The number of bytes that wait for a peer. For tests and metrics.
     package func queuedByteCount(to address: String) -> Int {
         state.withLock { $0.peers[address]?.queuedByteCount ?? 0 }

@@ -254,7 +254,12 @@ public final class LockManager: Sendable {
     /// Ends the wait of one session, if it still waits.
     func expireWait(of session: LockSessionID) { expire(monotonicNanoseconds()) { $0.key == session } }
 
-    private func expire(_ now: UInt64, _ isLate: ((key: LockSessionID, value: Wait)) -> Bool) {
+    /// Ends every wait with an error.
+    package func endWaits(with error: GraphError) { expire(monotonicNanoseconds(), with: error) { _ in true } }
+
+    private func expire(
+        _ now: UInt64, with error: GraphError? = nil, _ isLate: ((key: LockSessionID, value: Wait)) -> Bool
+    ) {
         finish { state in
             if state.waits.isEmpty { return ([], []) }
             var granted: [LockSessionID] = []
@@ -264,7 +269,7 @@ public final class LockManager: Sendable {
                 if granted.contains(session) { continue }
                 granted += state.table.cancelWait(session)
                 state.waits[session] = nil
-                let cancellation = wait.cancellation?.cancellationError
+                let cancellation = error ?? wait.cancellation?.cancellationError
                 if cancellation == nil { timeouts.add(1, ordering: .relaxed) }
                 expired.append((wait, cancellation ?? Self.timedOut(session, wait.key, now &- wait.since)))
             }

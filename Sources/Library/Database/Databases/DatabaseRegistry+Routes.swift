@@ -1,5 +1,6 @@
 internal import Cypher
 package import GraphModel
+internal import Replication
 internal import Storage
 
 /// Where a transaction begins.
@@ -56,6 +57,10 @@ extension DatabaseRegistry {
 
     /// What routing tables are made of. Throws what ``resolve(_:)`` does.
     package func routingStatus(of name: String?) throws(GraphError) -> (name: String, status: DatabaseStatus) {
+        // A member that hears nobody, or stands still, knows nothing of any database. The others pass requests on.
+        if let home = try? resolve(nil), case let status = home.status, status.isStalled || status.isIsolated {
+            return ((try? resolve(name))?.name ?? name ?? home.name, status)
+        }
         if mayPassOnRequests, let name, let entry = catalog[named: name.lowercased()], entry.isAllocatedAndOnline,
             let ofMember
         {

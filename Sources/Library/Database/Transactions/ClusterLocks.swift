@@ -69,7 +69,7 @@ final class ClusterLocks: LockAuthority {
         if let site { return site }
         whileBlocked {
             waitForOutcome { done in
-                member.wait(deadline: .now + member.configuration.replication.writeTimeout) {
+                member.letClientWait(deadline: .now + member.configuration.replication.writeTimeout) {
                     $0.lockSite != nil || cancellation?.cancellationError != nil
                 } done: {
                     done(())
@@ -124,17 +124,23 @@ final class ClusterLocks: LockAuthority {
         _ request: ReplicationMessage.LockRequest, isHeldHere: Bool, _ cancellation: (any CancellationToken)?
     ) throws(GraphError) -> TransactionID {
         let reply = Monitor<Result<TransactionID, GraphError>?>(nil)
+        let wait = member.waits.begin { (result: Result<TransactionID, GraphError>) in
+            reply.change { $0 = result }
+        } inStall: { _ in
+            .failure(ClientWaits.refusal)
+        }
+        guard let wait else { throw ClientWaits.refusal }
         member.request { [self] engine, now in
+            guard wait.take() else { return }
             engine.lock(request, isHeldHere: isHeldHere, now: now) { [self] wait in
                 state.withLock { $0.wait = wait }
             } done: { [self] result in
                 // A request that the engine held back may outlive its cancelled transaction.
                 if session != request.session { member.unlock(session: request.session) }
-                reply.withLock { $0 = result }
-                reply.signal()
+                wait.end(result)
             }
         } orRefuse: { refusal in
-            reply.change { $0 = .failure(refusal) }
+            wait.end(.failure(refusal))
         }
         var outcome: Result<TransactionID, GraphError>?
         whileBlocked {
@@ -173,18 +179,19 @@ final class ClusterLocks: LockAuthority {
     }
 
     /// Commits unless the locks are lost. Runs on the member's thread.
-    func commit(_ request: CommitRequest, _ engine: MemberEngine, _ now: Instant) {
+    func commit(
+        _ writeSet: [UInt8], _ engine: MemberEngine, _ now: Instant,
+        done: @escaping @Sendable (CommitRequest.Outcome) -> Void
+    ) {
         let (session, epoch, hasBatches) = state.withLock { ($0.session, $0.epoch, $0.hasBatches) }
         if let epoch, epoch != engine.core.masterEpoch {
-            return request.done(.failure(MemberEngine.lostLocks("this member lost the mastership of \(epoch)")))
+            return done(.failure(MemberEngine.lostLocks("this member lost the mastership of \(epoch)")))
         }
-        let (writeSet, hasLocksHere) = (request.writeSet, epoch != nil)
+        let hasLocksHere = epoch != nil
         guard hasBatches else {
-            return engine.commit(
-                writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now, done: request.done)
+            return engine.commit(writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now, done: done)
         }
-        engine.commit(writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now) {
-            [self, done = request.done] outcome in
+        engine.commit(writeSet, lockSession: session, hasLocksHere: hasLocksHere, now: now) { [self] outcome in
             if case .success = outcome { state.withLock { $0.isCommitted = true } }
             done(outcome)
         }
@@ -212,10 +219,12 @@ extension ClusterMember {
         _ entity: EntityID, _ mode: LockMode, session: UInt64, isFirst: Bool, timeout: Milliseconds,
         done: @escaping @Sendable (GraphError?) -> Void
     ) {
+        guard let wait = waits.begin(done, inStall: { _ in ClientWaits.refusal }) else { return }
         let accepted = enqueue { engine, now in
-            engine.lock(entity, mode, session: session, isFirst: isFirst, timeout: timeout, now: now, done: done)
+            guard wait.take() else { return }
+            engine.lock(entity, mode, session: session, isFirst: isFirst, timeout: timeout, now: now) { wait.end($0) }
         }
-        if !accepted { done(Self.closed) }
+        if !accepted { wait.end(Self.closed) }
     }
 
     fileprivate func unlock(session: UInt64) {

@@ -304,7 +304,7 @@ final class BoltConnection: @unchecked Sendable {
 
     private func fail(_ error: GraphError) {
         if let relayed = relay.failure.take() { return send(relayed) }
-        let failure = BoltFailure(settings.attributingTimeout(error))
+        let failure = BoltFailure(backend.sendingDriverAway(settings.attributingTimeout(error)))
         output.fail(failure, version)
         backend.context.bolt.failed(with: failure.code)
         // A driver would try again on this connection for ever. With a new one, the proxy can choose another member.
@@ -339,10 +339,13 @@ final class BoltConnection: @unchecked Sendable {
     /// While something is under way the client hears every now and then that the server is still there.
     private func keepAlive() {
         guard keepAliveTimer == nil, context != nil else { return }
+        let isFencedBefore = backend.defaultDatabase.isFenced
         keepAliveTimer = eventLoop.scheduleTask(in: .milliseconds(backend.receiveTimeoutSeconds * 200)) { [weak self] in
             guard let self else { return }
             keepAliveTimer = nil
             guard isDecoding || session?.isBusy ?? false else { return }
+            // Its request waits for a disk that may never answer. All that could be told has been.
+            if backend.defaultDatabase.isFenced, isFencedBefore { return close() }
             output.keepAlive()
             flush()
             keepAlive()

@@ -150,7 +150,7 @@ struct StatusRoutes: Sendable {
     private func health(_ call: Call) -> Answer {
         let (status, readiness) = current
         let isDraining = status.isDraining || isDraining()
-        let isBroken = status.mode == .single && (!status.isReadable || isStarting())
+        let isBroken = status.isFenced || status.mode == .single && (!status.isReadable || isStarting())
         var json = JSONWriter(.manual)
         json.beginObject()
         json.key("status")

@@ -19,12 +19,15 @@ extension DatabaseFactories {
             failure.set(error)
         }
         let host = configuration.value(Settings.serverID).flatMap { UInt32(exactly: $0) }.map { MemberID($0) }
-        let coordinator =
-            configuration.value(Settings.coordinator) == nil || configuration.value(Settings.coordination) == .etcd
-            ? nil : try await CoordinatorService.start(configuration, host: host, logger: logger, onFailure: onFailure)
+        let disks = try MemberDisks(configuration)
+        var coordinator: CoordinatorService?
+        if configuration.value(Settings.coordinator) != nil, configuration.value(Settings.coordination) != .etcd {
+            coordinator = try await CoordinatorService.start(
+                configuration, host: host, disks.fileSystem, logger: logger, onFailure: onFailure)
+        }
         let parts: ClusterParts
         do throws(GraphError) {
-            parts = try await ClusterParts.start(configuration, coordinator, logger, onFailure: onFailure)
+            parts = try await ClusterParts.start(configuration, coordinator, disks, logger, onFailure: onFailure)
         } catch {
             await coordinator?.close()
             throw error
@@ -54,8 +57,12 @@ extension DatabaseFactories {
             parts.announcements.tell(parts.member.status)
         }
         assembly.untilFailure = failure.wait
-        assembly.beforeListenerCloses = { await parts.group.handOver() }
-        assembly.afterClose = {
+        assembly.watchdog = parts.watchdog
+        assembly.beforeListenerCloses = {
+            await parts.group.handOver()
+            disks.ballast.close()
+        }
+        assembly.afterClose = { [coordinator] in
             await parts.close()
             await coordinator?.close()
         }
@@ -77,6 +84,22 @@ extension MemberGroup: ClusterControl {
     package func branchedStores() throws(GraphError) -> [BranchedStore] { try home.branchedStores() }
 }
 
+/// The files of a member and of its coordinator, as the watchdog sees them.
+private struct MemberDisks: Sendable {
+    let monitor: DiskMonitor = DiskMonitor()
+    let ballast: Ballast
+    let fileSystem: any FileSystem
+
+    init(_ configuration: Configuration) throws(GraphError) {
+        ballast = Ballast(at: configuration.path(Settings.location) + ".reserve", POSIXFileSystem())
+        // Without these no promise can be given, and no master elected.
+        let vitalSuffixes = [".member.new", ".member.acknowledged", ".member.applied", ".coordinator.new"]
+        fileSystem = WatchedFileSystem(try configuration.storeFileSystem(), monitor, ballast) { path in
+            vitalSuffixes.contains(where: path.hasSuffix)
+        }
+    }
+}
+
 /// What a member consists of beside its coordinator.
 private struct ClusterParts: Sendable {
     let member: ClusterMember
@@ -88,10 +111,12 @@ private struct ClusterParts: Sendable {
     let etcd: EtcdCoordinator?
     let coordinators: CoordinatorWatch
     let announcements: MemberAnnouncements
+    let lifeline: Lifeline
+    let watchdog: Watchdog
     let tasks: [RepeatedTask]
 
     static func start(
-        _ configuration: Configuration, _ coordinator: CoordinatorService?, _ logger: Logger,
+        _ configuration: Configuration, _ coordinator: CoordinatorService?, _ disks: MemberDisks, _ logger: Logger,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) async throws(GraphError) -> ClusterParts {
         let (address, hostPort) = try configuration.requiredAddress(Settings.haServer)
@@ -117,13 +142,12 @@ private struct ClusterParts: Sendable {
         }
         let fallback = try PeerFallback.configured(configuration, logger)
         let loop = MemberLoop.take()
-        let tcp = TCPNetwork(
-            ownAddress: address, options: .init(identity: .exact(address), fallback: fallback), security: security,
-            group: loop.loop)
+        let tcpOptions = TCPNetwork.Options(identity: .exact(address), fallback: fallback)
+        let tcp = TCPNetwork(ownAddress: address, options: tcpOptions, security: security, group: loop.loop)
         let network = ProcessNetwork(tcp)
         if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
         if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
-        let fileSystem = try configuration.storeFileSystem()
+        let fileSystem = disks.fileSystem
         let makeCopier: @Sendable (DatabaseID) -> any StoreCopier = { database in
             BackupStoreCopier(
                 clusterName: clusterName, database: database, security: security?.client, fallback: fallback,
@@ -148,7 +172,10 @@ private struct ClusterParts: Sendable {
         etcd?.setReceiver(receive)
         tcp.setHandlers(
             .init(
-                received: { frame, _ in receive(frame) },
+                received: { [weak tcp] frame, peer in
+                    guard frame == MemberAnnouncements.question else { return receive(frame) }
+                    tcp?.answer(announcements.announcement(member.status), to: peer)
+                },
                 linkDown: { peer in
                     watch.linkDown(peer)
                     group.linkDown(peer)
@@ -170,9 +197,12 @@ private struct ClusterParts: Sendable {
                 group.relayAddress(of: $0)
             }
             backup.accept(relays)
+            let lifeline = Lifeline(of: member, announcements, tcpOptions, security)
+            let watchdog = Watchdog(of: group, disks.monitor, disks.ballast, lifeline)
+            watchdog.start()
             return ClusterParts(
                 member: member, group: group, tcp: tcp, loop: loop, backup: backup, relays: relays, etcd: etcd,
-                coordinators: watch, announcements: announcements,
+                coordinators: watch, announcements: announcements, lifeline: lifeline, watchdog: watchdog,
                 tasks: [watch.start(), announcements.start { member.status }])
         } catch {
             await etcd?.close()
@@ -194,6 +224,8 @@ private struct ClusterParts: Sendable {
 
     func close() async {
         for task in tasks { task.cancel() }
+        watchdog.stop()
+        await lifeline.close()
         await backup.close()
         await etcd?.close()
         await tcp.close()

@@ -23,6 +23,13 @@ public final class CoordinatorService: Sendable {
         _ configuration: Configuration, host: MemberID? = nil, logger: Logger,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) async throws(GraphError) -> CoordinatorService {
+        try await start(configuration, host: host, POSIXFileSystem(), logger: logger, onFailure: onFailure)
+    }
+
+    static func start(
+        _ configuration: Configuration, host: MemberID?, _ fileSystem: any FileSystem, logger: Logger,
+        onFailure: @escaping @Sendable (GraphError) -> Void
+    ) async throws(GraphError) -> CoordinatorService {
         if configuration.value(Settings.coordination) == .etcd {
             throw GraphError(
                 .configuration,
@@ -51,8 +58,8 @@ public final class CoordinatorService: Sendable {
         do throws(GraphError) {
             node = try CoordinatorNode(
                 address: address, coordinators: coordinators,
-                statePath: configuration.path(Settings.location) + ".coordinator", options: options,
-                network: network, note: { logger.note($0, $1) }, onFailure: onFailure)
+                statePath: configuration.path(Settings.location) + ".coordinator", fileSystem: fileSystem,
+                options: options, network: network, note: { logger.note($0, $1) }, onFailure: onFailure)
         } catch {
             throw GraphError(error.code, "\(Settings.coordinator.name): \(error.message)")
         }

@@ -11,6 +11,8 @@ internal import Synchronization
 final class MemberAnnouncements: Sendable {
     /// A kind of frame beside those of ``ClusterFrame``.
     private static let mark: UInt8 = 5
+    /// Asks for an announcement at once, over the same connection. Earlier releases drop it.
+    static let question: [UInt8] = [9]
     /// By their numbers in a frame.
     private static let roles: [DatabaseStatus.Role] = [.pending, .slave, .master]
     private static let interval: Milliseconds = 250
@@ -23,6 +25,8 @@ final class MemberAnnouncements: Sendable {
         /// Of its program; nil from a release that does not tell.
         let version: String?
         let isFarBehind: Bool
+        /// Whether it is master, and commits what the cluster allows; false from a release that does not tell.
+        let isWorkingMaster: Bool
         let heardAt = Instant.now
         let heardAtTime = wallClockMilliseconds()
     }
@@ -44,17 +48,32 @@ final class MemberAnnouncements: Sendable {
     /// Takes a frame for the member; false when it is none of these.
     func received(_ frame: [UInt8], _ status: () -> DatabaseStatus) -> Bool {
         guard frame.first == Self.mark else { return false }
-        var reader = ByteReader(frame[1...])
-        if let id: UInt32 = try? reader.read(), let address = try? reader.readString() {
-            let role = (try? reader.read(UInt8.self)).flatMap { Self.roles.dropFirst(Int($0)).first }
-            let announced = Announced(
-                address: address, role: role, version: try? reader.readString(),
-                isFarBehind: (try? reader.readBool()) ?? false)
-            let before = state.withLock { $0.others.updateValue(announced, forKey: MemberID(id)) }
-            // A driver whose first routing table has one member cannot fail over.
-            if before?.address != address { tell(status()) }
-        }
+        // A driver whose first routing table has one member cannot fail over.
+        if take(frame) { tell(status()) }
         return true
+    }
+
+    /// Notes an announcement. Returns whether it names a new address.
+    @discardableResult
+    func take(_ frame: [UInt8]) -> Bool {
+        var reader = ByteReader(frame.dropFirst())
+        guard frame.first == Self.mark, let id: UInt32 = try? reader.read(), let address = try? reader.readString()
+        else { return false }
+        let role = (try? reader.read(UInt8.self)).flatMap { Self.roles.dropFirst(Int($0)).first }
+        let announced = Announced(
+            address: address, role: role, version: try? reader.readString(),
+            isFarBehind: (try? reader.readBool()) ?? false, isWorkingMaster: (try? reader.readBool()) ?? false)
+        return state.withLock { $0.others.updateValue(announced, forKey: MemberID(id)) }?.address != address
+    }
+
+    var hasWorkingMaster: Bool { workingMaster != nil }
+
+    /// Another member that has just said so.
+    private var workingMaster: MemberID? {
+        let now = Instant.now
+        return state.withLock { $0.others }.first {
+            $1.isWorkingMaster && now.milliseconds(since: $1.heardAt) <= Self.silenceMaximum
+        }?.key
     }
 
     /// Says where this member serves Bolt from now on; empty: nowhere.
@@ -64,6 +83,11 @@ final class MemberAnnouncements: Sendable {
     }
 
     func tell(_ status: DatabaseStatus) {
+        let frame = announcement(status)
+        for member in status.members where member.id != ownID { network.send(frame, to: member.address) }
+    }
+
+    func announcement(_ status: DatabaseStatus) -> [UInt8] {
         var writer = ByteWriter()
         writer.write(Self.mark)
         writer.write(ownID.rawValue)
@@ -71,7 +95,8 @@ final class MemberAnnouncements: Sendable {
         writer.write(UInt8(Self.roles.firstIndex(of: status.servingRole) ?? 0))
         writer.write(string: martletVersion)
         writer.write(status.isFarBehind)
-        for member in status.members where member.id != ownID { network.send(writer.bytes, to: member.address) }
+        writer.write(status.isWritableMaster && (status.obstacle == nil || status.isReadOnly))
+        return writer.bytes
     }
 
     /// Tells the others until the task is cancelled.
@@ -84,11 +109,23 @@ final class MemberAnnouncements: Sendable {
     /// Adds what the members have announced to a status. A slave hears of other slaves in no other way.
     func complete(_ status: inout DatabaseStatus) {
         let (state, now) = (state.withLock { $0 }, Instant.now)
+        if status.isStalled { status.masterID = workingMaster }
+        let hearsMember = state.others.values.contains { now.milliseconds(since: $0.heardAt) <= Self.silenceMaximum }
+        let hearsCoordinators = status.coordinators.count(where: \.answers) > status.coordinators.count / 2
+        status.isIsolated = status.isCutOff && !status.isStalled && !hearsMember && !hearsCoordinators
+        // With nobody else to name, a member that stands still at least serves reads.
+        let namesItself = status.isReadable && (!status.isStalled || state.others.isEmpty)
         status.members = status.members.map { [status] member in
             var member = member
-            if member.id == ownID, status.isReadable { member.boltAddress = state.own }
+            if member.id == ownID, namesItself { member.boltAddress = state.own }
             guard member.id != ownID, let other = state.others[member.id] else { return member }
             member.version = other.version
+            member.lastBoltAddress = other.address
+            if status.isStalled {
+                // Members of earlier releases do not answer it, and may work all the same.
+                member.boltAddress = other.address
+                member.role = member.id == status.masterID ? .master : .slave
+            }
             if now.milliseconds(since: other.heardAt) <= Self.silenceMaximum {
                 member.boltAddress = other.address
                 member.isFarBehind = other.isFarBehind

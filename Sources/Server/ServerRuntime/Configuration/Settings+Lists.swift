@@ -50,7 +50,7 @@ extension Settings {
             heartbeatInterval.key,
             leaseTime.key, syncTimeout.key, writeTimeout.key,
             syncSetMinimum.key, slaveOnly.key, zone.key, commitZones.key, priority.key, failbackDelay.key, drained.key,
-            lagLimit.key,
+            lagLimit.key, stallLimit.key,
             updateMode.key, protocolVersion.key, bookmarkTimeout.key,
             agentCheckPort.key,
             backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,

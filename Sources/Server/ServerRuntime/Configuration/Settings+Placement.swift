@@ -20,6 +20,10 @@ extension Settings {
         "ha.lag_limit", default: "10s", allowed: "a duration",
         "A member that lags by more, beyond its ha.pull_interval, leaves the readers of routing tables unless all do, and fails /hastatus/connected",
         parse: Parse.duration)
+    static let stallLimit: Setting<Milliseconds> = Setting<Milliseconds>(
+        "ha.stall_limit", default: "60s", allowed: "a duration; 0 is never",
+        "A server whose disk has hung for so long, while the other members work, ends its process",
+        parse: Parse.duration)
     static let drained = Setting<Bool>(
         "ha.drained", default: "false", allowed: "true or false",
         "Whether this member gives up the mastership and turns load balancers and drivers away; it still replicates and votes",

@@ -20,6 +20,7 @@ public struct DatabaseAssembly: Sendable {
     /// What the other databases of a member take part with, and what ends the process.
     var cluster: (group: MemberGroup, onFailure: @Sendable (GraphError) -> Void)?
     var relays: Relays?
+    var watchdog: Watchdog?
     /// Lets the backup service serve all databases.
     var offerForBackups: @Sendable (BackupService.Databases) -> Void = { _ in }
     /// The HTTP server listens at this host and port: a cluster tells its members. It answers already, with what the

@@ -6,6 +6,8 @@ package final class ProcessLog: Sendable {
     private let output: LogOutput
     /// nil for standard output.
     private let file: RotatingFile?
+    /// nil for a file, and for a program that embeds a database which stands alone.
+    private let queue: QueuedStream?
 
     /// Throws `.configuration`, naming the setting, when the file cannot be written.
     ///
@@ -17,9 +19,16 @@ package final class ProcessLog: Sendable {
                 path, Settings.logFile.name, period: configuration.value(Settings.logPeriod))
             write = { file.write($0) }
             self.file = file
+            queue = nil
+        } else if stream == .output || configuration.value(Settings.mode) == .ha {
+            let queue = QueuedStream(stream)
+            write = { queue.write($0) }
+            self.queue = queue
+            file = nil
         } else {
             write = { stream.writeLine($0) }
             file = nil
+            queue = nil
         }
         output = LogOutput(
             level: configuration.logLevel, format: configuration.value(Settings.logFormat), write: write)
@@ -35,7 +44,10 @@ package final class ProcessLog: Sendable {
     }
 
     /// Returns once everything is written.
-    package func close() { file?.close() }
+    package func close() {
+        file?.close()
+        queue?.flush()
+    }
 }
 
 extension Configuration {

@@ -39,6 +39,7 @@ extension Server {
         // A member serves once others run, too, and the manager may be about to start those.
         manager.tell("READY=1", "STATUS=started, does not serve yet")
         manager.showLife()
+        endProcessAfterStall()
         logger.info("open files and connections", metadata: ["limit": "\(openFileLimit)"])
         let descriptors = DescriptorGuard(ports: [httpPort, securePort, boltPort], limit: openFileLimit, logger)
         let starter = Task {
@@ -80,6 +81,17 @@ extension Server {
         if let failure { throw failure }
     }
 
+    /// Only for a process that is nothing but this server. An orderly stop would wait for the disk.
+    private func endProcessAfterStall() {
+        let limit = configuration.value(Settings.stallLimit)
+        guard limit > 0 else { return }
+        watchdog?.setLimit(limit) { [logger] cause in
+            logger.critical("ends after \(Settings.stallLimit.name)=\(limit), while the other members work: \(cause)")
+            // A log file gets a moment for that line, if its disk is a sound one.
+            pauseThread(nanoseconds: 200_000_000)
+            _exit(ExitStatus.failure.rawValue)
+        }
+    }
 }
 
 extension Configuration {

@@ -294,6 +294,9 @@ public final class Server: Sendable {
         return await parts.assembly.untilFailure()
     }
 
+    /// nil unless it is a member.
+    var watchdog: Watchdog? { parts.withLock { $0?.assembly.watchdog } }
+
     func logStopping(_ signal: String) { logger.info("stopping", metadata: ["signal": "\(signal)"]) }
 
     /// `ready http://127.0.0.1:7474/ mode=SINGLE store=/var/lib/martlet/graph.db`: what scripts wait for.

@@ -37,7 +37,7 @@ extension ClusterMember {
 
     /// Wakes the database, and calls `done` once a master has its lease again, or has waited for it in vain.
     func whenAwake(done: @escaping @Sendable () -> Void) {
-        wait(deadline: nil, until: { !$0.isResting && !$0.isWaking }, done: done)
+        letClientWait(deadline: nil, until: { !$0.isResting && !$0.isWaking }, done: done)
     }
 
     func untilAwake() async {
