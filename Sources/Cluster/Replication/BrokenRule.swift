@@ -21,6 +21,8 @@ package enum BrokenRule: String, CaseIterable, Sendable {
     case changesSyncSetAtOnce
     /// A wiped member votes as if it had everything.
     case votesWithoutCatchingUp
+    /// A member that was started from an old snapshot votes, although another one knows that it had more.
+    case votesFromSnapshot
     /// A candidate decides as soon as it has its own answer.
     case electsWithoutQuorum
     /// A deposed master goes on.

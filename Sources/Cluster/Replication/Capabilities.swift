@@ -110,12 +110,15 @@ final class Capabilities {
         ping(now)
     }
 
-    /// Measures the links within the sync set, twice in a lease.
+    /// Measures the links within the sync set, and exchanges watermarks with all members, twice in a lease.
     private func ping(_ now: Instant) {
         guard isEnabled, pingedAt.map({ now >= $0 + engine.options.leaseTime / 2 }) ?? true else { return }
         pingedAt = now
         for member in engine.core.register?.syncSet ?? [] where member != engine.options.member.id {
             engine.send(.ping(sentAt: now), to: member)
+        }
+        for member in engine.core.register?.members ?? [] where member.id != engine.options.member.id {
+            engine.watermarks.send(to: member.id)
         }
     }
 }

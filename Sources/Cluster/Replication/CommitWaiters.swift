@@ -73,6 +73,9 @@ struct CommitWaiters {
         return lastID
     }
 
+    /// No commit with an earlier id is sent again. Ids wrap around.
+    var oldestOpenID: UInt64 { forwarded.keys.max { lastID &- $0 < lastID &- $1 } ?? lastID &+ 1 }
+
     /// Lets the log decide a forwarded commit. Returns false when it cannot.
     mutating func doubt(_ id: UInt64) -> Bool {
         guard let inquiry = forwarded[id]?.inquiry else { return false }

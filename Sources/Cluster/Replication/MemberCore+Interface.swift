@@ -38,6 +38,8 @@ extension MemberCore {
         case switchOver(to: MemberID?)
         /// A transaction was ordered for a client of that member, which wants it without waiting for its next pull.
         case ordered(TransactionID, for: MemberID)
+        /// Another member has heard from this one that it had applied so much, which is more than its log has.
+        case remembered(LogPosition, by: MemberID)
         /// Reading came upon damage in the store.
         case storeDamaged
         /// An operator takes a member out of the cluster.

@@ -45,6 +45,8 @@ extension MemberCore {
         if let known = self.register {
             if register.epoch > known.epoch { newMasterNamedAt = now }
             endWaiting(for: register, namesNewMaster: register.epoch > known.epoch, now)
+        } else if mayHaveRuled(register) {
+            ruledAlready(register.epoch)
         }
         forgetBooks(of: movedMembers(in: register), now)
         self.register = register

@@ -16,6 +16,18 @@ extension MemberCore {
     /// A member counts in elections only if its log has all that it acknowledged.
     func mayCount(_ hasAllItAcknowledged: Bool) -> Bool { hasAllItAcknowledged || breaks(.votesWithoutCatchingUp) }
 
+    /// Nor does one count whose log lacks what others know that it had. With optimistic commits, or an operator's word, entries
+    /// may be lost.
+    var believesOthersMemory: Bool {
+        !isOptimistic && !hasOperatorsWord && !mayCount(false) && !breaks(.votesFromSnapshot)
+    }
+
+    /// A member that finds itself named master when it starts may have ruled that epoch, whatever its files say: they can be a
+    /// snapshot. A founder has its own word for it.
+    func mayHaveRuled(_ first: ClusterRegister) -> Bool {
+        first.master == id && hard.founding != first.storeID && !breaks(.votesFromSnapshot)
+    }
+
     /// A member without its state may have promised its vote: it has the register void that before it gives another.
     func owesUnknownPromises(in register: ClusterRegister) -> Bool {
         register.storeID != .none && register.syncSet.contains(id) && !breaks(.forgetsFencing)

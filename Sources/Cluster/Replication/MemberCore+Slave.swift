@@ -219,6 +219,24 @@ extension MemberCore {
         actions.append(.note("has all again that it acknowledged, up to \(hard.acknowledged)"))
     }
 
+    /// A member that was reset to a snapshot is like one whose log has lost its end.
+    mutating func noteLoss(
+        upTo position: LogPosition, toldBy member: MemberID, _ log: any ReplicatedLog, _ actions: inout [Action]
+    ) {
+        guard believesOthersMemory, !isMaster, hard.knowsAcknowledged else { return }
+        guard hard.isComplete || hard.acknowledged < position else { return }
+        hard.isComplete = false
+        hard.acknowledged = max(hard.acknowledged, position)
+        // It may have counted its own vote.
+        if takeOverUntil == nil { election = nil }
+        actions.append(.persist(hard))
+        actions.append(
+            .note(
+                .warning,
+                "its log ends at \(log.durable), but member \(member.rawValue) knows that it had \(position): its files are an old copy. It does not vote until it has caught up"
+            ))
+    }
+
     private func reply(
         _ status: ReplicationMessage.AppendReply.Status, to master: MemberID, _ sentAt: Instant,
         _ log: any ReplicatedLog,

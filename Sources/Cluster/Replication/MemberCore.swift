@@ -220,6 +220,7 @@ public struct MemberCore: ~Copyable, Sendable {
             store = .open
             if let register { takeUp(register, log, now, &actions) }
         case .ordered(let transactionID, let origin): noteOrigin(origin, of: transactionID)
+        case .remembered(let position, let member): noteLoss(upTo: position, toldBy: member, log, &actions)
         case .storeDamaged: replaceDamagedStore(now, &actions)
         case .removeMember(let member): removeMember(member, &actions)
         case .takeOver: takeOver(now, &actions)
@@ -280,7 +281,7 @@ public struct MemberCore: ~Copyable, Sendable {
         case .commit, .commitAgain, .commitReply, .reserve, .reserveReply, .pullReply, .lock, .lockReply, .unlock,
             .lockCheck,
             .graphChecksum, .graphChecksumWanted, .graphChecksumFailed, .lockWaiting, .capabilities, .chunk,
-            .chunkReply, .stage, .appendStaged, .unstage, .rest:
+            .chunkReply, .stage, .appendStaged, .unstage, .rest, .watermarks, .drainRequest, .drainReply:
             break
         }
     }

@@ -21,7 +21,9 @@ extension MemberEngine {
             }
         case .noteAcknowledged(let position):
             do throws(FileError) { try acknowledged.note(position) } catch { throw GraphError(error) }
-        case .send(let message, let member): send(message, to: member)
+        case .send(let message, let member):
+            if message.isOfElection { watermarks.send(to: member) }
+            send(message, to: member)
         case .sendTo(let address, let message): send(message, toAddress: address)
         case .ship(let member, let after, let envelope, let maximum):
             ship(to: member, after: after, envelope, maximum, now)

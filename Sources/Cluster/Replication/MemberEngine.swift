@@ -55,6 +55,8 @@ public final class MemberEngine {
     private(set) lazy var staging = CommitStaging(self)
     private(set) lazy var stagedDraft = StagedDraft(self)
     private(set) lazy var capabilities = Capabilities(self)
+    private(set) lazy var watermarks = WatermarkExchange(self)
+    private(set) lazy var drains = DrainDecisions(self)
     var acknowledged: AcknowledgedPosition
     var applied: AppliedPosition
     private var refusedVersions: Set<UInt8> = []
@@ -143,6 +145,7 @@ public final class MemberEngine {
                 bulk.tick(now)
                 stagedDraft.tick(now)
                 repeatForwarded(now)
+                drains.tick(now)
                 negotiateSegmentFormat(now)
             }
             endWaitsForSickDisk(now)
@@ -184,6 +187,10 @@ public final class MemberEngine {
             case .graphChecksum(let position, let checksum): noteGraph(position, checksum, of: sender, now)
             case .graphChecksumWanted(let position): answerGraphQuestion(position, from: sender)
             case .graphChecksumFailed(let position): noteFailedChecksum(position, of: sender)
+            case .watermarks(let theirs): watermarks.accept(theirs, from: sender, now)
+            case .drainRequest(let id, let member): drains.answer(id, about: member, from: sender, now)
+            case .drainReply(let id, let refusal): drains.end(id, refusal: refusal)
+            case .profile(let profile): take(profile, of: sender, now)
             default: step(.received(message, from: sender), now)
             }
         case .registerReply(let reply):
@@ -290,6 +297,7 @@ public final class MemberEngine {
         background.endMastership()
         background.drain(expiredAt)
         confirmed.tellAll()
+        drains.failAll(GraphError(.unavailable, reason))
         waiters.failAll(GraphError(.outcomeUnknown, reason), reply)
         releaseAllLocks()
         loseLocks(reason)
@@ -305,8 +313,11 @@ public final class MemberEngine {
     /// The same for an operator, whose choice no failback undoes.
     package func switchOver(to target: MemberID?, now: Instant) { step(.switchOver(to: target), now) }
 
-    package func setProfile(_ profile: MemberProfile, now: Instant) {
-        step(.received(.profile(profile), from: options.member.id), now)
+    package func setProfile(_ profile: MemberProfile, now: Instant) { take(profile, of: options.member.id, now) }
+
+    private func take(_ profile: MemberProfile, of member: MemberID, _ now: Instant) {
+        step(.received(.profile(profile), from: member), now)
+        drains.noteProfile(profile, of: member)
     }
 
     /// Lets whoever answers elect a master: the other members are gone for good, by an operator's word.

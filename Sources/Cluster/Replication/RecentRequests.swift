@@ -18,24 +18,43 @@ package struct RecentRequests {
         /// The highest id that was dropped, for each band. The ids of two processes lie in different ones.
         var highestDropped: [UInt64: UInt64] = [:]
 
+        /// The member may still send this one and later ones again; nil if it does not tell.
+        var oldestOpen: UInt64?
+
         static func band(of id: UInt64) -> UInt64 { id >> 40 }
+
+        /// To drop a later id would make a large commit that is still on its way look forgotten.
+        private var mayDropOldest: Bool {
+            guard ended.count > rememberedCountMaximum, let oldest = ended.first else { return false }
+            let isNeeded = oldestOpen.map { Self.band(of: oldest &- $0) == 0 } ?? false
+            return !isNeeded || ended.count > keptCountMaximum
+        }
 
         mutating func end(_ id: UInt64, as knowledge: Knowledge) {
             known[id] = knowledge
             ended.append(id)
-            guard ended.count > rememberedCountMaximum else { return }
-            let dropped = ended.removeFirst()
-            known[dropped] = nil
-            let band = Self.band(of: dropped)
-            highestDropped[band] = max(highestDropped[band] ?? 0, dropped)
-            if ended.startIndex > 2 * rememberedCountMaximum { ended = ArraySlice(Array(ended)) }
+            while mayDropOldest {
+                let dropped = ended.removeFirst()
+                known[dropped] = nil
+                let band = Self.band(of: dropped)
+                highestDropped[band] = max(highestDropped[band] ?? 0, dropped)
+            }
+            if ended.startIndex > 2 * max(ended.count, rememberedCountMaximum) { ended = ArraySlice(Array(ended)) }
         }
     }
 
     private var windows: [MemberID: Window] = [:]
     package static let rememberedCountMaximum = 4096
 
+    /// Even for a member that still needs them.
+    private static let keptCountMaximum: Int = 1 << 18
+
     package init() {}
+
+    /// Nothing is forgotten from this id on, until the member names a later one.
+    package mutating func keep(from id: UInt64, of member: MemberID) {
+        windows[member, default: Window()].oldestOpen = id
+    }
 
     /// Notes a request whose answer is not kept. Returns whether this is the first time.
     mutating func insert(_ id: UInt64, from member: MemberID) -> Bool {

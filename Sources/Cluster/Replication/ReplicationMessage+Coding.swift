@@ -20,6 +20,7 @@ extension ReplicationMessage {
         case namesakeQuestion, namesakeAnswer, takeOver, graphChecksumFailed
         case capabilities, chunk, chunkReply, lockBatch, lockWaiting, profile, vitals, commitAgain, ping, pong
         case stage, appendStaged, unstage, rest
+        case watermarks, drainRequest, drainReply
     }
 
     /// Writes the frame as a receiver of `version` reads it. What only later versions know is left out.
@@ -212,6 +213,17 @@ extension ReplicationMessage {
         case .rest(let position):
             tag(.rest)
             position.encode(into: &writer)
+        case .watermarks(let watermarks):
+            tag(.watermarks)
+            watermarks.encode(into: &writer)
+        case .drainRequest(let id, let member):
+            tag(.drainRequest)
+            writer.write(id)
+            writer.write(member.rawValue)
+        case .drainReply(let id, let refusal):
+            tag(.drainReply)
+            writer.write(id)
+            writer.write(string: refusal ?? "")
         }
     }
 }

@@ -118,6 +118,12 @@ extension ReplicationMessage {
             return try .appendStaged(id: reader.read(), header: reader.readData(), envelope: Append(envelope: &reader))
         case .unstage: return .unstage(id: try reader.read())
         case .rest: return .rest(try RestPosition(&reader))
+        case .watermarks: return .watermarks(try Watermarks(&reader))
+        case .drainRequest: return try .drainRequest(id: reader.read(), member: MemberID(reader.read()))
+        case .drainReply:
+            let id: UInt64 = try reader.read()
+            let refusal = try reader.readString()
+            return .drainReply(id: id, refusal: refusal.isEmpty ? nil : refusal)
         case .lockBatch:
             let id: UInt64 = try reader.read()
             var request = try LockRequest(&reader)

@@ -76,6 +76,13 @@ public enum ReplicationMessage: Sendable, Equatable {
     case unstage(id: UInt64)
     /// Master to slave, never for the default database: there will be no heartbeats until there is something to do.
     case rest(RestPosition)
+    /// Between all members. It also says that the sender answers ``drainRequest(id:member:)``. Programs that do not know it
+    /// drop it.
+    case watermarks(Watermarks)
+    /// To the master: may this member be drained?
+    case drainRequest(id: UInt64, member: MemberID)
+    /// nil is yes.
+    case drainReply(id: UInt64, refusal: String?)
 
     public struct LockRequest: Sendable, Equatable {
         /// The transaction, among those of the sender's process.

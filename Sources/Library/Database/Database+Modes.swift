@@ -26,7 +26,13 @@ extension Database {
             let known = members.map { "\($0.id.rawValue)" }.joined(separator: ", ")
             throw GraphError(.invalidRequest, "there is no member \(id.rawValue); there are \(known)")
         }
-        if isHeld { try requireOthersToServe(without: id) }
+        if isHeld {
+            try requireOthersToServe(without: id)
+            let refusal = await withCheckedContinuation { continuation in
+                member.askMaster(toDrain: id) { continuation.resume(returning: $0) }
+            }
+            if let refusal { throw refusal }
+        }
         try await member.change(.holdDrain(of: id, isHeld))
     }
 
@@ -38,8 +44,15 @@ extension Database {
         clusterMember.enqueue { [profile] engine, now in engine.setProfile(profile, now: now) }
     }
 
-    /// Throws `.invalidRequest` if a drain would leave clients without a member. One that is cut off cannot know, and agrees.
-    package func requireOthersToServe(without id: MemberID) throws(GraphError) {
+    /// Throws `.invalidRequest` if a drain of this member would leave clients without one. Blocks until the master has decided.
+    package func requireLeaveToDrain() throws(GraphError) {
+        guard let member = clusterMember else { return }
+        try requireOthersToServe(without: member.id)
+        if let refusal = waitForOutcome({ done in member.askMaster(toDrain: member.id, done: done) }) { throw refusal }
+    }
+
+    /// The same by this member's status, which also shows who serves no clients. One that is cut off cannot know, and agrees.
+    private func requireOthersToServe(without id: MemberID) throws(GraphError) {
         let status = status
         guard status.masterID != nil, status.members.first(where: { $0.id == id })?.isDrained == false else { return }
         let serving = status.members.filter { $0.id != id && !$0.isDrained && $0.isReachable && $0.role != .pending }
@@ -57,6 +70,12 @@ extension Database {
 }
 
 extension ClusterMember {
+    fileprivate func askMaster(toDrain member: MemberID, done: @escaping @Sendable (GraphError?) -> Void) {
+        guard let wait = waits.begin(done, inStall: { _ in ClientWaits.refusal }) else { return }
+        let accepted = enqueue { engine, now in engine.askMaster(toDrain: member, now: now) { wait.end($0) } }
+        if !accepted { wait.end(Self.closed) }
+    }
+
     fileprivate func change(_ change: ClusterModes.Change) async throws(GraphError) {
         guard snapshot.withLock({ $0.isMaster }) else {
             throw GraphError(.noMaster, "this member is not the master: ask the master to change the cluster's mode")

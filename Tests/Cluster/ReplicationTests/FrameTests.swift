@@ -54,6 +54,11 @@ import Testing
                 .commitAgain(id: 2, writeSet: [1], lockSession: 7, epoch: Epoch(3)),
                 .vitals(Vitals(diskWait: 8000, heard: [MemberID(2), MemberID(5)])),
                 .vitals(Vitals(diskWait: 0, heard: [], roundTrip: 600, obstacle: .noSecondZone, revision: 9)),
+                .vitals(Vitals(diskWait: 0, heard: [], roundTrip: 0, obstacle: .disksFull, revision: 9)),
+                .watermarks(
+                    Watermarks(storeID: StoreID(3), applied: position, receiversApplied: .zero, oldestOpenRequest: 8)),
+                .drainRequest(id: 4, member: MemberID(2)), .drainReply(id: 4, refusal: nil),
+                .drainReply(id: 4, refusal: "too few would serve"),
                 .ping(sentAt: Instant(nanoseconds: 7)), .pong(sentAt: Instant(nanoseconds: .max)),
                 .commit(id: 2, writeSet: [], lockSession: .max, epoch: Epoch(3)),
                 .lock(

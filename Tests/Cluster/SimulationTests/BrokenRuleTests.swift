@@ -13,6 +13,7 @@ import Testing
         .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
         .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
         .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog, .foundsWithoutHosts,
+        .waitsForOwnDisk, .keepsSlowPartner, .keepsFullMaster, .votesFromSnapshot,
     ]
     static let rules = BrokenRule.allCases.filter { !scripted.contains($0) }
 

@@ -82,7 +82,7 @@ package final class Transcript {
 
     private static func words(_ message: ReplicationMessage) -> (text: String, isRepeating: Bool)? {
         switch message {
-        case .profile, .vitals, .ping, .pong: return nil
+        case .profile, .vitals, .ping, .pong, .watermarks, .drainRequest, .drainReply: return nil
         case .append(let append):
             let committed = "committed is \(append.commitPoint)"
             guard let first = append.records.first, let last = append.records.last else {

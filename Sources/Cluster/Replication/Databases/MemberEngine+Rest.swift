@@ -72,7 +72,7 @@ extension MemberEngine {
         switch frame {
         case .member(let message, _, _):
             switch message {
-            case .profile, .capabilities, .vitals, .ping, .pong, .appendReply, .pullReply, .rest: false
+            case .profile, .capabilities, .vitals, .ping, .pong, .appendReply, .pullReply, .rest, .watermarks: false
             default: true
             }
         case .registerReply(let reply):

@@ -41,9 +41,7 @@ extension Server {
         try latestConfiguration.withLock { latest throws(GraphError) in
             var changed = latest.changed
             changed.entries[key] = text.isEmpty ? configuration.entries[key] : .init(text: text, source: "a client")
-            if key == Settings.drained.name, changed.value(Settings.drained), let id = database?.status.serverID {
-                try database?.requireOthersToServe(without: id)
-            }
+            if key == Settings.drained.name, changed.value(Settings.drained) { try database?.requireLeaveToDrain() }
             take(changed, insteadOf: latest.changed, from: client)
             latest.changed = changed
         }
