@@ -36,7 +36,18 @@ package struct CompactionPolicy: Sendable {
     ///   - sizes: of the files, the oldest first.
     ///   - deltaSize: of a delta with only the new changes.
     ///   - garbage: the bytes that would be superseded with that delta.
-    package func keptFileCount(sizes: [Int], deltaSize: Int, garbage: Int) -> Int {
+    ///   - room: the disk space that a merge may take. One that needs more is put off.
+    package func keptFileCount(sizes: [Int], deltaSize: Int, garbage: Int, room: Int = .max) -> Int {
+        let wanted = wantedFileCount(sizes: sizes, deltaSize: deltaSize, garbage: garbage)
+        let fitting = (wanted..<sizes.count).first { count in
+            let byteCount = sizes[count...].reduce(deltaSize, +) - (count == 0 ? garbage : 0)
+            let copyCount = byteCount > heldByteCountMaximum ? 2 : 1
+            return byteCount <= room / copyCount
+        }
+        return fitting ?? sizes.count
+    }
+
+    private func wantedFileCount(sizes: [Int], deltaSize: Int, garbage: Int) -> Int {
         if Double(garbage) > Double(sizes.reduce(deltaSize, +)) * garbageShareMaximum { return 0 }
         var (kept, merged) = (sizes[...], deltaSize)
         while let size = kept.last, size <= mergedByteCountMaximum,

@@ -89,6 +89,19 @@ package final class DiskSpace: Sendable {
         return reading.spareByteCount / 2 < reading.reserveByteCount ? .short : .ample
     }
 
+    /// The changes at which a checkpoint is due, while there is still room for it: it may need two copies of them.
+    package var backlogByteCountMaximum: Int {
+        guard let reading, reading.reserveByteCount > 0 else { return .max }
+        return portionByteCount ?? reading.spareByteCount / 4
+    }
+
+    /// What a checkpoint may take beyond its changes, to merge files. A part of the reserve stays for the log.
+    func roomForMerge() -> Int {
+        measure()
+        guard let reading, reading.reserveByteCount > 0 else { return .max }
+        return reading.spareByteCount + reading.reserveByteCount - reading.reserveByteCount / 4
+    }
+
     /// While space is short: the size of a log file, and of the changes at which a checkpoint is due. nil otherwise.
     package var portionByteCount: Int? {
         guard level != .ample, let reading else { return nil }

@@ -10,6 +10,7 @@ struct MergeContext {
     let nodeLimit: UInt64
     let policy: CompactionPolicy
     let allowsFormat3: Bool
+    let space: DiskSpace
 }
 
 /// The changes to one range of nodes or relationships, from which a full file or a delta can be made.
@@ -65,7 +66,7 @@ extension RangeMerge {
                 let delta = try make(keeping: layers.count)
                 count = context.policy.keptFileCount(
                     sizes: sizes, deltaSize: delta.file.byteCount,
-                    garbage: addSaturating(old.garbageByteCount, delta.superseded))
+                    garbage: addSaturating(old.garbageByteCount, delta.superseded), room: context.space.roomForMerge())
                 if count == layers.count { return (files, delta.file) }
             }
             let next = try base.damage.verifying(Array(files[count...])) { () throws(FileError) in

@@ -11,7 +11,7 @@ extension Store {
         guard !options.isReadOnly else { return false }
         // Only a checkpoint returns the space of what was deleted.
         if space.level == .full, applied.transactionID > checkpointed.transactionID { return true }
-        let threshold = min(options.checkpointByteCount, space.portionByteCount ?? .max)
+        let threshold = min(options.checkpointByteCount, space.backlogByteCountMaximum)
         return backlogByteCount >= threshold || backPressure.crowdsOthers
     }
 
@@ -148,7 +148,7 @@ extension Store {
         let context = MergeContext(
             view: frozen.view, transaction: frozen.position.transactionID, nodeLimit: frozen.nextNodeID,
             policy: options.compaction.adapted(toRangeCount: base.nodeSegments.count + base.relationshipSegments.count),
-            allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3)
+            allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3, space: space)
         manifest.nodeSegments = try writeRanges(
             NodeMerge.self, frozen.view.changedIDs(ofNodes: true), base.nodeSegments, bits: manifest.nodeRangeBits,
             manifest.generation, context)
