@@ -61,6 +61,8 @@ struct CommitWaiters {
     var pulls: [UInt64: (done: @Sendable (Bool) -> Void, deadline: Instant)] = [:]
     var held: [Held] = []
     var applied: [Applied] = []
+    /// Since when some of those have waited while no master could bring their transactions.
+    var appliedLackMasterSince: Instant?
     /// Whether any forwarded commit may be in doubt.
     var hasDoubts = false
     private var lastID: UInt64

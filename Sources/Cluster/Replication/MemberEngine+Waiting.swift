@@ -103,9 +103,20 @@ extension MemberEngine {
                 GraphError(
                     .noQuorum, "no mastership began within \(options.writeTimeout): nothing was applied, try again"))
         }
-        func isLate(_ wait: CommitWaiters.Applied) -> Bool { wait.deadline <= (wait.isOfCommit ? time : now) }
+        let isInVain = hasLackedMasterTooLong(now)
+        func isLate(_ wait: CommitWaiters.Applied) -> Bool {
+            wait.isOfCommit ? wait.deadline <= time : isInVain || wait.deadline <= now
+        }
         let late = waiters.applied.filter(isLate)
         waiters.applied.removeAll(where: isLate)
         for wait in late { wait.completion(false) }
+    }
+
+    /// A bookmark waits for a master no longer than a write does. Another member may have one.
+    private func hasLackedMasterTooLong(_ now: Instant) -> Bool {
+        let obstacle = waiters.applied.isEmpty ? nil : core.obstacle(now: now)
+        let lacksMaster = obstacle == .noMaster || obstacle == .noVoters || obstacle == .noQuorum
+        waiters.appliedLackMasterSince = lacksMaster ? waiters.appliedLackMasterSince ?? now : nil
+        return waiters.appliedLackMasterSince.map { now >= $0 + options.writeTimeout } ?? false
     }
 }

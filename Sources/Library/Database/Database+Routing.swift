@@ -8,7 +8,7 @@ extension RoutingTable {
     /// Every member passes writes on, and lets them wait for a new master: while there is none, or where the master serves
     /// no Bolt, all of them write.
     ///
-    /// A member that is far behind reads only when all are.
+    /// A member that is far behind reads only when all are. One that is isolated names those that it last knew as writers.
     ///
     /// - Parameter zone: the client's. Members there serve its reads, if there are any.
     package init?(of status: DatabaseStatus, zone: String? = nil) {
@@ -20,11 +20,12 @@ extension RoutingTable {
         let readers = current.isEmpty ? members : current
         let slaves = readers.filter { $0.id != status.masterID }
         let preferred = [slaves.filter { $0.zone == zone }, readers.filter { $0.zone == zone }, slaves]
+        let unheard = status.isIsolated ? status.members.map(\.lastBoltAddress).filter { !$0.isEmpty } : []
         self.init(
             lifetimeSeconds: 10,
             readers: (preferred.first { !$0.isEmpty } ?? readers).map(\.boltAddress),
-            writers: master.isEmpty ? others : master,
-            routers: members.map(\.boltAddress))
+            writers: [unheard, master].first { !$0.isEmpty } ?? others,
+            routers: members.map(\.boltAddress) + unheard)
     }
 }
 

@@ -313,9 +313,9 @@ public final class Database: Sendable {
         if let refusal = clusterMember?.refusal {
             return GraphError(.unavailable, "\(transactionID) is not readable here: \(refusal.message)")
         }
+        let reason = status.isCutOff ? "while this member is out of touch" : "within \(options.bookmarkTimeout)"
         return GraphError(
-            .bookmarkTimeout,
-            "\(transactionID) did not become readable here within \(options.bookmarkTimeout): try again or ask another member"
+            .bookmarkTimeout, "\(transactionID) did not become readable here \(reason): try again or ask another member"
         )
     }
 }

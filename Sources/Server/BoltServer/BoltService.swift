@@ -43,6 +43,8 @@ public final class BoltService: Sendable {
         package var connectionCountMaximum = 0
         /// Whether members, too, name only the address that the client has used.
         package var routesAtServer = false
+        /// Of a routing table that names the members.
+        package var routingLifetime: Milliseconds = 10_000
         /// nil for a server that stands alone.
         package var relays: Relays?
         public init() {}
@@ -155,8 +157,11 @@ public final class BoltService: Sendable {
     private func routingTable(of status: DatabaseStatus, reachedAt used: String?, zone: String?) -> RoutingTable {
         // Behind a proxy, or in a container, only the client of a single server knows how it has come here.
         if options.routesAtServer, let used { return RoutingTable(alone: used) }
-        if let table = RoutingTable(of: status, zone: zone) { return table }
-        return RoutingTable(alone: isAdvertised ? address : used ?? address)
+        guard var table = RoutingTable(of: status, zone: zone) else {
+            return RoutingTable(alone: isAdvertised ? address : used ?? address)
+        }
+        table.lifetimeSeconds = Int64(options.routingLifetime.rawValue / 1000)
+        return table
     }
 
     /// Ends connections as soon as their clients have nothing open here. What has begun goes on.
@@ -196,4 +201,11 @@ struct BoltBackend: Sendable {
     let routes: @Sendable (DatabaseStatus, RouteRequest) -> RoutingTable
 
     var context: ServerContext { defaultDatabase.context }
+
+    /// After most transient errors a driver asks the same member again. One that is isolated gives the code after which it does not.
+    func sendingDriverAway(_ error: GraphError) -> GraphError {
+        let needsOthers = error.code == .noQuorum || error.code == .bookmarkTimeout
+        guard needsOthers, !isBehindProxy, defaultDatabase.status.isIsolated else { return error }
+        return GraphError(.unavailable, error.message)
+    }
 }

@@ -85,6 +85,18 @@ import Testing
         #expect(table.writers == ["a", "b"] && table.readers == ["a", "b"])
     }
 
+    @Test func anIsolatedMasterNamesTheMembersThatItLastKnew() throws {
+        var status = DatabaseStatus(mode: .ha, role: .master)
+        status.masterID = MemberID(1)
+        status.members = [member(1, "a"), member(2, ""), member(3, "")]
+        status.members[1].lastBoltAddress = "b"
+        status.members[2].lastBoltAddress = "c"
+        #expect(RoutingTable(of: status)?.routers == ["a"])
+        status.isIsolated = true
+        let table = try #require(RoutingTable(of: status))
+        #expect(table.writers == ["b", "c"] && table.readers == ["a"] && table.routers == ["a", "b", "c"])
+    }
+
     @Test func membersWithoutBoltAreLeftOut() throws {
         let old = try #require(routes(master: 1, "", "b", "c"))
         #expect(old.writers == ["b", "c"] && old.routers == ["b", "c"])

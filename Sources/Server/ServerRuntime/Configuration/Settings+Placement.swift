@@ -32,6 +32,10 @@ extension Settings {
         "dbms.routing.default_router", default: "CLIENT", allowed: "CLIENT or SERVER",
         "Whether routing tables name the members, or only the address that the client has used, as behind a proxy",
         parse: { Router(rawValue: $0.uppercased()) })
+    static let routingLifetime: Setting<Milliseconds> = Setting<Milliseconds>(
+        "dbms.routing_ttl", default: "10s", allowed: "a duration of 1s or more",
+        "How long drivers keep a routing table that names the members",
+        parse: { Parse.duration($0).flatMap { $0 >= 1000 ? $0 : nil } })
     static let peerFallback = OptionalSetting<String>(
         "ha.tls.fallback", allowed: "plain, certificates, or the path of a secret",
         "A second way to connect to other processes, while the cluster changes from one to the other", parse: Parse.text

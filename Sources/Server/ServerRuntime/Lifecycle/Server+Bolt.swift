@@ -55,6 +55,7 @@ extension Server {
         options.messageByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         options.security = security
         options.routesAtServer = configuration.value(Settings.router) == .server
+        options.routingLifetime = configuration.value(Settings.routingLifetime)
         let ownLimit = configuration.value(Settings.boltConnectionLimit)
         options.connectionCountMaximum = ownLimit > 0 ? ownLimit : configuration.value(Settings.connectionLimit)
         options.receiveTimeout = configuration.value(Settings.boltReceiveTimeout)
