@@ -112,7 +112,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of the disk is left"
-          description: "When the disk is full, no write is taken. keep_logical_logs and branched stores may hold space."
+          description: "keep_logical_logs and branched stores may hold space. See A full disk in docs/operating/repair.md."
+
+      - alert: MartletDiskReserveIsNear
+        expr: martlet_disk_short == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse writes that add data, or does"
+          description: "martlet_spare_disk_bytes says what is left above the reserve. Delete data or enlarge the disk."
 
       - alert: MartletFewDescriptors
         expr: process_open_fds{job=~"martlet.*"} / process_max_fds > 0.8

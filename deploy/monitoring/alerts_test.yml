@@ -93,6 +93,7 @@ tests:
     input_series:
       - { series: 'martlet_available_disk_bytes{job="martlet", instance="a"}', values: 9x100 }
       - { series: 'martlet_disk_bytes{job="martlet", instance="a"}', values: 100x100 }
+      - { series: 'martlet_disk_short{job="martlet", instance="a"}', values: 1x100 }
       - { series: 'process_open_fds{job="martlet", instance="a"}', values: 81x100 }
       - { series: 'process_max_fds{job="martlet", instance="a"}', values: 100x100 }
       - { series: 'martlet_available_memory_bytes{job="martlet", instance="a"}', values: 4x100 }
@@ -102,6 +103,7 @@ tests:
         eval_time: 2m
         exp_samples:
           - { labels: '{alertname="MartletDiskFillsUp"}', value: 1 }
+          - { labels: '{alertname="MartletDiskReserveIsNear"}', value: 1 }
           - { labels: '{alertname="MartletFewDescriptors"}', value: 1 }
           - { labels: '{alertname="MartletLittleMemory"}', value: 1 }
 
