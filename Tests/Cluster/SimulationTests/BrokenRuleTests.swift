@@ -11,6 +11,7 @@ import Testing
         .forgetsFencing, .proposesUnsafeSyncSet, .ignoresJointQuorum, .admitsNamesakes, .ignoresZones,
         .electsInFixedTime, .keepsSlowMaster, .rulesWithoutQuorum, .failsBackBlindly, .sendsCommitsOnce,
         .waitsForEveryMember, .ordersDuringHandover, .keepsFarMaster, .forwardsUnheard, .hidesStalls, .undoesSwitchover,
+        .votesFromSnapshot, .waitsForOwnDisk, .keepsSlowPartner, .keepsFullMaster,
         .leavesWinnerUntold, .winsAgainWithoutQuorum, .commitsWithoutCatalog, .leavesSyncSet, .foundsWithoutCatalog,
         .copiesWithoutCatalog, .ignoresIdentity, .removesUnknownStores, .takesIDFromCatalog, .foundsWithoutHosts,
         .waitsForOwnDisk, .keepsSlowPartner, .keepsFullMaster, .votesFromSnapshot,

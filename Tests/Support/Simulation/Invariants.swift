@@ -51,7 +51,16 @@ struct Invariants {
             return
                 "6: member \(node.memberID?.rawValue ?? 0) acknowledged \(transactionID) as master of \(epoch) after \(highestCommittedEpoch) had committed"
         }
-        guard let store = node.engine?.store, let position = store.knownPosition(of: transactionID) else { return nil }
+        guard let store = node.engine?.store else { return nil }
+        let isReadable = transactionID <= store.applied.transactionID
+        if !isReadable, node.waits.confirmed.missedCommit(at: store.applied) == nil {
+            return
+                "4: member \(node.memberID?.rawValue ?? 0) acknowledged \(transactionID), and serves reads without it"
+        }
+        // An entry that is not applied may still be one of an earlier epoch, which is going to be cut.
+        guard let position = store.knownPosition(of: transactionID), isReadable || position.epoch == confirmedIn else {
+            return nil
+        }
         if let known = acknowledged[transactionID.rawValue], known != position.checksum {
             return "2: \(transactionID) was acknowledged with two contents"
         }

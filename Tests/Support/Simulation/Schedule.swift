@@ -69,6 +69,7 @@ package struct Schedule: Sendable {
 
     /// Below the default, so that sync sets change within the few seconds of a run.
     package var syncTimeout: Milliseconds = 3000
+    package var syncSetMinimum = 1
     package static let defaultSyncTimeout: Milliseconds = 5000
     /// Whether checkpoints write deltas, as they do in all but small stores.
     package var writesDeltas = false
@@ -205,7 +206,7 @@ extension Schedule {
             schedule.faultIntervalMilliseconds = 120
         // Scripts bring these about.
         case .ignoresJointQuorum, .proposesUnsafeSyncSet, .forgetsFencing, .admitsNamesakes, .ignoresZones,
-            .ordersDuringHandover:
+            .ordersDuringHandover, .votesFromSnapshot, .waitsForOwnDisk, .keepsSlowPartner, .keepsFullMaster:
             break
         case .handsOverTooEarly:
             schedule.faults = [.switchover, .slowDisk, .badNetwork]

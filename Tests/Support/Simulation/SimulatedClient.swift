@@ -150,7 +150,7 @@ extension SimulatedCluster {
         client.pendingIncarnation = node.incarnation
         client.lock = session.map { CounterLock(number: 0, session: $0) }
         let (answers, operation) = (answers, client.operation)
-        engine.commit(writeSet, now: node.now) { result in
+        node.commit(writeSet) { result in
             let outcome: SimulatedClient.Outcome =
                 switch result {
                 case .success(let transactionID): .committed(transactionID)

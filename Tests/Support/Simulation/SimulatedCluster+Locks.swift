@@ -37,11 +37,14 @@ extension SimulatedCluster {
         if engine.lockSite(now: node.now) == .master, random.below(2) == 0 {
             request.batch = LockBatch(exclusive: LockTable.Key(NodeID(0)))
         }
-        engine.lock(request, isHeldHere: true, now: node.now, onWait: { _ in }) { result in
+        let wait = node.waits.begin { (result: Result<TransactionID, GraphError>) in
             let outcome: SimulatedClient.Outcome =
                 if case .failure(let error) = result { .notApplied(error.message) } else { .locked }
             answers.give(.init(client: index, operation: operation, outcome: outcome))
+        } inStall: { _ in
+            .failure(ClientWaits.refusal)
         }
+        if let wait { engine.lock(request, isHeldHere: true, now: node.now, onWait: { _ in }) { wait.end($0) } }
         settle(node)
     }
 
@@ -61,7 +64,7 @@ extension SimulatedCluster {
         let (answers, index, operation) = (answers, client.index, client.operation)
         let mayBranch = schedule.commitMode == .optimistic
         let (epochs, lockEpoch) = (engine.epochs, engine.core.hard.promised)
-        engine.commit(writeSet, lockSession: lock.number, now: node.now) { result in
+        node.commit(writeSet, lockSession: lock.number) { result in
             let outcome: SimulatedClient.Outcome =
                 switch result {
                 case .success(let transactionID)

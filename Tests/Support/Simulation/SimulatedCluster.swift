@@ -129,6 +129,8 @@ package final class SimulatedCluster {
             settle(node)
         case .beat(let index, let incarnation):
             if nodes[index].incarnation == incarnation { beat(at: nodes[index]) }
+        case .watchdog(let index, let incarnation):
+            if nodes[index].incarnation == incarnation { lookAsWatchdog(at: nodes[index]) }
         case .diskSynced(let index, let incarnation):
             let node = nodes[index]
             guard node.incarnation == incarnation, let store = node.engine?.store else {
@@ -262,7 +264,9 @@ package final class SimulatedCluster {
     private func beginSyncs(of node: SimulatedNode) {
         if let store = node.engine?.store, store.durable != store.last, !node.isSyncScheduled {
             node.isSyncScheduled = true
+            node.syncsSince = now
             let time = node.syncTiming.draw(count: 1, now: now, &random)
+            wakeWatchdog(of: node, forWaitOf: time)
             schedule(.diskSynced(node: node.index, incarnation: node.incarnation), in: time)
         }
         if let write = node.coordinator?.beginWrite(now: node.now) {

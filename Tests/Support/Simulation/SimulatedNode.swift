@@ -48,7 +48,13 @@ final class SimulatedNode: MemberHost {
     var syncTiming = SyncTiming()
     /// Until when the member's thread waits for its disk. What it says meanwhile leaves afterwards.
     var blockedUntil: UInt64 = 0
+    var blockedSince: UInt64 = 0
     var isSyncScheduled = false
+    var syncsSince: UInt64 = 0
+    /// Whether its watchdog is going to look.
+    var isWatched = false
+    var stallWatch = StallWatch()
+    private(set) var waits = ClientWaits()
     /// Whether the disk fails now and then, so that errors of it are no fault of the protocol.
     var hasFailingDisk = false
     var hasBitRot = false
@@ -156,6 +162,7 @@ final class SimulatedNode: MemberHost {
         isPaused = false
         isSyncScheduled = false
         blockedUntil = 0
+        isWatched = false
         scheduledTickAt = nil
         backlog = []
         offloaded = []
@@ -181,6 +188,7 @@ final class SimulatedNode: MemberHost {
         endProcess()
         site.process = process
         isSyncScheduled = false
+        isWatched = false
         scheduledTickAt = nil
         offloaded = []
         _ = mailbox.take()
@@ -204,6 +212,8 @@ final class SimulatedNode: MemberHost {
             options: options, coordinators: cluster.coordinatorAddresses, store: store,
             hardStatePath: prefix + "member",
             fileSystem: disk, seed: cluster.random.next(), now: now, host: self)
+        waits = ClientWaits()
+        engine?.confirmed = waits.confirmed
         if let store { watch(store) }
         if options.database != .default { cluster.beginBeats(at: self) }
     }
@@ -214,12 +224,22 @@ final class SimulatedNode: MemberHost {
         return engine
     }
 
+    /// As a client's commit reaches the engine of a real member.
+    func commit(
+        _ writeSet: [UInt8], lockSession: UInt64 = 0,
+        done: @escaping @Sendable (Result<TransactionID, GraphError>) -> Void
+    ) {
+        guard let wait = waits.beginCommit(done), wait.take() else { return }
+        engine?.commit(writeSet, lockSession: lockSession, now: now) { wait.end($0) }
+    }
+
     private func configure(_ options: inout ReplicationOptions) {
         let schedule = cluster.schedule
         options.database = database
         options.mayBeginEmpty = site.process?.open?.entry.mayBeginEmpty ?? true
         options.restDelay = schedule.database == .default ? nil : options.usualRestDelay
         options.commitMode = schedule.commitMode
+        options.syncSetMinimum = schedule.syncSetMinimum
         options.announcesCapabilities = schedule.bulkByteCount != nil
         options.bulkByteCount = schedule.bulkByteCount ?? .max
         options.pushFactor = schedule.pushFactor
@@ -289,7 +309,9 @@ final class SimulatedNode: MemberHost {
         try work()
         let start = max(cluster.now, blockedUntil)
         let time = syncTiming.draw(count: SyncTiming.replacementCount, now: start, &cluster.random)
+        if !isBlocked { blockedSince = start }
         blockedUntil = start + time
+        cluster.wakeWatchdog(of: self, forWaitOf: time)
         return Milliseconds(time / 1_000_000)
     }
 

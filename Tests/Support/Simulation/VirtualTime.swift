@@ -69,6 +69,7 @@ enum SimulationEvent {
     case tick(node: Int, incarnation: Int)
     /// The member sends its presence, and looks after a database at rest.
     case beat(node: Int, incarnation: Int)
+    case watchdog(node: Int, incarnation: Int)
     case diskSynced(node: Int, incarnation: Int)
     case coordinatorSynced(CoordinatorEngine.Write, node: Int, incarnation: Int)
     case linkDown(node: Int, peerAddress: String)
