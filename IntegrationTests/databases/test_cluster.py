@@ -111,6 +111,9 @@ def test_stop_alter_and_drop_hold_everywhere(members, direct):
     run(direct[1], "CREATE ()", "shop")
     run(direct[1], "ALTER DATABASE shop SET ACCESS READ ONLY")
     assert [member.connect().cypher("USE shop CREATE ()")[0] for member in members] == [403] * 3
+    # A driver would try again for 30 s, in vain, with the code of a member that is not the master.
+    refusal = "Neo.ClientError.General.WriteOnReadOnlyAccessDatabase"
+    assert [code_of(driver, "CREATE ()", "shop") for driver in direct] == [refusal] * 3
     run(direct[2], "CREATE OR REPLACE DATABASE shop")
     assert [run(driver, COUNT, "shop") for driver in direct] == [[0]] * 3
     run(direct[0], "UNDROP DATABASE shop AS former")

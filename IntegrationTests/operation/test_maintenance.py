@@ -246,3 +246,19 @@ def test_a_drain_ends_with_a_restart_unless_it_is_held():
         martlet(last, "cluster", "drain", "2", "--undo")
         assert status(held, "available") == 200
         until("all is well", lambda: check(last) == (0, "writes: accepted, member 3 is master"))
+
+
+def test_members_that_are_drained_at_once_leave_one_that_serves():
+    with temporary(Members) as members, concurrent.futures.ThreadPoolExecutor() as pool:
+        until("all is well", lambda: check(members[0])[0] == 0)
+        start = threading.Barrier(len(members))
+
+        def drain(member):
+            connection = member.connect()
+            connection.rows("RETURN 1")
+            start.wait()
+            return connection.cypher("CALL dbms.setConfigValue('ha.drained', 'true')")
+
+        answers = sorted(pool.map(drain, members))
+        assert [code for code, _ in answers] == [200, 200, 400] and "no other member serves" in answers[2][1]
+        assert sorted(status(one, "available") for one in members) == [200, 404, 404]

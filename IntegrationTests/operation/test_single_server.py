@@ -76,3 +76,20 @@ def test_a_backup_without_the_secret_names_the_option(tmp_path):
     with Members(PROGRAM, str(tmp_path), password="longsecret") as members:
         source = f"ha://127.0.0.1:{members[0].backup}"
         assert "--secret-file" in martlet("backup", "--full", "--from", source, "--to", tmp_path / "backup")[1]
+
+
+def test_a_log_that_nobody_reads_holds_no_request(tmp_path):
+    server = Instance(PROGRAM, str(tmp_path), {"martlet.query.log_threshold": "1ms"})
+    words = [PROGRAM, "server", "console", "--config", server.file]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        try:
+            assert any("ready http" in line for line in process.stdout)
+            connection = server.connect()
+            # Together they are many times what a pipe holds.
+            for number in range(40):
+                text = f"UNWIND range(1, 100000) AS x RETURN sum(x % 7) AS sum{number} // {'x' * 20_000}"
+                assert connection.cypher(text)[0] == 200
+            process.terminate()
+            assert "AS sum39" in process.stdout.read()
+        finally:
+            process.kill()
