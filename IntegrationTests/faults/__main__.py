@@ -11,6 +11,7 @@
     IntegrationTests/run faults databases [--schedules 4]  databases are created, moved and dropped under faults
     IntegrationTests/run faults degraded                   slow disks and links, resets, and what status says
     IntegrationTests/run faults proxied                    drivers behind HAProxy, with rolling restarts and resets
+    IntegrationTests/run faults sick [--only TEXT]         a driver with its defaults, while a member stays sick
     IntegrationTests/run faults ci                         the short form that the tests run
 
 Every machine is a network namespace where the kernel lets us make one, otherwise a loopback address: then nothing can

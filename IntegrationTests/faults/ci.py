@@ -4,7 +4,7 @@ import os
 import shutil
 import tempfile
 
-from . import databases, degraded, large, list_append, proxied, schedule, selftest, zones
+from . import databases, degraded, large, list_append, proxied, schedule, selftest, sick, zones
 
 SCHEDULES = [
     [("kill", "master", 0.5), ("truncate", "slave", 0.5), ("restart-all", "all", 1.0)],
@@ -40,6 +40,7 @@ def run(net, program):
             print(outcome.line(), flush=True)
         passed, failed = passed + holds, failed + (not holds)
     slow = degraded.run(net, program, degraded.SHORT) + proxied.run(net, program, proxied.SHORT)
+    slow += sick.run(net, program, sick.SHORT)
     skipped = slow.count(None) + (0 if net.can_cut else len(WITH_NAMESPACES))
     for holds in (
         list_append.run(net, program, rounds=1)

@@ -132,7 +132,9 @@ class Member(Process):
 class Cluster:
     """`coordinators` = 0: each member hosts one; otherwise so many run alone, on machines of their own."""
 
-    def __init__(self, directory, program, net, members=3, coordinators=0, settings=None, small_disks=0):
+    def __init__(
+        self, directory, program, net, members=3, coordinators=0, settings=None, small_disks=0, uses_names=False
+    ):
         self.directory, self.program, self.network = directory, program, net
         self.settings = settings or {}
         self.preloaded_library = build_preloaded(directory)
@@ -145,14 +147,18 @@ class Cluster:
         voters = self.coordinators or self.members
         if not self.coordinators and members > 3:
             voters = self.members[: members - 1 + members % 2]
-        addresses = ",".join(f"{voter.address}:{COORDINATOR_PORT}" for voter in voters)
+
+        def host(process):
+            return f"machine{process.number}.martlet.test" if uses_names else process.address
+
+        addresses = ",".join(f"{host(voter)}:{COORDINATOR_PORT}" for voter in voters)
         for process in self.processes:
             base = {
                 "ha.coordinators": addresses,
                 "org.neo4j.server.database.location": os.path.join(process.directory, "data", "graph.db"),
             }
             if process in voters:
-                base["ha.coordinator"] = f"{process.address}:{COORDINATOR_PORT}"
+                base["ha.coordinator"] = f"{host(process)}:{COORDINATOR_PORT}"
             if process.kind == "server":
                 base.update(
                     {
@@ -160,7 +166,7 @@ class Cluster:
                         "ha.server_id": process.number,
                         "org.neo4j.server.webserver.address": process.address,
                         "org.neo4j.server.webserver.port": HTTP_PORT,
-                        "ha.server": f"{process.address}:{REPLICATION_PORT}",
+                        "ha.server": f"{host(process)}:{REPLICATION_PORT}",
                         "online_backup_port": BACKUP_PORT,
                     }
                 )
@@ -183,6 +189,11 @@ class Cluster:
     def sync_delay_path(self, process):
         return os.path.join(self.directory, process.name + ".sync")
 
+    def lose_name(self, process):
+        """With `uses_names`: look-ups of its name fail after 5 s, and those of the others take 1 s."""
+        with open(os.path.join(self.directory, "lost-name"), "w") as file:
+            file.write(str(process.number))
+
     def preload_environment(self, process):
         if not self.preloaded_library:
             return {}
@@ -190,6 +201,7 @@ class Cluster:
             "LD_PRELOAD": self.preloaded_library,
             "WALL_CLOCK_OFFSET": self.clock_path(process),
             "SYNC_DELAY": self.sync_delay_path(process),
+            "LOST_NAME": os.path.join(self.directory, "lost-name"),
         }
 
     def start(self, seconds=60):
@@ -301,8 +313,9 @@ class Cluster:
 
 
 def build_preloaded(directory):
-    """Compiles the library that moves wall clocks and delays syncs; None where there is no compiler."""
-    sources = [os.path.join(os.path.dirname(os.path.abspath(__file__)), name) for name in ("wallclock.c", "slowsync.c")]
+    """Compiles the library that moves wall clocks, and delays disks and names; None where there is no compiler."""
+    names = ("wallclock.c", "slowsync.c", "slownames.c")
+    sources = [os.path.join(os.path.dirname(os.path.abspath(__file__)), name) for name in names]
     library = os.path.join(directory, "preloaded.so")
     for compiler in ("cc", "gcc", "clang"):
         if shutil.which(compiler):

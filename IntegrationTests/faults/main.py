@@ -8,7 +8,7 @@ import tempfile
 
 from harness import PROGRAM
 
-from . import ci, databases, degraded, figures, large, list_append, network, proxied, report, schedule, zones
+from . import ci, databases, degraded, figures, large, list_append, network, proxied, report, schedule, sick, zones
 
 
 def _arguments(text):
@@ -34,6 +34,9 @@ def _arguments(text):
     _common(commands.add_parser("zones"))
     _common(commands.add_parser("degraded"))
     _common(commands.add_parser("proxied"))
+    command = commands.add_parser("sick")
+    command.add_argument("--only", default="", help="cases whose name holds one of these texts, with commas between")
+    _common(command)
     command = commands.add_parser("databases")
     command.add_argument("--schedules", type=int, default=4)
     command.add_argument("--first", type=int, default=1, help="the first seed")
@@ -81,6 +84,9 @@ def main(text):
         return degraded.run(net, _program(options), degraded.CASES).count(False)
     if options.command == "proxied":
         return proxied.run(net, _program(options), proxied.CASES).count(False)
+    if options.command == "sick":
+        cases = [case for case in sick.CASES if any(text in case[0] for text in options.only.split(","))]
+        return sick.run(net, _program(options), cases).count(False)
     if options.command == "large":
         return large.run(net, _program(options), large.CASES).count(False)
     if options.command == "isolation":

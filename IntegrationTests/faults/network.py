@@ -81,6 +81,7 @@ class Router:
         self.can_delay = os.access("/dev/net/tun", os.W_OK)
         self.machines = []
         self.cuts = set()
+        self.blackholes = []
         self.relay = None
         os.makedirs("/run/netns", exist_ok=True)
         _run("mount", "-t", "tmpfs", "none", "/run/netns")
@@ -141,6 +142,12 @@ class Router:
             self._rule("del", source, target, 10000, "blackhole")
             self.cuts.discard((source, target))
 
+    def blackhole(self, one, other):
+        """Routes on both machines, as an operator fences a host. Their own kernels report the loss, as EINVAL."""
+        for source, target in ((one, other), (other, one)):
+            _run("ip", "-n", f"m{source}", "route", "add", "blackhole", self.address(target))
+            self.blackholes.append((source, target))
+
     def isolate(self, group, others=None, directions="both"):
         """Cuts a group of machines off from the others; "out" loses what the group sends, "in" what is sent to it."""
         for a in group:
@@ -184,6 +191,9 @@ class Router:
     def heal(self):
         for a, b in list(self.cuts):
             self.join(a, b)
+        while self.blackholes:
+            source, target = self.blackholes.pop()
+            _run("ip", "-n", f"m{source}", "route", "del", "blackhole", self.address(target))
         self.stop_delay()
 
 

@@ -126,6 +126,7 @@ def soak() -> list[Stage]:
         suite("faults", "databases"),
         suite("faults", "degraded"),
         suite("faults", "proxied"),
+        suite("faults", "sick"),
         suite("library", MARTLET_DEPENDENCY="1"),
         suite("conformance", "tck"),
         suite("drivers", MARTLET_DRIVER="5"),
