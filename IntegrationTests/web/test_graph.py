@@ -200,7 +200,10 @@ def test_large_results_are_drawn_as_groups(cluster, open_page):
 def test_two_thousand_elements_are_drawn(cluster, open_page):
     page = open_page(cluster.master, "#/query")
     expect(page.get_by_text("This graph has")).to_be_visible()
-    milliseconds = page.evaluate(
+    # The processor time of the page's thread, to which other tests add nothing.
+    browser = page.context.new_cdp_session(page)
+    browser.send("Performance.enable", {"timeDomain": "threadTicks"})
+    page.evaluate(
         """async () => {
             const { Scene } = await import('./graph/scene.js');
             const { board } = await import('./graph/board.js');
@@ -210,16 +213,15 @@ def test_two_thousand_elements_are_drawn(cluster, open_page):
             const picture = board(scene, { select() {} });
             picture.element.style.height = '500px';
             document.querySelector('.feed').prepend(picture.element);
-            const start = performance.now();
             scene.add(nodes, links);
             picture.arrange({ isNew: true });
             await new Promise(requestAnimationFrame);
             await new Promise(requestAnimationFrame);
-            return performance.now() - start;
         }"""
     )
+    metrics = {metric["name"]: metric["value"] for metric in browser.send("Performance.getMetrics")["metrics"]}
     # A second is what people wait for; a test machine may be four times slower.
-    assert milliseconds < 4000
+    assert 0 < metrics["TaskDuration"] < 4
 
 
 @pytest.mark.parametrize("kind", ["PNG", "SVG", "JSON", "CSV"])
