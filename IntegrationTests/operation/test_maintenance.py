@@ -261,4 +261,5 @@ def test_members_that_are_drained_at_once_leave_one_that_serves():
 
         answers = sorted(pool.map(drain, members))
         assert [code for code, _ in answers] == [200, 200, 400] and "no other member serves" in answers[2][1]
-        assert sorted(status(one, "available") for one in members) == [200, 404, 404]
+        # Each member's own thread takes the setting up.
+        until("two are drained", lambda: sorted(status(one, "available") for one in members) == [200, 404, 404])
