@@ -149,6 +149,15 @@ def ends_after_limit(cluster):
     return holds, f"all disks hang: reads {reads}; one hangs: exit code {master.process.returncode}"
 
 
+def delete_some(cluster, first):
+    """Checkpoints give the members room at different moments. One that is full for longer sends its clients to the others."""
+    for member in [first, *(other for other in cluster.members if other is not first)]:
+        answer = member.client().cypher("MATCH (b:Big) WITH b LIMIT 300 DELETE b")
+        if b"use another member" not in answer.body:
+            break
+    return answer.status
+
+
 def all_disks_fill(cluster):
     def write(member):
         return member.client().cypher("CREATE (:Big {text: $text})", {"text": os.urandom(20_000).hex()})
@@ -166,7 +175,7 @@ def all_disks_fill(cluster):
 
     wait_until("all members say so", lambda: codes() == {"disk_full"}, 60, 0.005)
     reads = [member.client().cypher("MATCH (b:Big) RETURN count(b)").status for member in cluster.members]
-    deletions = [one.client().cypher("MATCH (b:Big) WITH b LIMIT 300 DELETE b").status for one in cluster.members]
+    deletions = [delete_some(cluster, member) for member in cluster.members]
     wait_until("writes resume", lambda: all(write(member).status == 200 for member in cluster.members))
     holds = reads + deletions == [200] * 6 and all(
         member.incarnation == 1 and member.is_running for member in cluster.members
