@@ -18,6 +18,8 @@ from .application import Application
 from .cluster import Cluster, NotInTime, wait_until
 
 PAUSE_LIMIT = 10
+# The driver's first address is a sound member. With plain `neo4j://` it is the sick one.
+ELSEWHERE = "neo4j:// elsewhere"
 SYNCS_HANG, READS_HANG, ALL_HANGS, BURSTS = -1, -2, -3, -4
 
 
@@ -68,12 +70,12 @@ def direct_uri(member):
 
 
 @contextlib.contextmanager
-def running_application(cluster, victim, route, database):
-    """With `neo4j://` the sick member is the only one that the application was told of."""
+def running_application(cluster, entry, route, database):
+    """With `neo4j://` the member `entry` is the only one that the application was told of."""
     cluster.wait_for_master().client().cypher("CREATE (:Hot {count: 0})")
     cluster.wait_until_applied()
     with contextlib.ExitStack() as stack:
-        uri = direct_uri(victim)
+        uri = direct_uri(entry)
         if route == "HAProxy":
             proxy, port = proxied.start_proxy(cluster, find_haproxy())
             stack.callback(proxy.wait)
@@ -92,15 +94,28 @@ def heal(cluster):
     cluster.heal()
 
 
+def asked_slave(cluster, entry):
+    """The slave at which a driver that began at the master renews its routing table, once it has done so."""
+
+    def has_client(member):
+        return b"\nmartlet_bolt_connections 0\n" not in member.client().request("GET", "/metrics").body
+
+    slaves = [member for member in cluster.members if member is not entry]
+    wait_until("the driver has renewed its table", lambda: any(map(has_client, slaves)), pause=0.2)
+    return next(filter(has_client, slaves))
+
+
 def endure(cluster, fault, role, route, seconds=15):
     """The fault lasts for `seconds`, and until every client has written in it."""
     strike, words = FAULTS[fault]
     victim = pick(cluster, role)
+    entry = pick(cluster, "slave" if role == "master" else "master") if route == ELSEWHERE else victim
     # For a session that names no database, the driver asks no other address than its first for the way.
     is_silent = fault in ("frozen", "kill") and "dbms.routing_ttl" not in cluster.settings
-    with running_application(
-        cluster, victim, route, "neo4j" if is_silent and route != "HAProxy" else None
-    ) as application:
+    names_database = route == ELSEWHERE or (is_silent and route != "HAProxy")
+    with running_application(cluster, entry, route, "neo4j" if names_database else None) as application:
+        if route == ELSEWHERE and role == "slave":
+            victim = asked_slave(cluster, entry)
         strike(cluster, victim)
         began = time.monotonic()
         wait_until("the status names the cause", lambda: names_cause(cluster, victim, words), PAUSE_LIMIT, 0.1)
@@ -215,7 +230,7 @@ CASES = [
         case(fault, role, route)
         for fault in FAULTS
         for role in ("master", "slave")
-        for route in ("neo4j://", "HAProxy")
+        for route in ("neo4j://", ELSEWHERE, "HAProxy")
     ),
     *(
         case(fault, role, "HAProxy", members=2)
