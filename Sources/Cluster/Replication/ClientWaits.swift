@@ -17,6 +17,7 @@ package final class ClientWaits: Sendable {
         package func take() -> Bool {
             waits.state.withLock { state in
                 guard let index = state.entries.index(forKey: number) else { return false }
+                invariant(!state.entries.values[index].isTaken, "request \(number) is carried out twice")
                 state.entries.values[index].isTaken = true
                 return true
             }

@@ -42,6 +42,7 @@ package final class ConfirmedCommits: Sendable {
     func tellEarly(dueAt time: Instant) {
         let due = take { $0.deadline <= time }
         for entry in due { raiseFloor(to: entry) }
+        // A client that is told may read at once, so the floor must be there first.
         for entry in due { entry.completion(entry.result) }
     }
 

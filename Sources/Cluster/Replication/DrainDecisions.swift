@@ -69,7 +69,8 @@ final class DrainDecisions {
     private func refusal(ofDraining member: MemberID, _ now: Instant) -> String? {
         func isDrained(_ id: MemberID) -> Bool { engine.core.placement[id].isDrained || granted[id] != nil }
         if isDrained(member) { return nil }
-        let (ownID, peers) = (engine.options.member.id, engine.core.peerStatus)
+        let ownID = engine.options.member.id
+        let peers = engine.core.peerStatus
         let serving = (engine.core.register?.members ?? []).filter { other in
             let isHeard = peers[other.id]?.lastContact.map { now < $0 + engine.options.leaseTime } ?? false
             return other.id != member && !isDrained(other.id) && (isHeard || other.id == ownID)

@@ -53,7 +53,8 @@ extension MemberEngine {
 
     private func endCatchingUp(_ id: UInt64, hasArrived: Bool) {
         guard let wait = lockRequests.catchingUp.removeValue(forKey: id) else { return }
-        let (pending, now) = (wait.pending, lastEventAt)
+        let pending = wait.pending
+        let now = lastEventAt
         guard hasArrived else {
             let late = Self.lateness(of: wait.lastChange, pending.request.entity, after: options.writeTimeout)
             return pending.completion(.failure(refusalForOwnDisk(now: now) ?? late))

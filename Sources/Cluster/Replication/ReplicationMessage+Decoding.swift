@@ -61,9 +61,11 @@ extension ReplicationMessage {
                     ? .promised(durable: try LogPosition(&reader)) : .refused(promised: Epoch(try reader.read())))
         case .register: return .register(try ClusterRegister(&reader))
         case .commit:
-            let (id, writeSet): (UInt64, [UInt8]) = (try reader.read(), try reader.readData())
+            let id: UInt64 = try reader.read()
+            let writeSet = try reader.readData()
             guard version >= 2 else { return .commit(id: id, writeSet: writeSet) }
-            let (lockSession, epoch): (UInt64, UInt64) = (try reader.read(), try reader.read())
+            let lockSession: UInt64 = try reader.read()
+            let epoch: UInt64 = try reader.read()
             return .commit(
                 id: id, writeSet: writeSet, lockSession: lockSession, epoch: epoch == 0 ? nil : Epoch(epoch))
         case .commitReply:
@@ -87,7 +89,8 @@ extension ReplicationMessage {
             return .reserveReply(id: id, .failed(reason, message: try reader.readString()))
         case .lock: return .lock(id: try reader.read(), try LockRequest(&reader))
         case .lockReply:
-            let (id, session): (UInt64, UInt64) = (try reader.read(), try reader.read())
+            let id: UInt64 = try reader.read()
+            let session: UInt64 = try reader.read()
             guard let reason = try failureReason(&reader) else {
                 return .lockReply(id: id, session: session, .granted(lastChange: TransactionID(try reader.read())))
             }
