@@ -61,6 +61,14 @@ let sharedLibraryOptions: [String] = [
 ]
 let onlyCInterface: [LinkerSetting] = [.unsafeFlags(sharedLibraryOptions.flatMap { ["-Xlinker", $0] })]
 
+/// Sends the product's own calls of these functions to `__wrap_NAME`.
+func wrapping(_ names: [String]) -> LinkerSetting { .unsafeFlags(names.flatMap { ["-Xlinker", "--wrap=\($0)"] }) }
+
+// The program's allocations pass through CAllocator/overflow.c on their way to jemalloc.
+let allocator: [LinkerSetting] = [
+    .linkedLibrary("jemalloc"), wrapping(["malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc", "free"]),
+]
+
 // MARK: Kinds of targets
 
 func dependency(_ name: String) -> Target.Dependency {
@@ -233,7 +241,8 @@ var targets: [Target] = [
         ],
         exclude: ["DESIGN.md"]),
     .target(
-        name: "SharedLibrary", dependencies: ["CInterface", "CBuildInfo"], path: "Sources/Server/SharedLibrary",
+        name: "SharedLibrary", dependencies: ["CInterface", "CBuildInfo"],
+        path: "Sources/Server/SharedLibrary",
         exclude: ["exports.map"], swiftSettings: swiftSettings, linkerSettings: oneFile + onlyCInterface),
 
     module(
@@ -252,7 +261,7 @@ var targets: [Target] = [
             "GraphModel", "FileSystem", "JSON", "Transport", "BoltClient", "Backup", "ServerRuntime", "Tools", "Shell",
             "ArgumentParser",
         ]),
-    .target(name: "CAllocator", path: "Sources/CLI/CAllocator", linkerSettings: [.linkedLibrary("jemalloc")]),
+    .target(name: "CAllocator", dependencies: ["CMartlet"], path: "Sources/CLI/CAllocator", linkerSettings: allocator),
     program("martlet", at: "Sources/CLI/Main", ["MartletCommand", "CAllocator", "CBuildInfo"], linking: oneFile),
 
     // Built with the tests, so that the pages that quote them stay true.

@@ -60,6 +60,13 @@ groups:
           summary: "{{ $labels.instance }} refuses requests, because its memory budget is used up"
           description: "martlet_memory_reserved_bytes says for what. See docs/operating/sizing.md."
 
+      - alert: MartletMemoryOverflows
+        expr: increase(martlet_memory_overflows_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has come so close to its memory limit that it uses the disk instead"
+          description: "Its log names the largest request. See docs/operating/sizing.md."
+
       - alert: MartletMemberMissing
         # Members with ha.slave_only=true are never in the sync set: add their number on the left.
         expr: martlet_sync_set_members < martlet_members and martlet_writable_master == 1

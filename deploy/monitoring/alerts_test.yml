@@ -181,6 +181,7 @@ tests:
       - { series: 'martlet_log_syncs_total{job="martlet", instance="b"}', values: 0+10000x20 }
       - { series: 'martlet_log_sync_seconds_total{job="martlet", instance="b"}', values: 0+30x20 }
       - { series: 'martlet_memory_refusals_total{job="martlet", instance="a"}', values: 0+1x20 }
+      - { series: 'martlet_memory_overflows_total{job="martlet", instance="a"}', values: 0+1x20 }
       - { series: 'martlet_warning{job="martlet", instance="a"}', values: 1x20 }
       - series: 'martlet_bolt_errors_total{job="martlet", instance="a", code="Neo.DatabaseError.Transaction.OutcomeUnknown"}'
         values: 0+1x20
@@ -190,5 +191,6 @@ tests:
         exp_samples:
           - { labels: '{alertname="MartletSlowDisk"}', value: 1 }
           - { labels: '{alertname="MartletMemoryRefusals"}', value: 1 }
+          - { labels: '{alertname="MartletMemoryOverflows"}', value: 1 }
           - { labels: '{alertname="MartletZoneAtRisk"}', value: 1 }
           - { labels: '{alertname="MartletServerError"}', value: 1 }

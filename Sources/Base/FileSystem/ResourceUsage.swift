@@ -16,6 +16,8 @@ public struct ResourceUsage: Sendable, Equatable {
     /// the machine's.
     public var availableMemoryByteCount: UInt64 = 0
     public var memoryByteCount: UInt64 = 0
+    /// The least that the machine, the control groups and the resource limits allow this process.
+    public var memoryLimitByteCount: UInt64 = 0
     /// Open files and connections, and how many there may be.
     public var openFileCount: UInt64 = 0
     public var openFileLimit: UInt64 = 0
@@ -35,6 +37,7 @@ public struct ResourceUsage: Sendable, Equatable {
         let machine = lines("/proc/meminfo")
         usage.availableMemoryByteCount = machine["MemAvailable"] ?? 0
         usage.memoryByteCount = machine["MemTotal"] ?? 0
+        usage.memoryLimitByteCount = UInt64(MemoryLimits.current)
         var times = rusage()
         if getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &times) == 0 {
             usage.processorSeconds = seconds(times.ru_utime) + seconds(times.ru_stime)

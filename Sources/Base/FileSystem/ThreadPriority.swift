@@ -13,7 +13,10 @@ package enum ThreadPriority {
     package static let canDiffer: Bool = !MemoryLimits.countsMappings
 
     /// For the calling thread, and for good. Where the system does not allow it, the thread keeps its priority.
+    ///
+    /// Work that can wait for a processor can also wait for the disk, so the thread may use the ``MemoryOverflow``.
     static func lower(to niceness: Int32) {
+        if niceness > 0 { MemoryOverflow.beginBackgroundWork() }
         if niceness > 0, canDiffer { set(niceness) }
     }
 

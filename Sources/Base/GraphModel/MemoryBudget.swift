@@ -50,6 +50,9 @@ package final class MemoryBudget: Sendable {
         share = pool.shares.share(of: database)
     }
 
+    /// The budget of a process that may have so much memory. The other half is for errors of the estimates and the page cache.
+    package static func defaultLimit(under systemLimit: Int) -> Int { systemLimit / 2 }
+
     /// The same budget, for the work of another database.
     package func used(by database: DatabaseID) -> MemoryBudget {
         database == self.database ? self : MemoryBudget(pool, for: database)

@@ -6,7 +6,7 @@ package import QueryEngine
 ///
 /// - Snapshots keep changes alive that a checkpoint has merged. When these fill their share, the oldest clients' end.
 /// - The budget goes by estimates. When the process comes close to its real limit all the same, the budget admits nothing
-///   large, and the largest query ends.
+///   large, and the largest query ends. What the allocator has put into the ``MemoryOverflow`` counts as memory.
 ///
 /// Backups, store copies and index builds are no holders, so they never end.
 package struct MemoryGuard {
@@ -15,7 +15,10 @@ package struct MemoryGuard {
     /// A query that has run for a shorter time, and has reserved nothing, cannot be the cause.
     static let suspectNanoseconds: UInt64 = 20_000_000
 
+    private static let overflowNotePauseNanoseconds: UInt64 = 1_000_000_000
+
     private let memory: MemoryBudget
+    private var lastOverflowNote: (at: UInt64, allocationCount: Int)?
     private var lastEnding: (at: UInt64, byteCount: Int)?
 
     package init(_ memory: MemoryBudget) { self.memory = memory }
@@ -32,16 +35,29 @@ package struct MemoryGuard {
     ) {
         if memory.byteCount(of: .oldSnapshots) > snapshotShare { endOldest(holders(), note) }
         guard let reading else { return }
+        noteOverflow(reading.overflow, now: now, holders, note)
         memory.isExhausted = reading.roomByteCount < 0
         guard memory.isExhausted else { return }
-        if let lastEnding, now - lastEnding.at < Self.graceNanoseconds, reading.byteCount <= lastEnding.byteCount {
-            return
-        }
+        let byteCount = reading.totalByteCount
+        if let lastEnding, now - lastEnding.at < Self.graceNanoseconds, byteCount <= lastEnding.byteCount { return }
         guard let largest = Self.largest(of: holders()) else { return }
-        lastEnding = (now, reading.byteCount)
+        lastEnding = (now, byteCount)
         largest.end(memory.refuseWhileExhausted())
         note(
-            "ends \(largest.name): the process has \(reading.byteCount >> 20) of its \(reading.limit >> 20) MiB, of which the budget knows \(memory.byteCount >> 20)"
+            "ends \(largest.name): the process has \(byteCount >> 20) of its \(reading.limit >> 20) MiB, of which the budget knows \(memory.byteCount >> 20)"
+        )
+    }
+
+    /// The file is for memory that no estimate has counted, so each use of it deserves a look.
+    private mutating func noteOverflow(
+        _ overflow: MemoryOverflow.Usage, now: UInt64, _ holders: () -> [MemoryHolder], _ note: (String) -> Void
+    ) {
+        guard overflow.allocationCount > lastOverflowNote?.allocationCount ?? 0 else { return }
+        if let lastOverflowNote, now - lastOverflowNote.at < Self.overflowNotePauseNanoseconds { return }
+        lastOverflowNote = (now, overflow.allocationCount)
+        let cause = Self.largest(of: holders()).map { "the largest request is \($0.name)" } ?? "no large request runs"
+        note(
+            "memory overflows to the disk, with \(overflow.usedByteCount >> 20) of the file's \(overflow.byteCount >> 20) MiB in use: \(cause)"
         )
     }
 

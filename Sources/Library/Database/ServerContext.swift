@@ -27,15 +27,19 @@ package final class ServerContext: Sendable {
 
     /// Makes it the context of a server: its budget gets a limit, and a ``MemoryGuard`` watches it. Call it once.
     ///
-    /// - Parameter note: gets lines for the operator.
-    package func serve(budget: Int, spill: SpillDirectory?, note: @escaping @Sendable (String) -> Void) {
+    /// - Parameters:
+    ///   - followsLimit: whether the budget changes with the limit that the system sets.
+    ///   - note: gets lines for the operator.
+    package func serve(
+        budget: Int, followsLimit: Bool, spill: SpillDirectory?, note: @escaping @Sendable (String) -> Void
+    ) {
         memory.limit = budget
         if let spill { _ = spillDirectory.storeIfNil(spill) }
-        let gauge = MemoryGauge()
+        let watch = Monitor(MemoryWatch(memory, budgetFollowsLimit: followsLimit))
         let watcher = Monitor(MemoryGuard(memory))
         let reclaimer = Monitor(ShareReclaimer(memory))
         guardThread.start { [self] in
-            let reading = gauge.read()
+            let reading = watch.withLock { $0.read(now: monotonicNanoseconds(), note: note) }
             watcher.withLock { $0.look(at: reading, now: monotonicNanoseconds(), holders: memoryHolders, note: note) }
             reclaimer.withLock { $0.look(now: monotonicNanoseconds(), work: work, note: note) }
             return MemoryGuard.pauseNanoseconds(after: reading, isContended: isMemoryContended)

@@ -57,6 +57,7 @@ public final class WorkerPool: Sendable {
                 }
                 return queue.isClosed && queue.waitingCount == 0 ? .some(nil) : nil
             }) ?? nil {
+                MemoryOverflow.beginJob()
                 job()
             }
         }

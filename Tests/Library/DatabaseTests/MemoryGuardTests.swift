@@ -100,6 +100,31 @@ import Testing
         try create(mebibytes: 1)
     }
 
+    @Test func whatIsInTheOverflowFileCountsAndIsTold() {
+        let holder = ListedTransaction(in: running, origin: nil) {
+            var activity = ListedTransaction.Activity()
+            activity.byteCount = 1 << 20
+            return activity
+        }
+        var reading = MemoryGauge.Reading(byteCount: 30 << 20, limit: 100 << 20)
+        reading.overflow.byteCount = 200 << 20
+        reading.overflow.usedByteCount = 70 << 20
+        reading.overflow.allocationCount = 1
+        var watcher = MemoryGuard(memory)
+        var notes: [String] = []
+        let name = running.memoryHolders[0].name
+        for seconds: UInt64 in [0, 5] {
+            watcher.look(
+                at: reading, now: seconds * 1_000_000_000, holders: { running.memoryHolders },
+                note: { notes.append($0) })
+        }
+        #expect(holder.isTerminated)
+        #expect(
+            notes.filter { $0.hasPrefix("memory overflows") } == [
+                "memory overflows to the disk, with 70 of the file's 200 MiB in use: the largest request is \(name)"
+            ])
+    }
+
     @Test func aCommitForWhichThereIsNoRoomChangesNothing() throws {
         let before = committer.store.last
         #expect((#expect(throws: GraphError.self) { try create(mebibytes: 8) })?.code == .memoryBudget)

@@ -20,6 +20,7 @@ final class BackPressure: Sendable {
     private static let smallByteCountMaximum = 256 << 10
 
     private let limit: Int
+    private let initialBudget: Int
     private let allowance: Int
     /// The backlog that a checkpoint has begun to merge.
     private let frozenBacklog = Atomic(0)
@@ -39,6 +40,7 @@ final class BackPressure: Sendable {
         self.isClustered = isClustered
         limit = max(min(checkpointByteCount, .max / 3) * 3, 8 << 20)
         allowance = limit / 8
+        initialBudget = memory.limit
         reservation = MemoryReservation(.unmergedChanges, in: memory)
     }
 
@@ -70,7 +72,8 @@ final class BackPressure: Sendable {
     private func exceedsShare(ofEighths eighthCount: Int) -> Bool {
         let budget = reservation.budget
         let storeCount = budget.unmergedStoreCount
-        guard storeCount > 1 else { return false }
+        // The threshold of a single store is at most an eighth of the budget, unless that has shrunk since it was opened.
+        guard storeCount > 1 || storeCount == 1 && budget.limit < initialBudget else { return false }
         let sharedLimit = budget.limit / 8 * eighthCount
         let share = max(sharedLimit / storeCount, MemoryReservation.granule)
         return byteCount >= share && budget.byteCount(of: .unmergedChanges) >= sharedLimit

@@ -54,6 +54,10 @@ package final class DiskSpace: Sendable {
     /// nil before the first one, and where the disk does not tell.
     package var reading: Reading? { latest.withLock { $0 } }
 
+    package static func defaultReserve(of volume: VolumeSpace) -> Int {
+        min(reserveByteCountMaximum, volume.byteCount / reserveDivisor)
+    }
+
     /// For a simulated disk.
     package func measure(by volumes: @escaping @Sendable () -> [VolumeSpace]) {
         measureVolumes.withLock { $0 = Probe(volumes: volumes) }
@@ -64,7 +68,7 @@ package final class DiskSpace: Sendable {
     package func measure() -> Level {
         let unmergedByteCount = memory.byteCount(of: .unmergedChanges)
         let readings = measureVolumes.withLock { $0 }.volumes().enumerated().map { index, volume in
-            let reserve = configuredReserve ?? min(volume.byteCount / Self.reserveDivisor, Self.reserveByteCountMaximum)
+            let reserve = configuredReserve ?? Self.defaultReserve(of: volume)
             let owed = index == 0 ? unmergedByteCount : 0
             return Reading(
                 volume: volume, reserveByteCount: reserve, spareByteCount: volume.availableByteCount - reserve - owed)
@@ -160,7 +164,8 @@ extension CommandList {
     }
 
     fileprivate var effectOnSpace: EffectOnSpace {
-        var (adds, removes) = (false, false)
+        var adds = false
+        var removes = false
         forEachBlock { block in
             for command in block {
                 switch command {

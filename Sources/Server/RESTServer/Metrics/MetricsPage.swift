@@ -58,6 +58,16 @@ struct MetricsPage: Sendable {
             usage.availableMemoryByteCount)
         page.gauge("martlet_memory_bytes", "Memory of the machine", usage.memoryByteCount)
         page.gauge(
+            "martlet_memory_limit_bytes", "The least memory that machine, cgroup and rlimit allow",
+            usage.memoryLimitByteCount)
+        let overflow = MemoryOverflow.usage
+        page.gauge(
+            "martlet_memory_overflow_limit_bytes", "Size of the file that stands in for memory close to the limit",
+            UInt64(overflow.byteCount))
+        page.gauge("martlet_memory_overflow_bytes", "What is in use of that file", UInt64(overflow.usedByteCount))
+        page.counter(
+            "martlet_memory_overflows_total", "Allocations that went to that file", UInt64(overflow.allocationCount))
+        page.gauge(
             "martlet_available_disk_bytes", "Space left on the disk of the store", usage.availableDiskByteCount)
         page.gauge("martlet_disk_bytes", "Size of the disk of the store", usage.diskByteCount)
     }

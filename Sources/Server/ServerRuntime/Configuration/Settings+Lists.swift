@@ -34,7 +34,7 @@ extension Settings {
             requestLogFormat.key, requestLogPeriod.key, dumpsConfiguration.key,
             queryThreads.key, queryParallelism.key, queryNiceness.key, queryTimeout.key, slowQueryThreshold.key,
             slowQueryParameters.key, queueTimeout.key,
-            memoryBudget.key, queryMemory.key, spillDirectory.key, spillLimit.key,
+            memoryBudget.key, memoryOverflow.key, queryMemory.key, spillDirectory.key, spillLimit.key,
             dialect.key, importDirectory.key, csvSources.key, csvBackslashEscapes.key, documentSources.key,
             nodeAutoIndexing.key, nodeKeys.key,
             relationshipAutoIndexing.key,

@@ -9,6 +9,10 @@ extension Settings {
         allowed: "bytes, or with k, M, G, at least 16M; 0 is half of what machine, cgroup and rlimit allow",
         "Memory that requests, queries, transactions, results, caches, unmerged changes and old snapshots share",
         parse: { Parse.byteCount($0).flatMap { $0 == 0 || $0 >= 16 << 20 ? $0 : nil } })
+    static let memoryOverflow: OptionalSetting<UInt64> = OptionalSetting<UInt64>(
+        "martlet.memory.overflow", allowed: "bytes, or with k, M, G, at least 16M; 0 is no file",
+        "Disk space that stands in for memory close to the limit; absent: 1G, and at most a quarter of what the store's disk has spare",
+        parse: { Parse.byteCount($0).flatMap { $0 == 0 || (16 << 20...1 << 44).contains($0) ? $0 : nil } })
     static let spillDirectory = OptionalSetting<String>(
         "martlet.spill.directory", allowed: "a path",
         "Directory for the rows of sorts and groupings that do not fit in memory; absent: that of the store",
@@ -43,9 +47,11 @@ extension Settings {
 }
 
 extension Configuration {
+    var hasDefaultMemoryBudget: Bool { value(Settings.memoryBudget) == 0 }
+
     var memoryBudget: Int {
-        let configured = value(Settings.memoryBudget)
-        return configured > 0 ? Int(clamping: configured) : MemoryLimits.current / 2
+        if hasDefaultMemoryBudget { return MemoryBudget.defaultLimit(under: MemoryLimits.current) }
+        return Int(clamping: value(Settings.memoryBudget))
     }
 
     /// nil when spilling is turned off.

@@ -99,7 +99,9 @@ package final class EmbeddedHost: Sendable {
         let databaseOptions = Database.Options(configuration)
         let context = ServerContext(memory: memory, databaseOptions)
         let database = Database(try SingleDatabase(store) { logger.warning($0) }, options: databaseOptions, in: context)
-        context.serve(budget: memory.limit, spill: spill) { logger.warning("\($0)") }
+        context.serve(budget: memory.limit, followsLimit: configuration.hasDefaultMemoryBudget, spill: spill) {
+            logger.warning("\($0)")
+        }
         return database
     }
 
@@ -174,5 +176,6 @@ package final class EmbeddedHost: Sendable {
         await database.close()
         if let path = scratchPath.withLock({ $0 }) { try? POSIXFileSystem().removeTree(path) }
         log.close()
+        returnFreeMemory()
     }
 }

@@ -90,6 +90,13 @@ package struct ResourceWarnings: Sendable {
                 "\(open) of \(limit) files and connections are open; when none is free, connections are refused"
             )
         case .memory:
+            let limit = usage.memoryLimitByteCount
+            if limit > 0, limit < usage.memoryByteCount, limit < usage.ownByteCount + usage.availableMemoryByteCount {
+                let own = min(usage.ownByteCount, limit)
+                return (
+                    limit - own, limit, "this process holds \(own >> 20) of the \(limit >> 20) MiB that it may have"
+                )
+            }
             let left = usage.availableMemoryByteCount
             return (
                 left, usage.memoryByteCount,

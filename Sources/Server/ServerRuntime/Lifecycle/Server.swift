@@ -84,6 +84,7 @@ public final class Server: Sendable {
         try configuration.prepareStart()
         let several = try SeveralDatabases(configuration, opensStore: embedding.database == nil, logger)
         let spill = embedding.isDatabaseBorrowed ? nil : try configuration.openSpillDirectory()
+        if !embedding.isDatabaseBorrowed { MemorySetup(configuration: configuration, logger: logger).run() }
         let requestLog = try openRequestLog()
         let security: ServerSecurity
         do throws(GraphError) { security = try ServerSecurity(configuration, logger) } catch {
@@ -101,9 +102,9 @@ public final class Server: Sendable {
         }
         let database = makeDatabase(assembly, embedding, security, memory)
         if !embedding.isDatabaseBorrowed {
-            database.context.serve(budget: configuration.memoryBudget, spill: spill) { [logger] in
-                logger.warning("\($0)")
-            }
+            database.context.serve(
+                budget: configuration.memoryBudget, followsLimit: configuration.hasDefaultMemoryBudget, spill: spill
+            ) { [logger] in logger.warning("\($0)") }
         }
         SlowQueryLog.attach(to: database, configuration, logger)
         let others: (any ServerDatabases)?

@@ -1,0 +1,38 @@
+internal import FileSystem
+internal import GraphModel
+
+/// Reads the real memory of a server for its guard, and follows a limit that changes.
+struct MemoryWatch {
+    private static let renewalNanoseconds: UInt64 = 2_000_000_000
+
+    private let memory: MemoryBudget
+    private let budgetFollowsLimit: Bool
+    private var gauge: MemoryGauge = MemoryGauge()
+    private var renewedAt: UInt64 = 0
+
+    /// - Parameter budgetFollowsLimit: whether the budget is the default share of the limit, and no setting.
+    init(_ memory: MemoryBudget, budgetFollowsLimit: Bool) {
+        self.memory = memory
+        self.budgetFollowsLimit = budgetFollowsLimit
+    }
+
+    /// nil where the system does not tell.
+    mutating func read(now: UInt64, note: (String) -> Void) -> MemoryGauge.Reading? {
+        if now - renewedAt >= Self.renewalNanoseconds {
+            renewedAt = now
+            renewLimits(note)
+        }
+        guard let reading = gauge.read() else { return nil }
+        MemoryOverflow.follow(reading)
+        return reading
+    }
+
+    private mutating func renewLimits(_ note: (String) -> Void) {
+        let old = exchange(&gauge, with: MemoryGauge()).limit
+        if budgetFollowsLimit { memory.limit = MemoryBudget.defaultLimit(under: gauge.limit) }
+        guard gauge.limit != old else { return }
+        note(
+            "the memory limit has changed from \(old >> 20) to \(gauge.limit >> 20) MiB; the budget is \(memory.limit >> 20) MiB"
+        )
+    }
+}
