@@ -64,10 +64,11 @@ let onlyCInterface: [LinkerSetting] = [.unsafeFlags(sharedLibraryOptions.flatMap
 /// Sends the product's own calls of these functions to `__wrap_NAME`.
 func wrapping(_ names: [String]) -> LinkerSetting { .unsafeFlags(names.flatMap { ["-Xlinker", "--wrap=\($0)"] }) }
 
-// The program's allocations pass through CAllocator/overflow.c on their way to jemalloc.
+// The program's allocations pass through CAllocator/overflow.c on their way to jemalloc, and the library's through CLargeBlocks.
 let allocator: [LinkerSetting] = [
     .linkedLibrary("jemalloc"), wrapping(["malloc", "calloc", "realloc", "posix_memalign", "aligned_alloc", "free"]),
 ]
+let largeBlocks: [LinkerSetting] = [wrapping(["malloc", "realloc", "posix_memalign", "malloc_usable_size", "free"])]
 
 // MARK: Kinds of targets
 
@@ -240,8 +241,9 @@ var targets: [Target] = [
             "CHeader",
         ],
         exclude: ["DESIGN.md"]),
+    .target(name: "CLargeBlocks", path: "Sources/Server/CLargeBlocks", linkerSettings: largeBlocks),
     .target(
-        name: "SharedLibrary", dependencies: ["CInterface", "CBuildInfo"],
+        name: "SharedLibrary", dependencies: ["CInterface", "CLargeBlocks", "CBuildInfo"],
         path: "Sources/Server/SharedLibrary",
         exclude: ["exports.map"], swiftSettings: swiftSettings, linkerSettings: oneFile + onlyCInterface),
 

@@ -260,3 +260,20 @@ def test_large_work_under_a_memory_limit_is_refused_or_spills_and_the_process_li
         print(db.query("MATCH (n) RETURN count(n)").value())
     """
     assert output_of(script).splitlines() == ["refused refused refused 300 300 100000", "refused refused refused", "1"]
+
+
+def test_the_process_keeps_to_the_budget_and_gets_its_memory_back(output_of):
+    script = """
+        import martlet
+        def own():
+            return next(int(line.split()[1]) >> 10 for line in open("/proc/self/status") if "RssAnon" in line)
+        before, peak = own(), 0
+        with martlet.open("store", settings={"martlet.memory.budget": "256M"}) as db:
+            for first in range(0, 1_000_000, 20_000):
+                db.query("UNWIND range($i, $i + 19999) AS i CREATE (:X {i: i, s: $s + i})", i=first, s="x" * 300)
+                peak = max(peak, own())
+        print(peak - before, own() - before)
+    """
+    peak, left = map(int, output_of(script).split())
+    assert peak < 1.3 * 256
+    assert left < 64
