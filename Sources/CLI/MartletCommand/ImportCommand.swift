@@ -133,7 +133,11 @@ struct ImportCommand: AsyncParsableCommand {
         help: ArgumentHelp("How the files would have the number 1234.5, as 1.234,5.", valueName: "EXAMPLE"))
     var numberFormat: String?
 
-    @Option(name: .customLong("max-memory"), help: "Memory that the import may take, as 512M or 4G; at least 128M.")
+    @Option(
+        name: .customLong("max-memory"),
+        help:
+            "Memory that the import may take, as 512M or 4G; at least 128M. It takes at most 3/4 of the system's limit."
+    )
     var maxMemory = "1G"
 
     @Option(name: .customLong("bad-rows"), help: ArgumentHelp("Report bad rows here as CSV.", valueName: "FILE"))

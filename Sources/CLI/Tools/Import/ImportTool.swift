@@ -127,7 +127,9 @@ package enum ImportTool {
             throw GraphError(
                 .configuration, "--max-memory \(text): expected bytes, as 512M or 4G, and no less than 128M")
         }
-        return number << shift
+        // The rest is for the program itself, and for the pages of the files that it reads and writes.
+        let allowed = MemoryLimits.current / 4 * 3
+        return max(leastMemoryByteCount, min(number << shift, allowed))
     }
 
     /// The names before a `=` are labels or a type; a path with a `=` of its own begins with `./` or `/`.

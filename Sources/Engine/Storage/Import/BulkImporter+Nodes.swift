@@ -51,8 +51,20 @@ extension BulkImporter {
         if roles.hasIntegerID { ids.hasIntegers = true }
         var scratch = ByteWriter()
         var last = LastLabels(set: labelSet(roles.fileLabels))
+        let systemLimit = MemoryLimits.current
+        /// The ids must fit the option. While their table grows, they must still fit what the system allows.
+        func requireRoom(for ids: ImportIDMap, adding addedCount: Int) throws(GraphError) {
+            let held = ids.byteCount + idSpaces.values.reduce(0) { $0 + $1.byteCount }
+            let growth = ids.growthByteCount(forAdding: addedCount)
+            if held <= options.heldByteCountMaximum, held + growth <= systemLimit / 4 * 3 { return }
+            throw GraphError(
+                .argumentError,
+                "\(path): the ids of \(statistics.nodeCount) nodes take \((held + growth) >> 20) MiB, and there may be more; with a memory limit of \(options.memoryByteCountMaximum >> 20) MiB they do not fit: give it more, or number the nodes"
+            )
+        }
         try forEachBatch(group, stage: "nodes", rowCount: { statistics.nodeCount }) {
             batch, firstRow throws(GraphError) in
+            try requireRoom(for: ids, adding: batch.rowCount - firstRow)
             var malformed = batch.malformed[...]
             try batch.withBytes { bytes throws(GraphError) in
                 for row in firstRow..<batch.rowCount {
@@ -67,13 +79,7 @@ extension BulkImporter {
                     }
                 }
             }
-            let held = ids.byteCount + idSpaces.values.reduce(0) { $0 + $1.byteCount }
-            guard held <= options.heldByteCountMaximum else {
-                throw GraphError(
-                    .argumentError,
-                    "\(path): the ids of \(statistics.nodeCount) nodes take \(held >> 20) MiB, and there may be more; with a memory limit of \(options.memoryByteCountMaximum >> 20) MiB they do not fit: give it more, or number the nodes"
-                )
-            }
+            try requireRoom(for: ids, adding: 0)
         }
     }
 

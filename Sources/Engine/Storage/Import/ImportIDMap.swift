@@ -33,6 +33,12 @@ struct ImportIDMap: Sendable {
     /// Memory that the map takes, in bytes.
     var byteCount: Int { dense.capacity * 4 + slots.capacity * MemoryLayout<Slot>.stride }
 
+    /// What its hash table takes in addition while so many more ids come: it doubles, and holds the old slots meanwhile.
+    func growthByteCount(forAdding addedCount: Int) -> Int {
+        guard slotsInUse > 0, (slotsInUse + addedCount) * 4 > slots.count * 3 else { return 0 }
+        return 2 * slots.count * MemoryLayout<Slot>.stride
+    }
+
     /// Adds an id. Returns false when the map has it already.
     mutating func insert(_ id: UnsafeBufferPointer<UInt8>, _ node: UInt32) -> Bool {
         if let number = Self.canonical(id) { return insert(number, node) }
