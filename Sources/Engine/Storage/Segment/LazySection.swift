@@ -13,6 +13,7 @@ final class LazySection: @unchecked Sendable {
     private let file: SegmentFile
     private let section: SegmentFile.Section
     private let damage: StoreDamage
+    private let readAhead: ReadAhead
     private let shift: Int
     private let checksums: UnsafePointer<UInt32>?
     private let verified: UnsafeMutablePointer<Atomic<Bool>>
@@ -44,6 +45,7 @@ final class LazySection: @unchecked Sendable {
 
     init(_ section: SegmentFile.Section, of file: SegmentFile, damage: StoreDamage) throws(GraphError) {
         (self.file, self.section, self.damage) = (file, section, damage)
+        readAhead = ReadAhead(for: file.bytes(of: section))
         let tag = section.tag + Self.checksumTagOffset
         shift = file.has(tag) ? Self.blockShift : 62
         let count = (section.byteCount - 1) >> shift + 1
@@ -54,10 +56,11 @@ final class LazySection: @unchecked Sendable {
 
     deinit { verified.deallocate() }
 
-    /// Whether these bytes of the blob may be read. Damage is recorded.
+    /// Whether these bytes of the blob may be read. Damage is recorded. Every read asks here, so it also tells scans from scattered reads.
     @inline(never)
     func isIntact(from start: Int, to end: Int) -> Bool {
         guard start < end else { return true }
+        readAhead.note(from: start, to: end)
         return (start >> shift...(end - 1) >> shift).allSatisfy {
             verified[$0].load(ordering: .acquiring) || verify($0)
         }
