@@ -9,32 +9,23 @@ struct TokenTable: Sendable {
 
     /// Tables with the same version hold the same names, even in different stores of this process. Never 0.
     private(set) var version = TokenTable.nextVersion()
-    private var names: [[String]] = [[], [], []]
-    /// The keys are UTF-8 bytes, because names compare by code units.
-    private var numbers: [[[UInt8]: TokenID]] = [[:], [:], [:]]
+    private var lists: [NameList] = TokenKind.allCases.map { _ in NameList() }
 
-    func count(_ kind: TokenKind) -> Int { names[Int(kind.rawValue)].count }
+    func count(_ kind: TokenKind) -> Int { lists[Int(kind.rawValue)].count }
 
-    /// So many names are compared one by one. The dictionary needs an array for each key that it looks up.
-    private static let searchedCountMaximum = 16
+    /// Roughly its memory.
+    var byteCount: Int { lists.reduce(0) { $0 + $1.byteCount } }
 
-    func token(_ kind: TokenKind, _ name: String) -> TokenID? {
-        let index = Int(kind.rawValue)
-        guard count(kind) <= Self.searchedCountMaximum else { return numbers[index][Array(name.utf8)] }
-        return names[index].firstIndex { codeUnitsEqual($0, name) }.map { TokenID($0) }
-    }
+    func token(_ kind: TokenKind, _ name: String) -> TokenID? { lists[Int(kind.rawValue)].number(of: name) }
 
     func name(_ kind: TokenKind, _ token: TokenID) -> String? {
-        let names = names[Int(kind.rawValue)]
-        return Int(token) < names.count ? names[Int(token)] : nil
+        Int(token) < count(kind) ? lists[Int(kind.rawValue)][Int(token)] : nil
     }
 
     /// Adds a name with a number. Returns false when the number is not the next one of its kind.
     mutating func add(_ kind: TokenKind, _ token: TokenID, _ name: String) -> Bool {
-        let index = Int(kind.rawValue)
-        guard Int(token) == names[index].count else { return false }
-        names[index].append(name)
-        numbers[index][Array(name.utf8)] = token
+        guard Int(token) == count(kind) else { return false }
+        lists[Int(kind.rawValue)].append(name)
         version = Self.nextVersion()
         return true
     }
@@ -44,7 +35,7 @@ struct TokenTable: Sendable {
     func encode(into writer: inout ByteWriter) {
         for kind in TokenKind.allCases {
             writer.write(UInt32(count(kind)))
-            for name in names[Int(kind.rawValue)] { writer.write(string: name) }
+            for number in 0..<count(kind) { writer.write(string: lists[Int(kind.rawValue)][number]) }
         }
     }
 

@@ -8,6 +8,8 @@ struct CommitCost {
     /// How often the commands exist at once: in the write set, in the log entry, in the log's or a link's buffer, and as
     /// values in the overlay.
     private static let copyCount = 4
+    /// How often the store's names exist at once: for readers, for the sequencer, and in a manifest that is being written.
+    private static let nameCopyCount = 3
     /// An entity's version and entry in the overlay, and what the sequencer remembers of it.
     private static let entityByteCount = 160
     /// A command that changes no entity is decoded.
@@ -42,6 +44,11 @@ struct CommitCost {
             otherCount -= 1
         }
         byteCount += otherCount * Self.decodedCommandByteCount
+        if !writes.newNames.isEmpty {
+            // Names stay in memory for good, and each checkpoint copies them. So more are only taken while all of them fit.
+            let added = writes.newNames.reduce(0) { $0 + NameList.byteCount(of: $1.name) }
+            byteCount += Self.nameCopyCount * state.tokens.byteCount + Self.copyCount * added
+        }
         try meter.resize(to: byteCount)
     }
 
