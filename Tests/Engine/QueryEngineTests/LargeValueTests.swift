@@ -65,6 +65,25 @@ import Testing
         }
     }
 
+    /// Batches read a property from columns, unless its key is rare in some range.
+    @Test func queriesFindTheValuesOfRareKeys() throws {
+        let graph = try open(CrashableFileSystem()) { _ in }
+        try graph.run(
+            """
+            UNWIND range(1, 2500) AS k CREATE (n:Doc {k: k}) SET n += apoc.map.fromPairs([['own' + k, k]])
+            WITH n WHERE n.k % 20 = 0 SET n.number = n.k, n.kind = 'kind' + n.k % 3, n.day = date('2020-01-01')
+            """)
+        let queries = [
+            "MATCH (n:Doc) RETURN sum(n.number), sum(n.own77)", "MATCH (n:Doc) RETURN n.kind, count(*)",
+            "MATCH (n:Doc) WHERE n.kind = 'kind1' RETURN count(*)", "MATCH (n:Doc) RETURN n.day.year, count(*)",
+            "MATCH (n:Doc) WHERE n.day > date('2019-01-01') RETURN count(*)", "MATCH (n:Doc) RETURN keys(n)",
+        ]
+        let before = try queries.map { try graph.sorted($0) }
+        try graph.store.checkpoint()
+        #expect(try queries.map { try graph.sorted($0) } == before)
+        #expect(before[0] == ["157500 | 77"])
+    }
+
     @Test func textThatALabelBringsIntoAnIndexMakesACheckpointDue() throws {
         let disk = CrashableFileSystem()
         let graph = try open(disk) { options in

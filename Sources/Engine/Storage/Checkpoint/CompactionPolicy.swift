@@ -21,6 +21,9 @@ package struct CompactionPolicy: Sendable {
     /// others wait on the disk.
     package var heldByteCountMaximum = ColumnSetBuilder.heldByteCountMaximum
 
+    /// The memory for sorting a range's changed properties by key. More of them take several passes.
+    var sortedByteCountMaximum: Int { min(heldByteCountMaximum, .max / 2) * 2 }
+
     package init() {}
 
     /// The same with fewer files for each range if there are many: Linux gives a process 65,530 mappings by default.

@@ -20,7 +20,7 @@ struct NodeMerge: RangeMerge {
 
     init(_ ids: ArraySlice<UInt64>, firstID: UInt64, to old: NodeSegment?, _ context: MergeContext) {
         (self.context, self.old, self.firstID) = (context, old, firstID)
-        properties = PropertyChanges(to: old?.columns, slotCount: old?.file.slotCount ?? 0)
+        properties = PropertyChanges(to: old?.columns, slotCount: old?.file.slotCount ?? 0, context.policy)
         var versions: [EntityVersion] = []
         let view = context.view
         let layers = view.layers

@@ -1,10 +1,14 @@
 internal import FileSystem
 internal import GraphModel
+internal import SearchIndex
 
-/// What the frozen overlays change about the properties of one range, by key. Merges that with the range's columns.
+/// What the frozen overlays change about the properties of one range. Merges that with the range's columns, key by key.
+///
+/// Overlays have their changes by entity, so these are first sorted by key, a ``ChangeWindow`` at a time. An entity that is
+/// deleted or replaced whole is only noted by its slot: which values it loses is worked out for each key in turn. So the
+/// memory does not depend on the number of values.
 struct PropertyChanges {
-    /// Null removes a property.
-    private typealias Cell = (slot: Int, property: PackedProperty)
+    private typealias Cell = ChangeWindow.Cell
     private typealias Columns = UnsafeBufferPointer<ColumnSet.Column>
 
     /// Texts lie wherever their transactions have put them, so they are loaded some slots before they are copied.
@@ -12,55 +16,77 @@ struct PropertyChanges {
 
     private let old: ColumnSet?
     private let oldSlotCount: Int
-    /// By key, ascending by slot. Their bytes are in the overlays.
-    private var cells = IDMap<[Cell]>()
-    /// Those of one slot, sorted by key.
-    private var changes: [PackedProperty] = []
+    /// Ascending by slot, and for one slot the oldest first.
+    private var versions: [(slot: Int, version: EntityVersion)] = []
+    /// Filled while the versions come, when they are in the cache. Mostly it is the only one.
+    private var firstWindow: ChangeWindow
+    /// The slots that lose all their stored values, ascending, and the keys of these values.
+    private var clearedSlots: [Int] = []
+    private var clearedKeys = IDMap<Void>()
 
-    init(to old: ColumnSet?, slotCount: Int) {
+    init(to old: ColumnSet?, slotCount: Int, _ policy: CompactionPolicy) {
         self.old = old
         oldSlotCount = slotCount
+        firstWindow = ChangeWindow(from: 0, byteCountMaximum: policy.sortedByteCountMaximum)
     }
 
     /// Adds the next slot.
     ///
     /// - Parameter versions: the newest of each overlay, the oldest overlay first.
     mutating func add(slot: Int, exists: Bool, versions: [EntityVersion]) {
-        // Mostly there is one overlay, and no stored property has to be removed.
-        if exists, versions.count == 1, versions[0].isPartial || slot >= oldSlotCount {
-            for change in versions[0].cells { add(slot, change) }
-            return
+        let lastWhole = exists ? versions.lastIndex { !$0.isPartial } : versions.endIndex
+        if lastWhole != nil, slot < oldSlotCount { clear(slot) }
+        for place in (lastWhole ?? 0)..<versions.count where !versions[place].cells.isEmpty {
+            self.versions.append((slot, versions[place]))
+            firstWindow.add(slot: slot, versions[place])
         }
-        changes.removeAll(keepingCapacity: true)
-        var isPartial = exists
-        for version in versions where exists {
-            if !version.isPartial {
-                changes.removeAll(keepingCapacity: true)
-                isPartial = false
-            }
-            if changes.isEmpty { changes += version.cells } else { for change in version.cells { set(change) } }
-        }
-        if !isPartial, let old {
-            old.forEachProperty(slot: slot) { column, _ in
-                if changes.property(column.key) == nil { set(PackedProperty(removing: column.key)) }
-            }
-        }
-        for change in changes { add(slot, change) }
     }
 
-    @inline(__always)
-    private mutating func add(_ slot: Int, _ change: PackedProperty) {
-        invariant(cells[UInt64(change.key)]?.last?.slot ?? -1 < slot, "the slots of key \(change.key) do not ascend")
-        cells[UInt64(change.key), default: []].append((slot, change))
+    private mutating func clear(_ slot: Int) {
+        clearedSlots.append(slot)
+        old?.forEachProperty(slot: slot) { column, _ in clearedKeys.insert(UInt64(column.key)) }
     }
 
-    private mutating func set(_ change: PackedProperty) {
-        let place = changes.place(of: change.key)
-        if place < changes.count, changes[place].key == change.key {
-            changes[place] = change
-        } else {
-            changes.insert(change, at: place)
+    /// Calls `body` in ascending order with each key that has changes, or is one of `otherKeys`, which must ascend too.
+    private func forEachKey(besides otherKeys: [TokenID], _ body: (TokenID, [Cell]) -> Void) {
+        var rest = otherKeys[...]
+        var window = firstWindow
+        while true {
+            let others = rest.prefix { UInt64($0) < window.keys.upperBound }
+            rest.removeFirst(others.count)
+            for key in (window.changedKeys + others).sortedWithoutDuplicates() { body(key, window.cells(of: key)) }
+            guard let next = window.following else { return }
+            window = next
+            for (slot, version) in versions { window.add(slot: slot, version) }
         }
+    }
+
+    /// Adds a removal for each cleared slot that has a stored value of the key, and gets no new one.
+    private func withRemovals(_ changes: [Cell], of key: TokenID, stored: Columns) -> [Cell] {
+        guard clearedKeys.contains(UInt64(key)) else { return changes }
+        var result: [Cell] = []
+        var rest = changes[...]
+        for slot in clearedSlots(among: stored) {
+            while let change = rest.first, change.slot < slot { result.append(rest.removeFirst()) }
+            guard rest.first?.slot != slot, let cell = stored.cell(slot), cell.column.pointee.kind != .tombstone else {
+                continue
+            }
+            result.append((slot, PackedProperty(removing: key)))
+        }
+        return result + rest
+    }
+
+    /// At least those that the columns have. It goes through whichever is shorter, the slots or the columns.
+    private func clearedSlots(among columns: Columns) -> [Int] {
+        guard columns.reduce(0, { $0 + $1.indexCount }) < clearedSlots.count else { return clearedSlots }
+        var found: [Int] = []
+        for column in columns {
+            column.forEachValue(in: 0..<oldSlotCount) { slot, _ in
+                let place = clearedSlots.indices.lowerBound { clearedSlots[$0] < slot }
+                if place < clearedSlots.count, clearedSlots[place] == slot { found.append(slot) }
+            }
+        }
+        return found.sortedWithoutDuplicates()
     }
 
     /// Adds the columns of a new file. Returns how many bytes of the kept files they supersede.
@@ -79,30 +105,33 @@ struct PropertyChanges {
             heldByteCountMaximum: context.policy.heldByteCountMaximum)
         builder.allowsFormat3 = context.allowsFormat3
         let keptDepth = kept?.depth ?? -1
-        var replaced = Set(merged.flatMap(\.replacedKeys))
-        let keys = replaced.union(cells.entries.map { TokenID($0.id) }).union(
-            (old?.columns ?? []).lazy.filter { $0.depth > keptDepth }.map(\.key))
+        let slotCount = assembler.slotCount
+        var otherKeys = merged.flatMap(\.replacedKeys) + clearedKeys.entries.map { TokenID($0.id) }
+        otherKeys += old?.keys(above: keptDepth) ?? []
+        var replaced: [TokenID] = []
         var superseded = 0
-        for key in keys.sorted() {
-            let (all, lower) = (old?.columns(of: key) ?? [], kept?.columns(of: key) ?? [])
-            let changes = cells[UInt64(key)] ?? []
+        forEachKey(besides: otherKeys.sortedWithoutDuplicates()) { key, assignments in
+            let all = old?.columns(of: key) ?? []
+            let lower = kept?.columns(of: key) ?? []
             let upper = all.filter { $0.depth > keptDepth }
-            let (lowerSize, count) = (
-                lower.reduce(0) { $0 + $1.byteCount }, upper.reduce(changes.count) { $0 + $1.indexCount }
-            )
-            if lowerSize <= count * context.policy.columnByteCountPerChange, lower.allSatisfy({ $0.lazyBlob == nil }) {
-                replaced.insert(key)
+            let changes = all.withUnsafeBufferPointer { withRemovals(assignments, of: key, stored: $0) }
+            let lowerSize = lower.reduce(0) { $0 + $1.byteCount }
+            let count = upper.reduce(changes.count) { $0 + $1.indexCount }
+            let isCheapToReplace =
+                lowerSize <= count * context.policy.columnByteCountPerChange && lower.allSatisfy { $0.lazyBlob == nil }
+            let isReplaced = isCheapToReplace || merged.contains { $0.replacedKeys.contains(key) }
+            if isReplaced {
+                replaced.append(key)
+                superseded += lowerSize
             }
-            let isReplaced = replaced.contains(key)
-            if isReplaced { superseded += lowerSize }
             (isReplaced ? all : upper).withUnsafeBufferPointer { sources in
                 (isReplaced ? [] : lower).withUnsafeBufferPointer { lower in
-                    superseded += Self.merge(
-                        key, changes, sources, over: lower, slotCount: assembler.slotCount, into: &builder)
+                    superseded += Self.merge(key, changes, sources, over: lower, slotCount: slotCount, into: &builder)
                 }
             }
+            builder.endColumns(slotCount: slotCount)
         }
-        if kept != nil { assembler.add(ColumnSet.replacedKeysTag, words: replaced.sorted()) }
+        if kept != nil { assembler.add(ColumnSet.replacedKeysTag, words: replaced) }
         try builder.finish(into: &assembler)
         return superseded
     }

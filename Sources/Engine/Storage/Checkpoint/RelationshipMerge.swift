@@ -18,7 +18,7 @@ struct RelationshipMerge: RangeMerge {
 
     init(_ ids: ArraySlice<UInt64>, firstID: UInt64, to old: RelationshipSegment?, _ context: MergeContext) {
         (self.context, self.old) = (context, old)
-        properties = PropertyChanges(to: old?.columns, slotCount: old?.file.slotCount ?? 0)
+        properties = PropertyChanges(to: old?.columns, slotCount: old?.file.slotCount ?? 0, context.policy)
         let (view, transaction) = (context.view, context.transaction.rawValue)
         var versions: [EntityVersion] = []
         let layers = Array(view.layers.reversed())

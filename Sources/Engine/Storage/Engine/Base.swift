@@ -40,6 +40,8 @@ final class Base: @unchecked Sendable {
     /// `columnStarts[n]` and end before `columnStarts[n + 1]`.
     private let columns: UnsafeMutablePointer<ColumnSet.Column>
     private let columnStarts: UnsafeMutablePointer<Int>
+    /// For each of these ranges its properties, if they have rare keys. Empty if none has.
+    private let rareKeys: [ColumnSet?]
     /// How many codes the repeated strings of each key have: see ``codeCount(_:ofNodes:)``.
     private let codeCounts: IDMap<Int>
     /// The keys for which some range has several columns, or an encoded one.
@@ -73,9 +75,9 @@ final class Base: @unchecked Sendable {
         rangeCount = UInt64(nodeSegments.count)
         adjacencies = .allocate(capacity: nodeSegments.count * 2)
         labelSets = .allocate(capacity: nodeSegments.count)
-        let allColumns = (nodeSegments.map { $0?.columns } + relationshipSegments.map { $0?.columns }).map {
-            $0?.columns ?? []
-        }
+        let sets = nodeSegments.map { $0?.columns } + relationshipSegments.map { $0?.columns }
+        let allColumns = sets.map { $0?.columns ?? [] }
+        rareKeys = sets.contains { $0?.hasRareKeys == true } ? sets : []
         columns = .allocate(capacity: max(1, allColumns.reduce(0) { $0 + $1.count }))
         columnStarts = .allocate(capacity: allColumns.count + 1)
         columnStarts.initialize(to: 0)
@@ -206,10 +208,23 @@ final class Base: @unchecked Sendable {
     /// - Parameter range: those of relationships follow those of nodes.
     @inline(__always)
     private func value(_ key: TokenID, range: Int, slot: Int) -> Value? {
-        guard let (column, index) = columns(key, range: range).cell(slot), column.pointee.kind != .tombstone else {
-            return nil
+        guard let (column, index) = columns(key, range: range).cell(slot) else {
+            return rareKeys.isEmpty ? nil : rareValue(key, range: range, slot: slot)
         }
-        return column.pointee.value(at: index)
+        return column.pointee.kind == .tombstone ? nil : column.pointee.value(at: index)
+    }
+
+    @inline(never)
+    private func rareValue(_ key: TokenID, range: Int, slot: Int) -> Value? {
+        rareKeys[range]?.rareCell(key, slot: slot).map { $0.column.value(at: $0.index) }
+    }
+
+    /// Whether a range has values of a key that ``columns(_:range:ofNodes:)`` leaves out. These are read one by one.
+    func isRare(_ key: TokenID, range: UInt64, ofNodes: Bool) -> Bool {
+        guard !rareKeys.isEmpty, range < (ofNodes ? nodeSegments.count : relationshipSegments.count) else {
+            return false
+        }
+        return rareKeys[Int(ofNodes ? range : rangeCount + range)]?.rareColumns(of: key).isEmpty == false
     }
 
     @inline(__always)
@@ -237,7 +252,7 @@ final class Base: @unchecked Sendable {
         return (Int(range), slot)
     }
 
-    /// The columns of a key in a range of nodes or of relationships. Valid while this object exists.
+    /// The columns of a key in a range of nodes or of relationships; none if the key is rare there. Valid while this object exists.
     func columns(_ key: TokenID, range: UInt64, ofNodes: Bool) -> UnsafeBufferPointer<ColumnSet.Column> {
         guard ofNodes ? place(ofNode: range << nodeShift) != nil : relationship(range << relationshipShift) != nil
         else {

@@ -3,6 +3,10 @@ internal import GraphModel
 internal import Synchronization
 
 /// The properties in a segment. Each of its files has a column for each property key and kind of value.
+///
+/// A ``Column`` takes some hundred bytes of memory, and a file may have a million that hold one value each. So a file with many
+/// columns leaves its small ones in its ``ColumnDirectory``. A key is *rare* if all its columns in the segment are left there.
+/// Of any other key, ``columns`` has all.
 final class ColumnSet {
     static let directoryTag: UInt32 = 90
     static let replacedKeysTag: UInt32 = 91
@@ -18,7 +22,12 @@ final class ColumnSet {
     let replacedKeys: Set<TokenID>
     /// The number of files below the newest.
     let depth: Int
+    /// Whether any key may be rare.
+    let hasRareKeys: Bool
     private let slotCount: Int
+    /// That of the newest file, if it has left columns there.
+    private let directory: ColumnDirectory?
+    private let below: ColumnSet?
     /// What the columns of the newest file point to.
     private let owned: [AnyObject]
     private let shapes = AtomicLazyReference<SlotShapes>()
@@ -26,72 +35,68 @@ final class ColumnSet {
 
     /// Reads the directory of the columns, but no value.
     init(_ file: SegmentFile, below: ColumnSet?, damage: StoreDamage, memory: MemoryBudget) throws(GraphError) {
-        self.memory = memory
         let depth = below.map { $0.depth + 1 } ?? 0
-        var (columns, replaced, owned) = ([Column](), Set<TokenID>(), [AnyObject]())
-        do {
-            var reader = ByteReader(try file.verifiedBytes(Self.directoryTag))
-            for index in 0..<(try reader.readCount(minimumByteCountOfElement: 14)) {
-                let tag = Self.firstColumnTag + UInt32(index) * Self.sectionsPerColumn
-                var column = try Self.column(&reader, tag: tag, of: file, depth: depth)
-                if LazySection.isLazy(tag: tag + 3, byteCount: column.blob.count) {
-                    let lazy = try LazySection(file.section(tag + 3), of: file, damage: damage)
-                    owned.append(lazy)
-                    column.lazyBlob = .passUnretained(lazy)
-                }
-                if file.isDelta, column.slots.count > file.slotCount / 256 {
-                    let slots = try SlotSet.Memory(file, tag: tag, count: column.slots.count, in: memory)
-                    owned.append(slots)
-                    column.slotSet = slots.set
-                }
-                columns.append(column)
-            }
-            reader = ByteReader(file.isDelta ? try file.verifiedBytes(Self.replacedKeysTag) : [])
-            while !reader.isAtEnd { replaced.insert(try reader.read()) }
-        } catch let error as GraphError {
-            throw error
-        } catch {
-            throw GraphError(.corrupt, "\(file.path): column directory: \(error)")
+        let directory = try ColumnDirectory(file, depth: depth, damage: damage, memory: memory)
+        let replaced = try Self.replacedKeys(of: file)
+        var owned: [AnyObject] = []
+        var columns = try directory.loadColumns(keeping: &owned)
+        let ownKeys = Set(columns.map(\.key))
+        let inherited = below?.columns.filter { !replaced.contains($0.key) } ?? []
+        columns += inherited
+        if let below, below.hasRareKeys {
+            for key in ownKeys where !replaced.contains(key) { columns += below.rareColumns(of: key) }
         }
-        columns += below?.columns.filter { !replaced.contains($0.key) } ?? []
-        self.columns = columns.sorted { ($0.key, $1.depth, $0.indexCount) < ($1.key, $0.depth, $1.indexCount) }
-        (self.depth, self.owned, replacedKeys, slotCount) = (depth, owned, replaced, file.slotCount)
+        if directory.leavesColumns {
+            for key in ownKeys.union(inherited.map(\.key)) { columns += directory.leftColumns(of: key) }
+        }
+        self.columns = columns.sorted(by: Self.precedes)
+        self.directory = directory.leavesColumns ? directory : nil
+        self.below = below
+        self.depth = depth
+        self.owned = owned
+        self.memory = memory
+        hasRareKeys = directory.leavesColumns || below?.hasRareKeys == true
+        replacedKeys = replaced
+        slotCount = file.slotCount
     }
 
-    private static func column(_ directory: inout ByteReader, tag: UInt32, of file: SegmentFile, depth: Int) throws
-        -> Column
-    {
-        let key: TokenID = try directory.read()
-        let kindNumber: UInt8 = try directory.read()
-        guard let kind = ColumnKind(rawValue: kindNumber) else {
-            throw MalformedBytes(offset: 0, detail: "\(kindNumber) is no kind of column")
+    private static func precedes(_ one: Column, _ other: Column) -> Bool {
+        (one.key, other.depth, one.indexCount) < (other.key, one.depth, other.indexCount)
+    }
+
+    private static func replacedKeys(of file: SegmentFile) throws(GraphError) -> Set<TokenID> {
+        var reader = ByteReader(file.isDelta ? try file.verifiedBytes(replacedKeysTag) : [])
+        var keys = Set<TokenID>()
+        do throws(MalformedBytes) { while !reader.isAtEnd { keys.insert(try reader.read()) } } catch {
+            throw GraphError(.corrupt, "\(file.path): column directory: \(error)")
         }
-        let isDense = try directory.readBool()
-        let count = Int(try directory.read(UInt32.self))
-        let repeatedCount = Int(try directory.read(UInt32.self))
-        guard isDense ? count == file.slotCount : count <= file.slotCount else {
-            throw MalformedBytes(offset: 0, detail: "the column in section \(tag) has \(count) values")
-        }
-        let sections = try (tag..<tag + sectionsPerColumn).map(file.section)
-        let presence = try file.pointer(tag, width: 1, count: isDense ? (count + 7) / 8 : sections[0].byteCount)
-        return Column(
-            key: key, kind: kind, isDense: isDense, slotCount: file.slotCount,
-            presence: presence.assumingMemoryBound(to: UInt8.self),
-            slots: isDense ? BlockIntegers() : try file.blocks(tag, count: count),
-            values: try file.blocks(tag + 1, count: kind.hasOffsets ? count + 1 : count),
-            repeated: try file.blocks(
-                tag + 2, count: kind == .repeatedString ? repeatedCount + 1 : kind.hasZones ? count : 0),
-            blob: file.bytes(of: sections[3]), depth: depth, byteCount: sections.reduce(0) { $0 + $1.byteCount })
+        return keys
     }
 
     /// Whether all values of the newest file lie within their sections.
-    var isValid: Bool { columns.allSatisfy { $0.depth < depth || $0.isValid } }
+    var isValid: Bool { columns.allSatisfy { $0.depth < depth || $0.isValid } && directory?.areLeftValid ?? true }
 
-    func columns(of key: TokenID) -> [Column] { columns.withUnsafeBufferPointer { Array($0.having(key)) } }
+    func columns(of key: TokenID) -> [Column] {
+        let loaded = columns.withUnsafeBufferPointer { Array($0.having(key)) }
+        return loaded.isEmpty ? rareColumns(of: key) : loaded
+    }
+
+    /// At least the keys that have a column in the files above a depth, in any order and with repetitions.
+    func keys(above lowerDepth: Int) -> [TokenID] {
+        var keys = columns.compactMap { $0.depth > lowerDepth ? $0.key : nil }
+        for layer in layers where layer.depth > lowerDepth { keys += layer.directory?.keys ?? [] }
+        return keys
+    }
 
     /// Calls `body` with the column and index of each property of a slot, in the order of keys.
     @inline(__always)
     func forEachProperty(slot: Int, _ body: (borrowing Column, Int) -> Void) {
+        if hasRareKeys { return forEachPropertyWithRareKeys(slot: slot, body) }
+        forEachLoadedProperty(slot: slot, body)
+    }
+
+    @inline(__always)
+    private func forEachLoadedProperty(slot: Int, _ body: (borrowing Column, Int) -> Void) {
         columns.withUnsafeBufferPointer { columns in
             var lastKey: TokenID?
             func visit(_ number: Int) {
@@ -104,6 +109,78 @@ final class ColumnSet {
             shapes.forEachColumn(slot: slot, visit)
         }
     }
+
+    // MARK: Rare keys
+
+    /// Itself and those below, the newest first.
+    private var layers: some Sequence<ColumnSet> { sequence(first: self) { $0.below } }
+
+    /// The columns of a key if it is rare, in the order of ``columns``.
+    func rareColumns(of key: TokenID) -> [Column] {
+        guard hasRareKeys, !isLoaded(key) else { return [] }
+        var found: [Column] = []
+        for layer in layers {
+            found += layer.directory?.leftColumns(of: key) ?? []
+            if layer.replacedKeys.contains(key) { break }
+        }
+        return found.sorted(by: Self.precedes)
+    }
+
+    /// The column that has a rare key's value for a slot, and the index there.
+    func rareCell(_ key: TokenID, slot: Int) -> (column: Column, index: Int)? {
+        for column in rareColumns(of: key) {
+            if let index = column.index(of: slot) { return column.kind == .tombstone ? nil : (column, index) }
+        }
+        return nil
+    }
+
+    /// Merges the loaded columns of a slot with those of its rare keys.
+    @inline(never)
+    private func forEachPropertyWithRareKeys(slot: Int, _ body: (borrowing Column, Int) -> Void) {
+        var rest = rareEntries(slot: slot)[...]
+        func visitRareKeys(below end: UInt64) {
+            while let entry = rest.first, entry.key < end {
+                rest.removeFirst()
+                guard let column = entry.directory.leftColumn(at: entry.number), column.kind != .tombstone,
+                    let index = column.index(of: slot)
+                else { continue }
+                body(column, index)
+            }
+        }
+        forEachLoadedProperty(slot: slot) { column, index in
+            visitRareKeys(below: UInt64(column.key))
+            body(column, index)
+        }
+        visitRareKeys(below: .max)
+    }
+
+    /// A column in the directory of a file.
+    private struct Entry {
+        let key: TokenID
+        let directory: ColumnDirectory
+        let number: Int
+    }
+
+    /// For each rare key the newest column that has a slot, ascending by key.
+    private func rareEntries(slot: Int) -> [Entry] {
+        var entries: [Entry] = []
+        var newer: [ColumnSet] = []
+        for layer in layers {
+            defer { newer.append(layer) }
+            guard let directory = layer.directory else { continue }
+            for number in directory.leftColumnNumbers(slot: slot) {
+                let key = directory.key(at: Int(number))
+                if isLoaded(key) || newer.contains(where: { $0.replacedKeys.contains(key) }) { continue }
+                entries.append(Entry(key: key, directory: directory, number: Int(number)))
+            }
+        }
+        // The sort is stable, so the first entry of a key is its newest.
+        entries.sort { $0.key < $1.key }
+        var lastKey: TokenID?
+        return entries.filter { exchange(&lastKey, with: $0.key) != $0.key }
+    }
+
+    private func isLoaded(_ key: TokenID) -> Bool { columns.withUnsafeBufferPointer { !$0.having(key).isEmpty } }
 
     /// All properties of a slot, sorted by key.
     func properties(slot: Int) -> [Property] {

@@ -44,11 +44,14 @@ final class SegmentFile: Sendable {
 
     static let magic: [UInt8] = Array("MSEG".utf8)
     /// A file has the lowest version that can hold it. Version 3 adds deltas, typed columns and block checksums.
-    static let formatVersions: ClosedRange<UInt16> = 2...3
+    /// Version 4 has more sections than earlier releases read.
+    static let formatVersions: ClosedRange<UInt16> = 2...4
+    /// Release 0.4.0 wrote files of version 3 with more, so it is no bound for reading.
+    static let sectionCountLimitOfFormat3 = 1 << 20
     /// The section of a delta that says how many bytes of older files it supersedes.
     static let supersededTag: UInt32 = 80
     static let headerByteCount = 48
-    static let sectionByteCount = 32
+    static let checksumOffset = 40
 
     let name: String
     let path: String
@@ -59,8 +62,7 @@ final class SegmentFile: Sendable {
     let isDelta: Bool
     /// That of the analyzer in a file of a full-text index, otherwise 0. Earlier releases write 0 and ignore it.
     let analyzerFingerprint: UInt32
-    let sections: [Section]
-    private let sectionsByTag: [UInt32: Int]
+    let sections: SectionTable
     private let mapped: MappedFile
     /// The first bytes of the file. They are read, not mapped, because touching a mapped page makes the system load
     /// many pages around it.
@@ -114,20 +116,23 @@ final class SegmentFile: Sendable {
                 throw MalformedBytes(
                     offset: 24, detail: "the header says \(byteCount) bytes, the file has \(fileByteCount)")
             }
-            let tableEnd = Self.headerByteCount + sectionCount * Self.sectionByteCount
-            guard sectionCount < 1 << 20, tableEnd <= fileByteCount else {
+            let tableEnd = Self.headerByteCount + sectionCount * SectionTable.rowByteCount
+            guard tableEnd <= fileByteCount else {
                 throw MalformedBytes(offset: 20, detail: "\(sectionCount) sections do not fit")
             }
-            if tableEnd > bytes.count { try Self.requireReadable(0..<tableEnd, of: mapped, path) }
-            var head = tableEnd <= bytes.count ? Array(bytes[..<tableEnd]) : Array(mapped.bytes[..<tableEnd])
-            self.head = bytes
-            head.replaceSubrange(40..<44, with: [0, 0, 0, 0])
-            guard CRC32C.checksum(head) == crc else {
-                throw MalformedBytes(offset: 40, detail: "the header's checksum does not match")
+            head = bytes
+            let mapping = mapped
+            if tableEnd > bytes.count { try Self.requireReadable(0..<tableEnd, of: mapping, path) }
+            sections = try bytes.withUnsafeBytes { head in
+                let source = tableEnd <= head.count ? head : mapping.bytes
+                let table = UnsafeRawBufferPointer(rebasing: source[Self.headerByteCount..<tableEnd])
+                var header = Array(head[..<Self.headerByteCount])
+                header.replaceSubrange(Self.checksumOffset..<Self.checksumOffset + 4, with: [0, 0, 0, 0])
+                guard CRC32C.checksum(table, continuing: CRC32C.checksum(header)) == crc else {
+                    throw MalformedBytes(offset: Self.checksumOffset, detail: "the header's checksum does not match")
+                }
+                return try SectionTable(table, fileByteCount: fileByteCount)
             }
-            var table = ByteReader(head[Self.headerByteCount...])
-            sections = try Self.readSections(sectionCount, &table, fileByteCount: byteCount)
-            sectionsByTag = Dictionary(zip(sections.map(\.tag), 0...), uniquingKeysWith: min)
         } catch let error as GraphError {
             throw error
         } catch let error as FileError {
@@ -135,27 +140,6 @@ final class SegmentFile: Sendable {
         } catch {
             throw GraphError(.corrupt, "\(path): \(error)")
         }
-    }
-
-    private static func readSections(
-        _ count: Int, _ table: inout ByteReader, fileByteCount: UInt64
-    ) throws(MalformedBytes) -> [Section] {
-        var sections: [Section] = []
-        for _ in 0..<count {
-            let tag: UInt32 = try table.read()
-            let width = Int(try table.read(UInt32.self))
-            let offset: UInt64 = try table.read()
-            let length: UInt64 = try table.read()
-            let crc: UInt32 = try table.read()
-            _ = try table.read(UInt32.self)
-            guard offset % 8 == 0, offset <= fileByteCount, length <= fileByteCount - offset,
-                width == 0 || (width <= 8 && Int(length) % width == 0)
-            else {
-                throw MalformedBytes(offset: Int(clamping: offset), detail: "section \(tag) does not fit the file")
-            }
-            sections.append(Section(tag: tag, width: width, offset: Int(offset), byteCount: Int(length), crc: crc))
-        }
-        return sections
     }
 
     deinit {
@@ -167,7 +151,7 @@ final class SegmentFile: Sendable {
     ///
     /// - Source: FNV-1a, 64 bits.
     var fingerprint: UInt64 {
-        bytes[..<(Self.headerByteCount + sections.count * Self.sectionByteCount)].reduce(0xCBF2_9CE4_8422_2325) {
+        bytes[..<(Self.headerByteCount + sections.count * SectionTable.rowByteCount)].reduce(0xCBF2_9CE4_8422_2325) {
             ($0 ^ UInt64($1)) &* 0x100_0000_01B3
         }
     }
@@ -195,7 +179,7 @@ final class SegmentFile: Sendable {
 
     /// Throws `.corrupt` when the first bytes are no longer those that were read when the file was opened.
     func verifyHeader() throws(GraphError) {
-        let count = min(head.count, Self.headerByteCount + sections.count * Self.sectionByteCount)
+        let count = min(head.count, Self.headerByteCount + sections.count * SectionTable.rowByteCount)
         if bytes.prefix(count).elementsEqual(head.prefix(count)) { return }
         throw GraphError(.corrupt, "\(path): the header has changed since the file was opened")
     }
@@ -249,10 +233,10 @@ final class SegmentFile: Sendable {
         UnsafeRawBufferPointer(rebasing: mapped.bytes[section.offset..<section.offset + section.byteCount])
     }
 
-    func has(_ tag: UInt32) -> Bool { sectionsByTag[tag] != nil }
+    func has(_ tag: UInt32) -> Bool { sections.find(tag) != nil }
 
     func section(_ tag: UInt32) throws(GraphError) -> Section {
-        guard let section = sectionsByTag[tag].map({ sections[$0] }) else {
+        guard let section = sections.find(tag) else {
             throw GraphError(.corrupt, "\(path): section \(tag) is missing")
         }
         return section
@@ -261,7 +245,11 @@ final class SegmentFile: Sendable {
     /// The address of a section, which must have `count` elements of `width` bytes. For an empty section it is some
     /// valid address.
     func pointer(_ tag: UInt32, width: Int, count: Int) throws(GraphError) -> UnsafeRawPointer {
-        let section = try section(tag)
+        try pointer(to: section(tag), width: width, count: count)
+    }
+
+    func pointer(to section: Section, width: Int, count: Int) throws(GraphError) -> UnsafeRawPointer {
+        let tag = section.tag
         guard section.byteCount == count * width else {
             throw GraphError(
                 .corrupt,
@@ -280,9 +268,12 @@ final class SegmentFile: Sendable {
 
     /// A section of ``BlockIntegers``.
     func blocks(_ tag: UInt32, count: Int) throws(GraphError) -> BlockIntegers {
-        let section = try section(tag)
+        try blocks(in: section(tag), count: count)
+    }
+
+    func blocks(in section: Section, count: Int) throws(GraphError) -> BlockIntegers {
         guard let result = BlockIntegers(bytes(of: section), count: count) else {
-            throw GraphError(.corrupt, "\(path): section \(tag) is too short for \(count) integers")
+            throw GraphError(.corrupt, "\(path): section \(section.tag) is too short for \(count) integers")
         }
         return result
     }

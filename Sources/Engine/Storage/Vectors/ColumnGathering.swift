@@ -243,6 +243,9 @@ struct ColumnGathering {
     private func source(_ range: UInt64, _ vector: Vector) -> Source? {
         var source = Source(range: range)
         let columns = base.columns(key, range: range, ofNodes: isOfNodes)
+        if columns.isEmpty, base.isRare(key, range: range, ofNodes: isOfNodes) {
+            return readsCodes ? Source(range: range, lacksCodes: true) : nil
+        }
         guard hasMain(columns), let column = columns.last else { return source }
         if readsCodes {
             guard column.kind == .repeatedString else { return Source(range: range, lacksCodes: true) }

@@ -55,6 +55,7 @@ package final class TemporalVector {
             if ids[row] &>> shift != range {
                 range = ids[row] &>> shift
                 columns = base.columns(key, range: range, ofNodes: areNodes)
+                if columns.isEmpty, base.isRare(key, range: range, ofNodes: areNodes) { return false }
             }
             guard let (column, index) = columns.cell(Int(truncatingIfNeeded: ids[row] & (1 &<< shift &- 1))) else {
                 words.setNull(row)
