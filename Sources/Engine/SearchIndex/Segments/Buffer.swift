@@ -19,14 +19,19 @@ final class Buffer<Element: BitwiseCopyable>: Section {
     private(set) var start: UnsafeMutablePointer<Element>
     var count = 0
     private var capacity: Int
+    private let space: BufferSpace?
+    /// Set while its memory is not from the heap.
+    private var mapping: ScratchMapping?
 
-    init(capacity: Int = 16) {
+    /// - Parameter space: nil takes all from the heap.
+    init(capacity: Int = 16, in space: BufferSpace? = nil) {
         self.capacity = max(capacity, 1)
-        start = Self.allocate(self.capacity)
+        self.space = space
+        (start, mapping) = Self.allocate(self.capacity, in: space)
     }
 
-    convenience init(repeating element: Element, count: Int) {
-        self.init(capacity: count)
+    convenience init(repeating element: Element, count: Int, in space: BufferSpace? = nil) {
+        self.init(capacity: count, in: space)
         start.initialize(repeating: element, count: count)
         self.count = count
     }
@@ -36,13 +41,25 @@ final class Buffer<Element: BitwiseCopyable>: Section {
         append(contentsOf: elements)
     }
 
-    deinit { start.deallocate() }
+    deinit { free() }
 
-    private static func allocate(_ count: Int) -> UnsafeMutablePointer<Element> {
+    private func free() {
+        guard mapping.take() == nil else { return }
+        space?.heapByteCount -= capacity * MemoryLayout<Element>.stride
+        start.deallocate()
+    }
+
+    private static func allocate(_ count: Int, in space: BufferSpace?)
+        -> (start: UnsafeMutablePointer<Element>, mapping: ScratchMapping?)
+    {
         let byteCount = count * MemoryLayout<Element>.stride
+        if let mapping = space?.mapping(byteCount: byteCount), let memory = mapping.bytes.baseAddress {
+            return (memory.bindMemory(to: Element.self, capacity: count), mapping)
+        }
+        space?.heapByteCount += byteCount
         let memory = UnsafeMutableRawPointer.allocate(byteCount: byteCount, alignment: byteCount < 1 << 16 ? 16 : 64)
         if byteCount >= 4 << 20 { preferHugePages(memory, byteCount: byteCount) }
-        return memory.bindMemory(to: Element.self, capacity: count)
+        return (memory.bindMemory(to: Element.self, capacity: count), nil)
     }
 
     var all: UnsafeMutableBufferPointer<Element> { UnsafeMutableBufferPointer(start: start, count: count) }
@@ -67,10 +84,12 @@ final class Buffer<Element: BitwiseCopyable>: Section {
 
     @inline(never)
     private func grow(by extra: Int) {
-        capacity = max(2 * capacity, count + extra)
-        let old = exchange(&start, with: Self.allocate(capacity))
-        start.moveInitialize(from: old, count: count)
-        old.deallocate()
+        let larger = max(2 * capacity, count + extra)
+        let memory = Self.allocate(larger, in: space)
+        memory.start.moveInitialize(from: start, count: count)
+        free()
+        capacity = larger
+        (start, mapping) = memory
     }
 }
 

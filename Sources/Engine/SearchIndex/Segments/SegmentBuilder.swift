@@ -3,20 +3,27 @@ package import GraphModel
 /// Makes a segment from the property values of entities, which must come in the order of their ids.
 package final class SegmentBuilder {
     private let content: any PartBuilder
+    private let space: BufferSpace?
     private let tombstones = Buffer<UInt64>()
 
     /// Throws `.argumentError` for an analyzer that does not exist.
-    package init(_ variant: SchemaVariant, fieldCount: Int) throws(GraphError) {
+    ///
+    /// - Parameter space: bounds the memory for text. The segment must then stay on the builder's thread.
+    package init(_ variant: SchemaVariant, fieldCount: Int, in space: BufferSpace? = nil) throws(GraphError) {
+        self.space = variant.isFullText ? space : nil
         switch variant {
         case .vector(let options): content = VectorBuilder(options)
         case .fullText(let options):
-            content = TextBuilder(try TextAnalyzer(options), fieldCount: fieldCount)
+            content = TextBuilder(try TextAnalyzer(options), fieldCount: fieldCount, in: space)
         default: preconditionFailure("\(variant) is no search index")
         }
     }
 
     /// The memory that the build needs, roughly.
     package var byteCount: Int { content.byteCount }
+
+    /// The part of that which comes from the heap.
+    package var heapByteCount: Int { min(byteCount, space?.heapByteCountMaximum ?? .max) }
 
     /// Takes a value for each field. Returns false when none can be indexed.
     package func add(_ id: UInt64, _ values: [Value]) -> Bool { content.add(id, values) }

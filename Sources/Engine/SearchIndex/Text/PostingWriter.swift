@@ -5,10 +5,10 @@ struct SortedPostings {
     /// Between the positions of each posting, as LEB128.
     let gaps: Buffer<UInt8>
 
-    init(count: Int, gapByteCount: Int) {
-        documents = Buffer(repeating: 0, count: count)
-        frequencies = Buffer(repeating: 0, count: count)
-        gaps = Buffer(repeating: 0, count: gapByteCount)
+    init(count: Int, gapByteCount: Int, in space: BufferSpace?) {
+        documents = Buffer(repeating: 0, count: count, in: space)
+        frequencies = Buffer(repeating: 0, count: count, in: space)
+        gaps = Buffer(repeating: 0, count: gapByteCount, in: space)
     }
 }
 
@@ -25,13 +25,13 @@ struct PostingWriter {
     /// From this on, a frequency stands before its positions.
     private static var longFrequency: UInt32 { 255 }
 
-    init(_ postings: SortedPostings, termCount: Int) {
+    init(_ postings: SortedPostings, termCount: Int, in space: BufferSpace?) {
         self.postings = postings
-        starts = Buffer(capacity: termCount + 1)
+        starts = Buffer(capacity: termCount + 1, in: space)
         starts.append(0)
-        impacts = Buffer(capacity: postings.documents.count)
+        impacts = Buffer(capacity: postings.documents.count, in: space)
         let frequencyByteCountMaximum = 2 * postings.gaps.count / Int(Self.longFrequency)
-        positionBytes = Buffer(capacity: postings.gaps.count + frequencyByteCountMaximum)
+        positionBytes = Buffer(capacity: postings.gaps.count + frequencyByteCountMaximum, in: space)
     }
 
     var sections: [any Section] { [starts, postings.documents, impacts, bounds, positionStarts, positionBytes] }

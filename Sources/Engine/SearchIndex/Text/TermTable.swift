@@ -3,12 +3,19 @@ internal import GraphModel
 /// Numbers terms in the order of their first use, without an allocation for each.
 final class TermTable {
     /// The terms as a ``TextPart`` has them: the field, then UTF-8.
-    private let bytes = Buffer<UInt8>()
-    private let starts = Buffer<UInt32>([0])
+    private let bytes: Buffer<UInt8>
+    private let starts: Buffer<UInt32>
+    private let space: BufferSpace?
     /// A hash table of their numbers with linear probing, at most half full.
     private var slots = Buffer<UInt32>(repeating: free, count: 16)
 
     private static var free: UInt32 { .max }
+
+    init(in space: BufferSpace?) {
+        self.space = space
+        bytes = Buffer(in: space)
+        starts = Buffer(repeating: 0, count: 1, in: space)
+    }
 
     var count: Int { starts.count - 1 }
     var termByteCount: Int { bytes.count }
@@ -35,7 +42,13 @@ final class TermTable {
     }
 
     /// The numbers in the order of their terms.
-    func sortedNumbers() -> [UInt32] { (0..<UInt32(count)).sorted { self[$0].lexicographicallyPrecedes(self[$1]) } }
+    func sortedNumbers() -> Buffer<UInt32> {
+        let numbers = Buffer<UInt32>(capacity: count, in: space)
+        for number in 0..<UInt32(count) { numbers.append(number) }
+        var all = numbers.all
+        all.sort { self[$0].lexicographicallyPrecedes(self[$1]) }
+        return numbers
+    }
 
     /// The one that has the term, or else the free one for it.
     private func slot(for term: UnsafeBufferPointer<UInt8>) -> Int {
@@ -51,7 +64,7 @@ final class TermTable {
     }
 
     private func grow() {
-        slots = Buffer(repeating: Self.free, count: 2 * slots.count)
+        slots = Buffer(repeating: Self.free, count: 2 * slots.count, in: space)
         for number in 0..<UInt32(count) { slots[slot(for: self[number])] = number }
     }
 }

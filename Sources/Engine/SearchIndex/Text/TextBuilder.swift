@@ -17,17 +17,22 @@ final class TextBuilder: PartBuilder {
 
     private let analyzer: TextAnalyzer
     private let fieldCount: Int
-    private let terms = TermTable()
+    private let space: BufferSpace?
+    private let terms: TermTable
     /// By the number of a term.
-    private let usages = Buffer<Usage>()
+    private let usages: Buffer<Usage>
     /// Pairs of LEB128.
-    private var tokens = Buffer<UInt8>()
+    private var tokens: Buffer<UInt8>
     private let ids = Buffer<UInt64>()
     private let lengths = Buffer<UInt32>()
     private var postingCount = 0
     private var gapByteCount = 0
 
-    init(_ analyzer: TextAnalyzer, fieldCount: Int) {
+    init(_ analyzer: TextAnalyzer, fieldCount: Int, in space: BufferSpace?) {
+        self.space = space
+        terms = TermTable(in: space)
+        usages = Buffer(in: space)
+        tokens = Buffer(in: space)
         self.analyzer = analyzer
         self.fieldCount = fieldCount
     }
@@ -92,14 +97,15 @@ final class TextBuilder: PartBuilder {
         guard ids.count > 0 else { return [] }
         let order = terms.sortedNumbers()
         placeTerms(in: order)
-        var writer = PostingWriter(sortTokens(), termCount: terms.count)
+        var writer = PostingWriter(sortTokens(), termCount: terms.count, in: space)
         let rankings = TextPart.statistics(lengths.elements(), fieldCount).map {
             BM25(weight: 1, averageLength: $0.averageLength)
         }
-        let termBytes = Buffer<UInt8>(capacity: terms.termByteCount)
-        let termStarts = Buffer<UInt32>(capacity: terms.count + 1)
+        let termBytes = Buffer<UInt8>(capacity: terms.termByteCount, in: space)
+        let termStarts = Buffer<UInt32>(capacity: terms.count + 1, in: space)
         termStarts.append(0)
-        for number in order {
+        defer { withExtendedLifetime(order) {} }
+        for number in order.all {
             for byte in terms[number] { termBytes.append(byte) }
             termStarts.append(UInt32(termBytes.count))
             let field = Int(terms[number][0])
@@ -110,9 +116,9 @@ final class TextBuilder: PartBuilder {
         return [TextPart([ids, lengths, termStarts, termBytes] + writer.sections, fieldCount: fieldCount)]
     }
 
-    private func placeTerms(in order: [UInt32]) {
+    private func placeTerms(in order: Buffer<UInt32>) {
         var next = Usage()
-        for number in order {
+        for number in order.all {
             let counted = exchange(&usages[Int(number)], with: next)
             next.postingEnd += counted.postingEnd
             next.gapEnd += counted.gapEnd
@@ -123,7 +129,7 @@ final class TextBuilder: PartBuilder {
     /// Frees the tokens.
     private func sortTokens() -> SortedPostings {
         let tokens = exchange(&self.tokens, with: Buffer())
-        let sorted = SortedPostings(count: postingCount, gapByteCount: gapByteCount)
+        let sorted = SortedPostings(count: postingCount, gapByteCount: gapByteCount, in: space)
         var offset = 0
         for (index, length) in lengths.all.enumerated() {
             let document = UInt32(index / fieldCount)

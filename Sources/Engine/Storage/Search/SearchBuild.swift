@@ -38,10 +38,10 @@ private struct SearchBuild {
         var (rest, files) = (ids[...], [SearchFile]())
         do throws(GraphError) {
             while !rest.isEmpty {
-                let (builder, first) = (try rule.segmentBuilder(), rest.startIndex)
+                let (builder, first) = (try makeBuilder(), rest.startIndex)
                 func report(_ share: Double, upTo end: Int) throws(GraphError) {
                     try check(isCancelled)
-                    memory.force(to: builder.byteCount)
+                    memory.force(to: builder.heapByteCount)
                     store.populations.set(
                         rule.id, 0.99 * (Double(first) + share * Double(end - first)) / Double(ids.count))
                 }
@@ -62,14 +62,18 @@ private struct SearchBuild {
 
     /// - Parameter base: has the run of the plan. Its graph has exactly the values that this run has indexed.
     func merge(_ plan: MergePlan, of base: Base, _ isCancelled: () -> Bool) throws(GraphError) -> BuiltSearchFiles {
-        let builder = try rule.segmentBuilder()
+        let builder = try makeBuilder()
         _ = try Transaction(reading: AppliedState(base)).add(plan.ids[...], rule, to: builder) { _ throws(GraphError) in
-            memory.force(to: builder.byteCount)
+            memory.force(to: builder.heapByteCount)
             try check(isCancelled)
         }
         plan.tombstones.forEach(builder.addTombstone)
         let segment = try builder.finishWithGraphs(reusing: plan) { _ throws(GraphError) in try check(isCancelled) }
         return BuiltSearchFiles(rule: rule.id, files: try write(segment), replaced: plan.range)
+    }
+
+    private func makeBuilder() throws(GraphError) -> SegmentBuilder {
+        try rule.segmentBuilder(in: store.searchBuildSpace(for: store.searchBuildByteCount))
     }
 
     private func write(_ segment: SearchSegment) throws(GraphError) -> [SearchFile] {
@@ -80,6 +84,11 @@ private struct SearchBuild {
 extension Store {
     /// The memory for building one segment.
     var searchBuildByteCount: Int { min(options.searchBuildByteCount, memory.limit / 4) }
+
+    /// For segments that end at this size. Their last document may take them a little further on the heap.
+    func searchBuildSpace(for byteCount: Int) -> BufferSpace {
+        BufferSpace(heapByteCountMaximum: addSaturating(byteCount, byteCount / 4), directory: directory)
+    }
 
     func populate(search rule: SchemaRule, _ isCancelled: () -> Bool) throws(GraphError) {
         defer { populations.remove(rule.id) }

@@ -48,7 +48,7 @@ struct SearchCheckpoint {
         var files: [SearchFile] = []
         try read.forEachSegment(
             of: ids, rule, over: run.stack(store.damage), byteCountMaximum: byteCountMaximum,
-            progress: { memory.force(to: $0) }
+            in: store.searchBuildSpace(for: byteCountMaximum), progress: { memory.force(to: $0) }
         ) { segment throws(GraphError) in
             let written = try SearchFile(writing: segment, rule, to: store)
             files.append(written)

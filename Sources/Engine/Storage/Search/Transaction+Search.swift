@@ -137,14 +137,15 @@ extension Transaction {
     /// - Parameter progress: now and then gets the memory of the segment that is being built.
     func forEachSegment(
         of ids: [UInt64], _ rule: SchemaRule, over below: SegmentStack, byteCountMaximum: Int,
-        progress: (Int) throws(GraphError) -> Void, _ body: (SearchSegment) throws(GraphError) -> Void
+        in space: BufferSpace? = nil, progress: (Int) throws(GraphError) -> Void,
+        _ body: (SearchSegment) throws(GraphError) -> Void
     ) throws(GraphError) {
         invariant(zip(ids, ids.dropFirst()).allSatisfy(<), "ids ascend, so no two segments name the same entity")
         var rest = ids[...]
         while !rest.isEmpty {
-            let builder = try rule.segmentBuilder()
+            let builder = try rule.segmentBuilder(in: space)
             rest = try add(rest, rule, to: builder, over: below, byteCountMaximum: byteCountMaximum) {
-                _ throws(GraphError) in try progress(builder.byteCount)
+                _ throws(GraphError) in try progress(builder.heapByteCount)
             }
             let segment = builder.finish()
             if !segment.isEmpty { try body(segment) }
@@ -206,5 +207,7 @@ extension Transaction {
 }
 
 extension SchemaRule {
-    func segmentBuilder() throws(GraphError) -> SegmentBuilder { try SegmentBuilder(variant, fieldCount: keys.count) }
+    func segmentBuilder(in space: BufferSpace? = nil) throws(GraphError) -> SegmentBuilder {
+        try SegmentBuilder(variant, fieldCount: keys.count, in: space)
+    }
 }
