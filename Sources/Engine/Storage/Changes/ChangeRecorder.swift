@@ -17,13 +17,33 @@ struct ChangeRecorder {
     private let at: UInt64
     private var nodes = DescribedEntities()
     private var relationships = DescribedEntities()
+    /// Counts the note while it grows. A small command can bring a large entity into it.
+    private var meter: MemoryMeter
+    private var byteCount = 0
+    private var countedCommandCount = 0
 
-    init(_ writes: Writes, over state: AppliedState) {
+    /// The note's commands exist decoded, and encoded in a buffer that grows by doubling.
+    private static let copyCount = 3
+
+    /// Throws `.memoryBudget` when there is no room for the note.
+    init(_ writes: Writes, over state: AppliedState) throws(GraphError) {
         self.state = state
         view = state.view
         at = state.position.transactionID.rawValue
         note = ChangeNote(mode: view.schema.schema.capture.mode)
-        writes.forEachEntityCommand { add($0) }
+        meter = MemoryMeter(.transactions, in: view.base.memory)
+        writes.forEachEntityCommand { command in
+            guard meter.refusal == nil else { return }
+            add(command)
+            countNewCommands()
+        }
+        if let refusal = meter.refusal { throw refusal }
+    }
+
+    private mutating func countNewCommands() {
+        for command in note.before[countedCommandCount...] { byteCount += command.approximateByteCount }
+        countedCommandCount = note.before.count
+        _ = meter.admits(Self.copyCount * byteCount)
     }
 
     /// The command that holds the note.
@@ -45,8 +65,13 @@ struct ChangeRecorder {
         case .deleteRelationship(let id): _ = describe(relationship: id, isWhole: true)
         case .addLabel(let id, let label), .removeLabel(let id, let label):
             useRules(of: label, ofNodes: true)
-            // Whole, because the new label may make any property a key.
-            if describe(node: id, isWhole: true) { rename(id) }
+            guard describe(node: id, isWhole: isFull) else { break }
+            rename(id)
+            if isFull { break }
+            // A new label makes the properties of its constraints keys.
+            for key in keys(of: [label], ofNodes: true, { view.property($0, ofNode: id, at: at) }) {
+                note.before.append(.setNodeProperty(id, key: key.key, value: key.value))
+            }
         case .setNodeProperty(let id, let property):
             let key = property.key
             guard describe(node: id, isWhole: isFull) else { break }

@@ -204,7 +204,7 @@ public final class Transaction {
 
     /// Adds what readers of changes need. It counts towards the limit of the write set.
     private func capture(_ writes: Writes, in writeSet: inout WriteSet) throws(GraphError) {
-        let recorder = ChangeRecorder(writes, over: state)
+        let recorder = try ChangeRecorder(writes, over: state)
         guard recorder.changesEntities else { return }
         let note = recorder.command(
             ChangeOrigin(author, server: options.serverName, startMilliseconds: startMilliseconds))
