@@ -99,7 +99,8 @@ struct RowReader {
             batch.relationships.removeAll(keepingCapacity: true)
             batch.counts.removeAll(keepingCapacity: true)
             transaction.expand(
-                ids[...], isIncoming ? .incoming : .outgoing, types: types, limit: Self.neighbourCountLimit,
+                ids[...], isIncoming ? .incoming : .outgoing, types: types,
+                limit: ExpansionLimit(neighbourCount: Self.neighbourCountLimit, degree: .max),
                 neighbours: &batch.neighbours, relationships: &batch.relationships, counts: &batch.counts)
             invariant(!batch.counts.isEmpty, "no node of a batch is expanded")
             for weight in weights { weight.read(batch.relationships, transaction) }

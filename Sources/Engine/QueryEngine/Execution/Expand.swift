@@ -24,6 +24,8 @@ private final class ExpandOperator: BatchingOperator {
     private var types: TypeNumbers
     /// Enough rows for their look-ups to overlap, and few enough for the output to stay in the cache.
     private static let blockRowCount = 32
+    /// A block without relationships ends after so many batches. It is the faster the less often it ends early.
+    private static let blockBatchCount = 8
 
     init(_ frame: Frame, next: Operator, _ plan: ExpandPlan) {
         self.plan = plan
@@ -46,30 +48,71 @@ private final class ExpandOperator: BatchingOperator {
             let before = neighbours.count
             counts.removeAll(keepingCapacity: true)
             expand(row..<min(row + Self.blockRowCount, batch.rowCount), of: batch, sources, types)
-            output.append(from: row, of: batch, carried, counts: counts)
-            output.runs?.append(from: row, of: batch, counts: counts)
-            output.rowCount += neighbours.count - before
-            row += counts.count
-            if output.rowCount >= frame.batchRowCount, try !handOn() { return false }
+            if counts.isEmpty {
+                guard try expandHub(sources[row], row, of: batch, types) else { return false }
+                row += 1
+                continue
+            }
+            let first = exchange(&row, with: row + counts.count)
+            guard try addRows(neighbours.count - before, from: first, of: batch) else { return false }
         }
         return true
     }
 
-    /// Expands the first of these rows, or all, and puts the number of each one's relationships into `counts`.
+    /// Completes the rows of new neighbours, which `counts` divides among rows of the input.
+    @inline(__always)
+    private func addRows(_ count: Int, from first: Int, of batch: Batch) throws(GraphError) -> Bool {
+        output.append(from: first, of: batch, carried, counts: counts)
+        output.runs?.append(from: first, of: batch, counts: counts)
+        output.rowCount += count
+        return output.rowCount < frame.batchRowCount ? true : try handOn()
+    }
+
+    /// Hands on batches in the middle of a node.
+    private func expandHub(_ node: UInt64, _ row: Int, of batch: Batch, _ types: [TokenID]) throws(GraphError) -> Bool {
+        let comparesIDs = plan.expansion.used.isEmpty && mustCompare(batch, row, node)
+        // One relationship to each of these is used by the row already.
+        var usedNeighbours = plan.expansion.used.filter { batch.columns[$0.near.index].ids[row] == node }.map {
+            batch.columns[$0.far.index].ids[row]
+        }
+        return try Hubs.expand(node, plan.expansion.direction, types, frame) { cursor throws(GraphError) in
+            let start = neighbours.count
+            let relationshipStart = relationships.count
+            cursor.read(
+                atMost: frame.batchRowCount, neighbours: &neighbours, relationships: &relationships,
+                withRelationships: plan.isRelationshipNeeded || comparesIDs)
+            if comparesIDs { dropUsed(batch, row, node, start, relationshipStart) }
+            if !plan.isRelationshipNeeded { relationships.removeAll(keepingCapacity: true) }
+            usedNeighbours.removeAll { used in
+                neighbours[start...].firstIndex(of: used).map { neighbours.remove(at: $0) } != nil
+            }
+            counts.removeAll(keepingCapacity: true)
+            counts.append(neighbours.count - start)
+            return try addRows(counts[0], from: row, of: batch)
+        }
+    }
+
+    /// Expands the first of these rows, or all, and puts the number of each one's relationships into `counts`. It stops
+    /// before a hub.
     private func expand(_ rows: Range<Int>, of batch: Batch, _ sources: ContiguousArray<UInt64>, _ types: [TokenID]) {
         let (transaction, direction) = (frame.transaction, plan.expansion.direction)
         let needsRelationships = plan.isRelationshipNeeded
+        let hubDegree = Hubs.degree(frame)
         if rows.allSatisfy({ sources[$0] != noID && !mustCompare(batch, $0, sources[$0]) }) {
             guard needsRelationships else {
+                let limit = ExpansionLimit(
+                    neighbourCount: Self.blockBatchCount * frame.batchRowCount, degree: hubDegree)
                 return transaction.expand(
-                    sources[rows], direction, types: types, neighbours: &neighbours, counts: &counts)
+                    sources[rows], direction, types: types, limit: limit, neighbours: &neighbours, counts: &counts)
             }
+            let limit = ExpansionLimit(neighbourCount: frame.batchRowCount, degree: hubDegree)
             return transaction.expand(
-                sources[rows], direction, types: types, limit: frame.batchRowCount, neighbours: &neighbours,
+                sources[rows], direction, types: types, limit: limit, neighbours: &neighbours,
                 relationships: &relationships, counts: &counts)
         }
         for row in rows {
             let (node, start, relationshipStart) = (sources[row], neighbours.count, relationships.count)
+            if node != noID, Hubs.contains(node, direction, types, frame) { return }
             if node != noID, !plan.expansion.used.isEmpty {
                 transaction.expand(NodeID(node), direction, types: types, neighbours: &neighbours)
                 dropUsedNeighbours(batch, row, node, start)

@@ -41,6 +41,10 @@ private final class ExpandIntersectOperator: BatchingOperator {
     /// Whether the table is for the node from which the expansion goes, not for the other one.
     private var isTableOfFrom = false
     private var neighbours: ContiguousArray<UInt64> = []
+    /// What the frame has counted for these and the table.
+    private var heldByteCount = 0
+    /// Rows with a larger node take the plain way, which holds no node whole.
+    private var degreeMaximum = Int.max
     fileprivate var plain: Operator?
     private let single: Batch
     /// The nodes of all relationships that the row has used; nil when some are not known.
@@ -67,10 +71,16 @@ private final class ExpandIntersectOperator: BatchingOperator {
     override func push(_ batch: Batch) throws(GraphError) -> Bool {
         guard let types = types.resolve(frame), let closingTypes = closingTypes.resolve(frame) else { return true }
         if !frame.transaction.isReadOnly { tableNode = noID }
+        degreeMaximum = frame.control.byteCountMaximum / 4 / NeighbourTable.byteCountOfRelationship
         let from = batch.columns[fromColumn].ids
         let others = batch.columns[otherColumn].ids
         for row in 0..<batch.rowCount where from[row] != noID && others[row] != noID {
             let other = others[row]
+            if isTooLarge(from[row], plan.expansion.direction, types) || isTooLarge(other, otherDirection, closingTypes)
+            {
+                if try !pushPlain(batch, row) { return false }
+                continue
+            }
             if tableNode != (isTableOfFrom ? from[row] : other) {
                 // Builds the table for the node that the next row has too.
                 isTableOfFrom = row + 1 < batch.rowCount && from[row + 1] == from[row] && others[row + 1] != other
@@ -89,27 +99,40 @@ private final class ExpandIntersectOperator: BatchingOperator {
                 frame.transaction.expand(
                     NodeID(from[row]), plan.expansion.direction, types: types, neighbours: &neighbours)
             }
+            let byteCount = table.byteCount + neighbours.capacity * MemoryLayout<UInt64>.stride
+            if byteCount > heldByteCount { try frame.hold(byteCount, insteadOf: &heldByteCount) }
             if mustCompare(batch, row, from[row], other) {
                 if try !pushPlain(batch, row) { return false }
                 continue
             }
-            let before = output.rowCount
-            if plan.isEndNeeded {
-                for end in neighbours {
-                    let count = table.count(end)
-                    if count == 0 { continue }
-                    for _ in 0..<count { output.columns[toColumn].ids.append(end) }
-                    output.rowCount += count
-                }
-            } else {
-                var count = 0
-                for end in neighbours { count += table.count(end) }
-                output.rowCount += count
-            }
-            if !carried.isEmpty { output.append(row, of: batch, carried, count: output.rowCount - before) }
-            if try !flushIfFull() { return false }
+            if try !addCommonNeighbours(row, of: batch) { return false }
         }
         return true
+    }
+
+    /// Whether the table of a node would take more than a small part of the memory.
+    @inline(__always)
+    private func isTooLarge(_ node: UInt64, _ direction: Direction, _ types: [TokenID]) -> Bool {
+        NeighbourCursor.isHub(node, direction, types: types, above: degreeMaximum, in: frame.transaction)
+    }
+
+    /// Makes a row for each pair of relationships that meet at a neighbour. Returns false when no more rows are wanted.
+    private func addCommonNeighbours(_ row: Int, of batch: Batch) throws(GraphError) -> Bool {
+        guard plan.isEndNeeded else {
+            var count = 0
+            for end in neighbours { count += table.count(end) }
+            return try repeatRow(row, of: batch, count: count)
+        }
+        var pendingCount = 0
+        for end in neighbours {
+            for _ in 0..<table.count(end) {
+                output.columns[toColumn].ids.append(end)
+                pendingCount += 1
+                guard pendingCount == frame.batchRowCount else { continue }
+                if try !repeatRow(row, of: batch, count: exchange(&pendingCount, with: 0)) { return false }
+            }
+        }
+        return try repeatRow(row, of: batch, count: pendingCount)
     }
 
     /// Whether one of the two relationships may be one that the row already uses, or whether both may be the same.
@@ -172,6 +195,8 @@ private final class ExpandIntersectOperator: BatchingOperator {
         tableNode = noID
         isTableOfFrom = false
         table.reset()
+        if neighbours.capacity > Hubs.degree(frame) { neighbours = [] }
+        heldByteCount = 0
         plain?.reset()
         single.trim()
         super.reset()

@@ -57,10 +57,7 @@ private final class ExpandIntoOperator: BatchingOperator {
             if isInTable && (!needsRelationships || table.hasRelationships) {
                 let end = isOfFrom ? to[row] : from[row]
                 if !needsRelationships {
-                    let count = table.count(end)
-                    if count > 0 { output.append(row, of: batch, carried, count: count) }
-                    output.rowCount += count
-                    if try !flushIfFull() { return false }
+                    if try !repeatRow(row, of: batch, count: table.count(end)) { return false }
                     continue
                 }
                 found.removeAll(keepingCapacity: true)
@@ -70,17 +67,24 @@ private final class ExpandIntoOperator: BatchingOperator {
                     entry = table.following(entry)
                 }
             } else {
-                look(from[row], to[row], types, needsIDs: needsRelationships)
+                let wantsMore = try search(from[row], to[row], types, needsIDs: needsRelationships) {
+                    () throws(GraphError) in try addFound(row, of: batch, mustCompare: mustCompare)
+                }
+                if wantsMore { continue } else { return false }
             }
-            if mustCompare { plan.expansion.dropUsed(&found, batch, row) }
-            if found.isEmpty { continue }
-            if isBrief { try frame.control.spendBriefly(found.count) }
-            if plan.isRelationshipNeeded { output.columns[relationshipColumn].ids.append(contentsOf: found) }
-            output.append(row, of: batch, carried, count: found.count)
-            output.rowCount += found.count
-            if try !flushIfFull() { return false }
+            if try !addFound(row, of: batch, mustCompare: mustCompare) { return false }
         }
         return true
+    }
+
+    /// Makes a row for each relationship in `found`. Returns false when no more rows are wanted.
+    private func addFound(_ row: Int, of batch: Batch, mustCompare: Bool) throws(GraphError) -> Bool {
+        if mustCompare { plan.expansion.dropUsed(&found, batch, row) }
+        if found.isEmpty { return true }
+        if frame.control.isBrief { try frame.control.spendBriefly(found.count) }
+        return try repeatRow(row, of: batch, count: found.count) { part in
+            if plan.isRelationshipNeeded { output.columns[relationshipColumn].ids.append(contentsOf: found[part]) }
+        }
     }
 
     /// Counts a search before it is made.
@@ -118,22 +122,43 @@ private final class ExpandIntoOperator: BatchingOperator {
         isTableOfFrom = isOfFrom
     }
 
-    /// Puts the relationships between the two nodes of a row into `found`. Searches those of the node that has fewer.
+    /// Puts the relationships between the two nodes of a row into `found`, and calls `take`: between two hubs several times,
+    /// until it returns false. Searches those of the node that has fewer.
     ///
     /// - Parameter needsIDs: with false, only their number is right.
-    private func look(_ from: UInt64, _ to: UInt64, _ types: [TokenID], needsIDs: Bool) {
-        found.removeAll(keepingCapacity: true)
-        neighbours.removeAll(keepingCapacity: true)
-        relationships.removeAll(keepingCapacity: true)
+    @inline(__always)
+    private func search(
+        _ from: UInt64, _ to: UInt64, _ types: [TokenID], needsIDs: Bool, take: () throws(GraphError) -> Bool
+    ) throws(GraphError) -> Bool {
         let (near, direction, far) = frame.transaction.search(
             from: from, to: to, plan.expansion.direction, types: types)
-        guard needsIDs else {
-            frame.transaction.expand(near, direction, types: types, neighbours: &neighbours)
-            for neighbour in neighbours where neighbour == far { found.append(noID) }
-            return
+        if Hubs.contains(near.rawValue, direction, types, frame) {
+            return try Hubs.expand(near.rawValue, direction, types, frame) { cursor throws(GraphError) in
+                cursor.read(
+                    atMost: Hubs.degree(frame), neighbours: &neighbours, relationships: &relationships,
+                    withRelationships: needsIDs)
+                keepThose(to: far, needsIDs: needsIDs)
+                return try take()
+            }
         }
-        frame.transaction.expand(near, direction, types: types, neighbours: &neighbours, relationships: &relationships)
-        for index in 0..<neighbours.count where neighbours[index] == far { found.append(relationships[index]) }
+        if needsIDs {
+            frame.transaction.expand(
+                near, direction, types: types, neighbours: &neighbours, relationships: &relationships)
+        } else {
+            frame.transaction.expand(near, direction, types: types, neighbours: &neighbours)
+        }
+        keepThose(to: far, needsIDs: needsIDs)
+        return try take()
+    }
+
+    /// Empties `neighbours` and `relationships`.
+    private func keepThose(to far: UInt64, needsIDs: Bool) {
+        found.removeAll(keepingCapacity: true)
+        for (index, neighbour) in neighbours.enumerated() where neighbour == far {
+            found.append(needsIDs ? relationships[index] : noID)
+        }
+        neighbours.removeAll(keepingCapacity: true)
+        relationships.removeAll(keepingCapacity: true)
     }
 
     override func reset() {

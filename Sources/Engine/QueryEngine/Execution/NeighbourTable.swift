@@ -17,6 +17,11 @@ struct NeighbourTable {
     private var generation: UInt64 = 0
     private var mask = 0
 
+    /// At worst, when the table is a quarter full.
+    static let byteCountOfRelationship = 96
+
+    var byteCount: Int { 16 * keys.count + 8 * (neighbours.capacity + relationships.capacity) + 4 * next.capacity }
+
     /// Fills the table with the relationships of a node.
     mutating func fill(
         _ transaction: Transaction, _ node: UInt64, _ direction: Direction, _ types: [TokenID], withRelationships: Bool

@@ -106,7 +106,26 @@ class BatchingOperator: Operator {
         output.rowCount >= frame.batchRowCount ? try flush() : true
     }
 
-    /// The same after adding rows whose new values take this many bytes.
+    /// Adds a row of the input so many times, and passes on each batch that this fills. Returns false when no more rows are wanted.
+    ///
+    /// - Parameter produce: appends the new columns for some of the repetitions, which are numbered from 0.
+    @inline(__always)
+    final func repeatRow(_ row: Int, of batch: Batch, count: Int, produce: (Range<Int>) -> Void = { _ in })
+        throws(GraphError) -> Bool
+    {
+        var start = 0
+        while start < count {
+            let part = start..<min(count, start + frame.batchRowCount)
+            produce(part)
+            output.append(row, of: batch, carried, count: part.count)
+            output.rowCount += part.count
+            start = part.upperBound
+            if try !flushIfFull() { return false }
+        }
+        return true
+    }
+
+    /// As ``flushIfFull()``, after adding rows whose new values take this many bytes.
     final func flushIfFull(addedByteCount: Int) throws(GraphError) -> Bool {
         try flushIfFull() ? drainIfHeavy(adding: addedByteCount) : false
     }

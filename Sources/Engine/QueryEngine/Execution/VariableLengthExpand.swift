@@ -39,6 +39,18 @@ private final class VariableLengthExpandOperator: BatchingOperator {
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []
         var next = 0
+        /// For a hub: those that follow.
+        var rest: Rest?
+    }
+
+    private final class Rest {
+        let node: UInt64
+        var cursor: NeighbourCursor
+
+        init(of node: UInt64, _ cursor: NeighbourCursor) {
+            self.node = node
+            self.cursor = cursor
+        }
     }
 
     private let plan: VariableLengthExpandPlan
@@ -46,6 +58,8 @@ private final class VariableLengthExpandOperator: BatchingOperator {
     private var maximum = 0
     /// The nodes of the current path. Levels behind its end are kept for their memory.
     private var levels: [Level] = []
+    /// What the frame has counted for their cursors.
+    private var heldByteCount = 0
     private var start = noID
     private var path = RelationshipTrail()
     /// Relationships that other parts of the pattern use.
@@ -122,6 +136,7 @@ private final class VariableLengthExpandOperator: BatchingOperator {
 
     private func walk(to end: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) -> Bool {
         var depth = 0
+        defer { if heldByteCount > 0 { closeCursors() } }
         try open(start, depth, row, batch)
         while depth >= 0 {
             stepCount += 1
@@ -134,6 +149,10 @@ private final class VariableLengthExpandOperator: BatchingOperator {
                 continue
             }
             guard index < levels[depth].relationships.count else {
+                if let rest = levels[depth].rest {
+                    try fill(depth, from: rest.node, row, batch)
+                    continue
+                }
                 depth -= 1
                 if depth >= 0 { path.removeLast() }
                 continue
@@ -163,14 +182,42 @@ private final class VariableLengthExpandOperator: BatchingOperator {
 
     private func open(_ node: UInt64, _ depth: Int, _ row: Int, _ batch: Batch) throws(GraphError) {
         if levels.count == depth { levels.append(Level()) }
+        if Hubs.contains(node, plan.expansion.direction, types, frame) {
+            let cursor = NeighbourCursor(node, plan.expansion.direction, types: types, in: frame.transaction)
+            levels[depth].rest = Rest(of: node, cursor)
+            heldByteCount += cursor.byteCount
+            try frame.hold(cursor.byteCount)
+        }
+        try fill(depth, from: node, row, batch)
+    }
+
+    /// A walk that ends early leaves some open.
+    private func closeCursors() {
+        for index in levels.indices { levels[index].rest = nil }
+        frame.release(exchange(&heldByteCount, with: 0))
+    }
+
+    /// Gives a level the relationships of its node, or the next ones of a hub.
+    private func fill(_ depth: Int, from node: UInt64, _ row: Int, _ batch: Batch) throws(GraphError) {
         levels[depth].neighbours.removeAll(keepingCapacity: true)
         levels[depth].relationships.removeAll(keepingCapacity: true)
         levels[depth].next = 0
         var level = Level()
         swap(&level, &levels[depth])
-        frame.transaction.expand(
-            NodeID(node), plan.expansion.direction, types: types, neighbours: &level.neighbours,
-            relationships: &level.relationships)
+        if let rest = level.rest {
+            let counted = rest.cursor.byteCount
+            rest.cursor.read(
+                atMost: frame.batchRowCount, neighbours: &level.neighbours, relationships: &level.relationships)
+            if rest.cursor.isAtEnd {
+                level.rest = nil
+                heldByteCount -= counted
+                frame.release(counted)
+            }
+        } else {
+            frame.transaction.expand(
+                NodeID(node), plan.expansion.direction, types: types, neighbours: &level.neighbours,
+                relationships: &level.relationships)
+        }
         try hopFilter?.keep(
             from: node, &level.neighbours, &level.relationships, outer: (row, batch), previous: path.relationships.last)
         swap(&level, &levels[depth])

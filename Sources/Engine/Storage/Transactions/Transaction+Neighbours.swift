@@ -37,16 +37,25 @@ extension Transaction {
         _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID],
         neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
     ) {
+        expand(nodes, direction, types: types, limit: .none, neighbours: &neighbours, counts: &counts)
+    }
+
+    /// The same up to a limit, which may be before the first node.
+    package func expand(
+        _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID], limit: ExpansionLimit,
+        neighbours: inout ContiguousArray<UInt64>, counts: inout ContiguousArray<Int>
+    ) {
         if let filter, filter.hides(types: types), !filter.needsRelationships(types) {
             var none: ContiguousArray<UInt64> = []
             return filter.expand(nodes, types: types, &neighbours, &none, &counts) { neighbours, _, counts in
-                expand(nodes, direction, types: types, neighbours: &neighbours, counts: &counts)
+                expand(nodes, direction, types: types, limit: limit, neighbours: &neighbours, counts: &counts)
             }
         }
         reads?.recordExpansion(nodes, direction, types)
         guard hasStoredAdjacency(types), direction != .both else {
             for node in nodes {
                 let before = neighbours.count
+                if before >= limit.neighbourCount || limit.excludes(node, direction, types: types, in: self) { break }
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours)
                 counts.append(neighbours.count - before)
             }
@@ -55,10 +64,16 @@ extension Transaction {
         nodes.withUnsafeBufferPointer { nodes in
             // Runs that follow one another in a segment are copied as one.
             var (pending, place) = (NeighbourRun.empty, counts.count)
+            var isAtLimit = false
             counts.overwrite(count: place + nodes.count) { counts in
                 view.forEachRun(
                     nodes, isIncoming: direction == .incoming, types: types, changed: changedTypes.among(types)
                 ) { node, run in
+                    if isAtLimit { return }
+                    let isHub =
+                        run.map { $0.count > limit.degree } ?? limit.excludes(node, direction, types: types, in: self)
+                    isAtLimit = isHub || neighbours.count &+ pending.count >= limit.neighbourCount
+                    if isAtLimit { return }
                     defer { place &+= 1 }
                     if let run, let both = pending.joined(with: run) {
                         return (pending, counts[place]) = (both, run.count)
@@ -71,6 +86,7 @@ extension Transaction {
                 }
             }
             pending.append(to: &neighbours)
+            if isAtLimit { counts.removeLast(counts.count - place) }
         }
     }
 

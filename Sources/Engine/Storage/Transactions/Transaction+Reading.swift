@@ -140,9 +140,9 @@ extension Transaction {
     }
 
     /// Expands many nodes with their relationships, and appends the number of each node's to `counts`. Ranges that follow one
-    /// another in a segment are copied as one. It may stop early once there are `limit` neighbours.
+    /// another in a segment are copied as one. It stops at the limit, which may be before the first node.
     package func expand(
-        _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID], limit: Int,
+        _ nodes: ArraySlice<UInt64>, _ direction: Direction, types: [TokenID], limit: ExpansionLimit,
         neighbours: inout ContiguousArray<UInt64>, relationships: inout ContiguousArray<UInt64>,
         counts: inout ContiguousArray<Int>
     ) {
@@ -160,17 +160,19 @@ extension Transaction {
         }
         for node in nodes {
             if let (adjacency, entries) = storedRun(node, direction, types) {
+                if entries.count > limit.degree { break }
                 counts.append(entries.count)
                 if entries.isEmpty { continue }
                 if adjacency != source || entries.lowerBound != pending.upperBound { copyPending() }
                 (source, pending) = (adjacency, entries.lowerBound - pending.count..<entries.upperBound)
             } else {
+                if limit.excludes(node, direction, types: types, in: self) { break }
                 copyPending()
                 let before = neighbours.count
                 expand(NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
                 counts.append(neighbours.count - before)
             }
-            if neighbours.count + pending.count >= limit { break }
+            if neighbours.count + pending.count >= limit.neighbourCount { break }
         }
         copyPending()
     }
