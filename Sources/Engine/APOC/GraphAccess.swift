@@ -33,7 +33,7 @@ extension ProcedureContext {
 
     func type(of relationship: RelationshipRecord) -> String { transaction.name(.relationshipType, relationship.type) }
 
-    /// Of an entity or a map; none for null.
+    /// Of an entity or a map; none for null. Those of an entity are charged to the statement: see ``chargeRead(_:)``.
     func properties(of value: Value) throws(GraphError) -> [MapEntry] {
         let stored: [(key: TokenID, value: Value)]
         switch value {
@@ -45,6 +45,7 @@ extension ProcedureContext {
             throw GraphError(
                 .typeError, "expected a node, a relationship or a map, not a value of type \(value.kindName)")
         }
+        try chargeRead(stored.reduce(0) { $0 + MemoryLayout<String>.stride + $1.value.byteCount })
         return stored.map { (transaction.name(.propertyKey, $0.key), $0.value) }
     }
 

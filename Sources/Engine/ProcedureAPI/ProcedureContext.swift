@@ -31,6 +31,11 @@ package protocol ProcedureContext: Interruptible {
     /// Throws unless the server has so much memory for work that the caller is about to do.
     func reserve(scratchByteCount: Int) throws(GraphError)
 
+    /// Charges stored values that were just read. They count as kept until the call ends, hands on a row, or releases them.
+    func chargeRead(_ byteCount: Int) throws(GraphError)
+    /// Says that nothing is kept of what was read so far, or that it is charged in another way.
+    func releaseReads()
+
     /// Null removes the property.
     func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError)
     func change(_ labels: [String], _ isRemoval: Bool, of entity: Value) throws(GraphError)
@@ -105,8 +110,10 @@ extension ProcedureContext {
         }.filter { $0.count > 0 }
     }
 
-    package func forEachNode(label: TokenID? = nil, _ body: (NodeID) -> Void) throws(GraphError) {
-        try scan({ transaction.scanNodes(label: label, cursor: &$0, limit: 1024, into: &$1) }) { body(NodeID($0)) }
+    package func forEachNode(label: TokenID? = nil, _ body: (NodeID) throws(GraphError) -> Void) throws(GraphError) {
+        try scan({ transaction.scanNodes(label: label, cursor: &$0, limit: 1024, into: &$1) }) {
+            id throws(GraphError) in try body(NodeID(id))
+        }
     }
 
     package func forEachRelationship(_ body: (RelationshipID, RelationshipRecord) -> Void) throws(GraphError) {
@@ -115,7 +122,9 @@ extension ProcedureContext {
         }
     }
 
-    private func scan(_ next: (inout UInt64, inout ContiguousArray<UInt64>) -> Bool, _ body: (UInt64) -> Void)
+    private func scan(
+        _ next: (inout UInt64, inout ContiguousArray<UInt64>) -> Bool, _ body: (UInt64) throws(GraphError) -> Void
+    )
         throws(GraphError)
     {
         var (cursor, ids, hasMore) = (UInt64(0), ContiguousArray<UInt64>(), true)
@@ -123,7 +132,7 @@ extension ProcedureContext {
             try check()
             ids.removeAll(keepingCapacity: true)
             hasMore = next(&cursor, &ids)
-            ids.forEach(body)
+            for id in ids { try body(id) }
         }
     }
 }

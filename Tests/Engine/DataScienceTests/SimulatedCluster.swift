@@ -148,6 +148,8 @@ private final class PlainContext: ProcedureContext {
     func warn(_ description: String) {}
     func hold(_ byteCount: Int) {}
     func release(_ byteCount: Int) {}
+    func chargeRead(_ byteCount: Int) {}
+    func releaseReads() {}
     func requireRoom(forValueOf byteCount: Int) {}
     func reserve(scratchByteCount: Int) {}
     func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) { throw Self.refusal }

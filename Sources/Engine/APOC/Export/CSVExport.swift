@@ -34,8 +34,10 @@ struct CSVExport: GraphExport, TableExport {
     func write(_ graph: ExportedGraph, to output: ExportOutput) throws(GraphError) {
         var nodeKeys = PropertyColumns()
         var relationshipKeys = PropertyColumns()
-        try graph.forEachNode { nodeKeys.add(graph.properties(of: $0)) }
-        try graph.forEachRelationship { relationshipKeys.add(graph.properties(of: $0)) }
+        try graph.forEachNode { node throws(GraphError) in nodeKeys.add(try graph.properties(of: node)) }
+        try graph.forEachRelationship { record throws(GraphError) in
+            relationshipKeys.add(try graph.properties(of: record))
+        }
         let nodeHeader = titles([("_id", "id"), ("_labels", "label")] + nodeKeys.sorted)
         let relationshipHeader = titles(
             [("_start", "id"), ("_end", "id"), ("_type", "label")] + relationshipKeys.sorted)

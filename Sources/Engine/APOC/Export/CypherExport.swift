@@ -66,25 +66,29 @@ struct CypherExport: GraphExport {
         try graph.forEachNode { if identity(of: $0).label == nil { strangerCount += 1 } }
         writeSchema(hasStrangers: strangerCount > 0, to: output)
         try graph.forEachRun(ofNodes: { nodes throws(GraphError) in
-            try writeBatches(grouped(nodes) { nodeGroup($0) }, to: output) { row(of: $0, output) }
+            try writeBatches(grouped(nodes) { nodeGroup($0) }, to: output) { node throws(GraphError) in
+                try row(of: node, output)
+            }
         })
         try graph.forEachRun(ofRelationships: { relationships throws(GraphError) in
-            try writeBatches(grouped(relationships) { relationshipGroup($0) }, to: output) { row(of: $0, output) }
+            try writeBatches(grouped(relationships) { relationshipGroup($0) }, to: output) {
+                relationship throws(GraphError) in try row(of: relationship, output)
+            }
         })
         writeCleanUp(strangerCount, to: output)
     }
 
-    private func row(of node: NodeID, _ output: ExportOutput) -> String {
+    private func row(of node: NodeID, _ output: ExportOutput) throws(GraphError) -> String {
         let (label, properties) = identity(of: node)
-        let all = graph.properties(of: node)
+        let all = try graph.properties(of: node)
         let others = all.filter { property in !properties.contains { codeUnitsEqual($0.key, property.key) } }
         output.nodeCount += 1
         output.propertyCount += all.count
         return "{\(keys(properties, node, isStranger: label == nil)), properties:\(writer.map(others))}"
     }
 
-    private func row(of relationship: RelationshipRecord, _ output: ExportOutput) -> String {
-        let properties = graph.properties(of: relationship)
+    private func row(of relationship: RelationshipRecord, _ output: ExportOutput) throws(GraphError) -> String {
+        let properties = try graph.properties(of: relationship)
         output.relationshipCount += 1
         output.propertyCount += properties.count
         let ends = "start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}"
@@ -157,14 +161,14 @@ struct CypherExport: GraphExport {
     }
 
     private func writeBatches<Element>(
-        _ groups: [Group<Element>], to output: ExportOutput, _ row: (Element) -> String
+        _ groups: [Group<Element>], to output: ExportOutput, _ row: (Element) throws(GraphError) -> String
     ) throws(GraphError) {
         var count = 0
         for group in groups {
             for start in stride(from: 0, to: group.elements.count, by: unwindBatchSize) {
                 let elements = group.elements[start...].prefix(unwindBatchSize)
                 if count == 0 { output.write(begin) }
-                let rows = elements.map(row).joined(separator: ", ")
+                let rows = try elements.map(row).joined(separator: ", ")
                 output.write("UNWIND [\(rows)] AS row\n\(group.ending)\n")
                 count += elements.count
                 if count >= batchSize {
@@ -179,10 +183,9 @@ struct CypherExport: GraphExport {
 
     /// The label by which a node is found, and its properties for that; without a label the number of the node is one.
     private func identity(of node: NodeID) -> (label: String?, properties: [(key: String, value: Value)]) {
-        let properties = graph.properties(of: node)
         for label in graph.labels(of: node) {
             guard let keys = identities[CodeUnitKey(label)] else { continue }
-            let found = keys.compactMap { key in properties.first { codeUnitsEqual($0.key, key) } }
+            let found = keys.compactMap { graph.property($0, of: node) }
             if found.count == keys.count { return (label, found) }
         }
         return (nil, [])

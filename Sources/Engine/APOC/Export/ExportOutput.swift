@@ -72,6 +72,9 @@ final class ExportOutput {
 
     /// Call it behind each entity or result row, once the counts include it.
     func endItem() throws(GraphError) {
+        // One item may have a field for each of a million keys.
+        try context.check()
+        context.releaseReads()
         try holdText()
         switch settings.pieces {
         case .afterItems(let count) where itemCount - itemCountBeforePiece >= count: try endPiece(isLast: false)

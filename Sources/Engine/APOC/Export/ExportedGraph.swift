@@ -71,6 +71,7 @@ struct ExportedGraph {
             for node in nodes {
                 try context.step(1)
                 try body(node)
+                context.releaseReads()
             }
         })
     }
@@ -80,6 +81,7 @@ struct ExportedGraph {
             for relationship in relationships {
                 try context.step(1)
                 try body(relationship)
+                context.releaseReads()
             }
         })
     }
@@ -94,14 +96,14 @@ struct ExportedGraph {
     /// In alphabetical order.
     func labels(of node: NodeID) -> [String] { context.labels(of: node).sorted { codeUnitOrder($0, $1) < 0 } }
 
-    func properties(of node: NodeID) -> [MapEntry] {
-        transaction.properties(ofNode: node).map { (transaction.name(.propertyKey, $0.key), $0.value) }
+    func properties(of node: NodeID) throws(GraphError) -> [MapEntry] { try context.properties(of: .node(node)) }
+
+    func properties(of relationship: RelationshipRecord) throws(GraphError) -> [MapEntry] {
+        try context.properties(of: .relationship(relationship.id))
     }
 
-    func properties(of relationship: RelationshipRecord) -> [MapEntry] {
-        transaction.properties(ofRelationship: relationship.id).map {
-            (transaction.name(.propertyKey, $0.key), $0.value)
-        }
+    func property(_ key: String, of node: NodeID) -> MapEntry? {
+        transaction.token(.propertyKey, key).flatMap { transaction.property($0, ofNode: node) }.map { (key, $0) }
     }
 
     func type(of relationship: RelationshipRecord) -> String { context.type(of: relationship) }

@@ -29,11 +29,11 @@ struct GraphMLExport: GraphExport {
         try writeKeys(to: output)
         output.write(xml.graphStart)
         try graph.forEachNode { node throws(GraphError) in
-            write(node, to: output)
+            try write(node, to: output)
             try output.endItem()
         }
         try graph.forEachRelationship { relationship throws(GraphError) in
-            write(relationship, to: output)
+            try write(relationship, to: output)
             try output.endItem()
         }
         output.write(xml.epilogue)
@@ -43,16 +43,16 @@ struct GraphMLExport: GraphExport {
 
     private func writeKeys(to output: ExportOutput) throws(GraphError) {
         var keys = AttributeKeys()
-        try graph.forEachNode { node in
+        try graph.forEachNode { node throws(GraphError) in
             if !graph.transaction.labels(of: node).isEmpty { keys.add(format == .tinkerpop ? "labelV" : "labels") }
-            for (key, value) in graph.properties(of: node) { keys.add(key, value) }
+            for (key, value) in try graph.properties(of: node) { keys.add(key, value) }
         }
         if format == .gephi { keys.add("TYPE") }
         write(keys, for: "node", to: output)
         keys.removeAll()
-        try graph.forEachRelationship { relationship in
+        try graph.forEachRelationship { relationship throws(GraphError) in
             keys.add(format == .tinkerpop ? "labelE" : "label")
-            for (key, value) in graph.properties(of: relationship) { keys.add(key, value) }
+            for (key, value) in try graph.properties(of: relationship) { keys.add(key, value) }
         }
         if format == .gephi { keys.add("TYPE") }
         write(keys, for: "edge", to: output)
@@ -66,9 +66,9 @@ struct GraphMLExport: GraphExport {
 
     // MARK: Elements
 
-    private func write(_ node: NodeID, to output: ExportOutput) {
+    private func write(_ node: NodeID, to output: ExportOutput) throws(GraphError) {
         let labels = graph.labels(of: node)
-        let properties = graph.properties(of: node)
+        let properties = try graph.properties(of: node)
         let joined = labels.map { ":\($0)" }.joined()
         let hasAttribute = !labels.isEmpty && format != .tinkerpop
         var data: GraphMLWriter.Pairs = []
@@ -85,9 +85,9 @@ struct GraphMLExport: GraphExport {
         output.propertyCount += properties.count
     }
 
-    private func write(_ relationship: RelationshipRecord, to output: ExportOutput) {
+    private func write(_ relationship: RelationshipRecord, to output: ExportOutput) throws(GraphError) {
         let type = graph.type(of: relationship)
-        let properties = graph.properties(of: relationship)
+        let properties = try graph.properties(of: relationship)
         var data = [(format == .tinkerpop ? "labelE" : "label", type)]
         if format == .gephi { data.append(("TYPE", type)) }
         data += properties.map { ($0.key, Self.text($0.value)) }

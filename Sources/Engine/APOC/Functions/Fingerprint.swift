@@ -57,5 +57,6 @@ struct Fingerprint {
             bytes += key.utf8
             bytes += try digest(of: value).utf8
         }
+        context.releaseReads()
     }
 }

@@ -149,6 +149,7 @@ enum MapFunctions {
             var (keys, groups) = ([CodeUnitKey](), [CodeUnitKey: [Value]]())
             var meter = context.makeMeter()
             for element in try arguments.list(0) {
+                defer { context.releaseReads() }
                 guard let value = try MapValue(context.properties(of: element))[arguments.string(1)], !value.isNull
                 else { continue }
                 try meter.add(value.byteCount)

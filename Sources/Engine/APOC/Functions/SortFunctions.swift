@@ -68,6 +68,7 @@ enum SortFunctions {
         var values: [Value] = []
         for element in list {
             let properties = MapValue(try context.properties(of: element))
+            context.releaseReads()
             for key in keys {
                 let value = properties[key.name] ?? .null
                 try meter.add(value.byteCount + ValueFootprint.element)

@@ -57,6 +57,8 @@ struct GraphSample {
     /// Relationships of a node whose other ends and properties are looked at.
     private static let relationshipCountMaximum = 1000
     private static let defaultNodeCount = 1000
+    /// With the row or the map that is made of it.
+    private static let itemByteCount = 800
 
     /// The option `sample` says how many nodes of each label to look at, roughly; all for a negative number.
     init(_ context: any ProcedureContext, _ options: inout ProcedureOptions) throws(GraphError) {
@@ -64,12 +66,13 @@ struct GraphSample {
         types = context.counts(.relationshipType).map(\.name).map { ($0, Items()) }
         let places = Dictionary(types.enumerated().map { (CodeUnitKey($1.name), $0) }) { a, _ in a }
         let rules = SampledRules(context.transaction)
+        var earlierItemCount = 0
         for label in context.counts(.label).map(\.name) {
             guard let token = context.transaction.token(.label, label) else { continue }
             var items = Items()
             let step = wanted > 0 ? max(1, context.transaction.nodeCount(label: token) / wanted) : 1
             var number = 0
-            try context.forEachNode(label: token) { node in
+            try context.forEachNode(label: token) { node throws(GraphError) in
                 defer { number += 1 }
                 guard number.isMultiple(of: step) else { return }
                 addConnections(of: node, label, &items, places, rules, context.transaction)
@@ -77,7 +80,10 @@ struct GraphSample {
                     context.transaction.properties(ofNode: node), of: label, isOfNode: true, &items, rules,
                     context.transaction
                 ) { context.transaction.labels(of: node).map { context.transaction.name(.label, $0) } }
+                let itemCount = types.reduce(earlierItemCount + items.all.count) { $0 + $1.items.all.count }
+                try context.reserve(scratchByteCount: itemCount * Self.itemByteCount)
             }
+            earlierItemCount += items.all.count
             labels.append((label, items))
         }
     }

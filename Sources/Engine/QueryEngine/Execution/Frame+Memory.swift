@@ -17,17 +17,18 @@ extension Frame {
 
     @inline(never)
     private func reserve(_ byteCount: Int) throws(GraphError) {
-        let reservation = reservation ?? MemoryReservation(.queries, in: control.memory.budget)
-        self.reservation = reservation
+        let reservation = share.reservation ?? MemoryReservation(.queries, in: control.memory.budget)
+        share.reservation = reservation
         let wanted = min(byteCount, 1 << 48) * QueryMemory.overheadFactor
         if control.memory.takesOnlySpare, !reservation.resizeIfSpare(to: wanted) { throw tooMuchMemory() }
         try reservation.resize(to: wanted)
-        (reservedByteCount, control.reservedByteCount) = (
-            addSaturating(byteCount, Self.unreservedByteCount), reservation.byteCount
-        )
+        share.coveredByteCount = addSaturating(byteCount, Self.unreservedByteCount)
+        control.reservedByteCount = reservation.byteCount
     }
 
-    func endReservation() { (reservation, reservedByteCount) = (nil, Self.unreservedByteCount) }
+    private var reservedByteCount: Int { share.coveredByteCount }
+
+    func endReservation() { share = QueryReservation() }
 
     /// The memory that an operator may keep although others need it. Shorter runs would make too many passes.
     var runByteCount: Int {

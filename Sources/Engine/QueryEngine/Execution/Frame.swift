@@ -105,9 +105,8 @@ final class Frame {
     var heldByteCount = 0
     /// The most memory that they kept before they released some.
     var heldByteCountPeak = 0
-    /// Their share of the budget, and how much they may hold before it has to grow.
-    var reservation: MemoryReservation?
-    var reservedByteCount = Frame.unreservedByteCount
+    /// Their share of the budget.
+    var share = QueryReservation()
     var work = WorkMeter()
     /// While an ``ExchangeOperator`` deals out rows: how many times as many it has as it has dealt so far. Otherwise nil.
     var morselGrowth: Int?

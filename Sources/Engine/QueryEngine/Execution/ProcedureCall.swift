@@ -31,6 +31,7 @@ private final class CallOperator: BatchingOperator {
             for case .node(let id) in given { try frame.transaction.requireAllocated(id.rawValue, isNode: true) }
             let arguments = Arguments(plan.procedure.name, plan.procedure.parameters, given, yielded: yielded)
             var wantsMore = true
+            frame.releaseReads()
             switch plan.procedure.body {
             case .rows(let body):
                 wantsMore = try emit(
@@ -70,6 +71,7 @@ private final class CallOperator: BatchingOperator {
     }
 
     private func emit(_ values: [Value], _ row: Int, of batch: Batch) throws(GraphError) -> Bool {
+        frame.releaseReads()
         for (field, slot) in plan.outputs { output.columns[slot.index].values.append(values[field]) }
         output.append(row, of: batch, carried)
         output.rowCount += 1

@@ -12,6 +12,15 @@ extension Frame: ProcedureContext {
         try control.access.require(privilege, or: [.part(privilege)], at: .innerStatement)
     }
 
+    func chargeRead(_ byteCount: Int) throws(GraphError) {
+        // The values, and the text or the list that the reader makes of them.
+        let copyCount = 3
+        share.readByteCount = addSaturating(share.readByteCount, copyCount * byteCount)
+        if share.readByteCount > Self.unreservedByteCount { try reserve(scratchByteCount: share.readByteCount) }
+    }
+
+    func releaseReads() { share.readByteCount = 0 }
+
     func warn(_ description: String) { statistics.warn(description) }
 
     var changeCounts: [(name: String, count: Int)] { statistics.counts }

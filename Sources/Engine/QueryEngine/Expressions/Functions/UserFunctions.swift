@@ -55,6 +55,7 @@ extension Function {
                 if byteCount > UserFunction.smallByteCountMaximum {
                     try frame.reserve(scratchByteCount: user.scratchByteCount(for: arguments))
                 }
+                frame.releaseReads()
                 return try frame.limited(user.body(frame, arguments))
             })
     }
