@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from clients import Bolt, CompressedQueryAPI, QueryAPI, Repeated, Transactional, once, rows
 from harness import PROGRAM, Instance, until
-from limits import PeakWatch, launcher, promised_peak
+from limits import PeakWatch, data_segment, launcher, promised_peak
 
 LIMIT = int(os.environ.get("MARTLET_LIMIT", "500"))
 DOUBLED = "reduce(s = 'x', i IN range(1, {}) | s + s)"
@@ -200,3 +200,22 @@ def test_an_administrator_gets_through_more_long_queries_than_there_are_places(s
     for client in clients:
         client.join()
     assert sum("cancelled" in answer.error for answer in answers) == 128
+
+
+def test_a_time_limit_ends_a_result_within_one_batch(server):
+    """Its thousand rows take 6 GB, and the statement has no batch after them."""
+    rows(server, "UNWIND range(1, 60) AS k CREATE (:Large {text: $body})", body="x" * 100_000)
+    many = "MATCH (n:Large) WITH collect(n) AS all UNWIND range(1, 1000) AS i RETURN all"
+    assert "time limit" in once(Bolt, server, many, {}, 300).error
+
+
+def test_plans_that_have_run_long_do_not_all_keep_their_buffers(server):
+    rows(
+        server,
+        "UNWIND range(0, 50000) AS k CREATE (n:Step {k: k}) WITH collect(n) AS steps CALL apoc.nodes.link(steps, 'NEXT')",
+    )
+    path = "MATCH p = shortestPath((:Step {k: 0})-[*]->(:Step {k: 50000}))"
+    before = data_segment(server.process)
+    for number in range(60):
+        assert rows(server, f"{path} RETURN length(p) AS length{number}") == [[50_000]]
+    assert data_segment(server.process) - before < 50

@@ -226,12 +226,13 @@ public final class PreparedQuery: Sendable {
         if let other = substitute(in: frame.transaction, parameters, frame.control) {
             return try other.run(within: frame, parameters, onBatch: onBatch)
         }
+        let start = monotonicNanoseconds()
         let execution = execution(for: frame.control)
         let statistics = try execution.run(
             in: frame.transaction, parameters: parameters, control: frame.control,
             depth: frame.innerStatements.depth + 1
         ) { batch, _ throws(GraphError) in try onBatch(batch) }
-        keep(execution)
+        keep(execution, startedAt: start)
         return statistics
     }
 
@@ -239,10 +240,10 @@ public final class PreparedQuery: Sendable {
         (plan.isReusable ? idle.take(for: control.filter) : nil) ?? Execution(plan, running, filter: control.filter)
     }
 
-    private func keep(_ execution: Execution) {
+    private func keep(_ execution: Execution, startedAt start: UInt64) {
         guard plan.isReusable else { return }
         execution.reset()
-        idle.put(execution)
+        idle.put(execution, after: monotonicNanoseconds() - start)
     }
 
     private static let greatByteCount = 64 << 20
@@ -276,7 +277,7 @@ public final class PreparedQuery: Sendable {
             error.endedStream = plan.isStreamed
             throw error
         }
-        keep(execution)
+        keep(execution, startedAt: start)
         return statistics
     }
 }

@@ -5,13 +5,18 @@ package import Storage
 public struct ResultBatch: Sendable {
     public let rowCount: Int
     private let storage: ResultStorage
+    private let control: ExecutionControl?
 
     public var columnCount: Int { storage.layout.columns.count }
 
-    init(rowCount: Int, _ storage: ResultStorage) {
+    init(rowCount: Int, _ storage: ResultStorage, control: ExecutionControl? = nil) {
         self.rowCount = rowCount
         self.storage = storage
+        self.control = control
     }
+
+    /// Throws when the statement must end. Whoever sends rows in pieces asks for each: a batch of paths may take minutes.
+    package func checkControl() throws(GraphError) { try control?.check() }
 
     /// A single row.
     init(_ values: [Value]) {

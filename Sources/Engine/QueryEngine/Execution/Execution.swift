@@ -70,7 +70,18 @@ final class Execution {
 }
 
 /// Limits how many idle executions all plans of an engine keep together, because each of them takes some memory.
+///
+/// Operators keep their buffers for the next run, which after a long one may be megabytes. No budget counts these. So only the
+/// few plans that have most recently had a long run keep its execution.
 final class IdleAllowance: Sendable {
+    private struct Owner: Sendable { weak var executions: IdleExecutions? }
+
+    /// In less time a run cannot fill much memory.
+    fileprivate static let longNanoseconds: UInt64 = 1_000_000
+    private static let longOwnerCountMaximum = 6
+
+    /// The latest comes last.
+    private let longOwners = BriefMutex<[Owner]>([])
     private let count = Atomic<Int>(0)
     private let countMaximum: Int
 
@@ -79,6 +90,15 @@ final class IdleAllowance: Sendable {
     var isUsedUp: Bool { count.load(ordering: .relaxed) >= countMaximum }
 
     func add(_ change: Int) { count.add(change, ordering: .relaxed) }
+
+    fileprivate func noteLongRun(of executions: IdleExecutions) {
+        let oldest = longOwners.withLock { owners -> Owner? in
+            owners.removeAll { $0.executions === executions }
+            owners.append(Owner(executions: executions))
+            return owners.count > Self.longOwnerCountMaximum ? owners.removeFirst() : nil
+        }
+        oldest?.executions?.dropAll()
+    }
 }
 
 /// The executions of one plan that are not in use at the moment.
@@ -106,7 +126,10 @@ final class IdleExecutions: Sendable {
     }
 
     /// Where the list is full, the oldest makes room: nobody may ask for its rights again.
-    func put(_ execution: Execution) {
+    ///
+    /// - Parameter nanoseconds: the time of its run.
+    func put(_ execution: Execution, after nanoseconds: UInt64) {
+        if nanoseconds >= IdleAllowance.longNanoseconds { allowance.noteLongRun(of: self) }
         if allowance.isUsedUp { return }
         let oldest = idle.withLock { idle in
             idle.list.append(execution)
@@ -154,7 +177,7 @@ final class ResultSink: Operator {
         guard let onBatch, !layout.columns.isEmpty else { return true }
         try frame.checkControl()
         exchangeColumns(with: batch)
-        try onBatch(ResultBatch(rowCount: batch.rowCount, storage), frame.transaction)
+        try onBatch(ResultBatch(rowCount: batch.rowCount, storage, control: frame.control), frame.transaction)
         if isKnownUniquelyReferenced(&storage) {
             exchangeColumns(with: batch)
         } else {

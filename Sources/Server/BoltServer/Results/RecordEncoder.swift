@@ -100,7 +100,9 @@ package struct RecordEncoder: ResultConsumer, Sendable {
         try writer.requireRoom()
         writer.endMessage()
         recordCount += 1
-        if writer.byteCount >= Self.pieceByteCount { try flush() }
+        guard writer.byteCount >= Self.pieceByteCount else { return }
+        try batch.checkControl()
+        try flush()
     }
 
     package mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) throws(GraphError) {

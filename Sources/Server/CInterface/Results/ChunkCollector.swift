@@ -66,6 +66,7 @@ struct ChunkCollector: ResultConsumer, Sendable {
             }
             try finishRows(count: end - start, in: transaction)
             start = end
+            if start < batch.rowCount { try batch.checkControl() }
         }
     }
 

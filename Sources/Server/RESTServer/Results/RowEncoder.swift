@@ -52,7 +52,9 @@ package struct RowEncoder: ResultConsumer, Sendable {
             }
             writer.json.endList()
             try writer.json.requireRoom()
-            if writer.json.byteCount >= Self.pieceByteCount { try finishPiece(&writer.json) }
+            guard writer.json.byteCount >= Self.pieceByteCount else { continue }
+            try batch.checkControl()
+            try finishPiece(&writer.json)
         }
         json = writer.json
     }
