@@ -154,7 +154,6 @@ private struct GremlinAnswer: GremlinOutput {
 
     init(writer: RepresentationWriter, byteCountMaximum: Int) {
         (self.writer, self.byteCountMaximum) = (writer, byteCountMaximum)
-        self.writer.json.meter = MemoryMeter(.results, in: writer.transaction.memory)
     }
 
     var bytes: [UInt8] { writer.json.bytes }

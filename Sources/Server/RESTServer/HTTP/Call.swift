@@ -54,7 +54,7 @@ struct Call: Sendable {
     ) throws(GraphError) -> Answer {
         var writer = RepresentationWriter(layout, base: base, transaction: transaction)
         try write(&writer)
-        return json(status, writer.json.bytes)
+        return json(status, try writer.take())
     }
 
     // MARK: The body

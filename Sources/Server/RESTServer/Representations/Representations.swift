@@ -16,8 +16,15 @@ package struct RepresentationWriter {
 
     package init(_ layout: JSONWriter.Layout, base: BaseURI, transaction: Transaction) {
         json = JSONWriter(layout, capacity: 1536)
+        json.meter = MemoryMeter(.results, in: transaction.memory)
         self.base = base
         self.transaction = transaction
+    }
+
+    /// Hands out what was written so far. Throws `.memoryBudget` when something was left out for lack of room.
+    mutating func take() throws(GraphError) -> [UInt8] {
+        try json.requireRoom()
+        return json.take()
     }
 
     /// Goes on where another writer stopped.
@@ -79,6 +86,7 @@ package struct RepresentationWriter {
 
     /// Where the manual shows what an index adds: behind everything else, but before it in lists.
     mutating func node(_ id: NodeID, _ placement: Placement, _ mark: IndexMark = IndexMark()) {
+        if json.meter.refusal != nil { return }
         json.beginObject()
         if placement == .listed { write(mark) }
         // All URIs of the node begin with it.
@@ -127,6 +135,7 @@ package struct RepresentationWriter {
     ]
 
     mutating func relationship(_ record: RelationshipRecord, _ placement: Placement, _ mark: IndexMark = IndexMark()) {
+        if json.meter.refusal != nil { return }
         json.beginObject()
         if placement == .listed { write(mark) }
         for key in placement == .alone ? Self.aloneRelationshipKeys : Self.listedRelationshipKeys {

@@ -27,8 +27,9 @@ struct ListEncoder {
     mutating func append(_ write: (inout RepresentationWriter) -> Void) throws(GraphError) {
         write(&writer)
         elementCount += 1
+        try writer.json.requireRoom()
         if writer.json.byteCount < Self.pieceByteCount { return }
-        let piece = writer.json.take()
+        let piece = try writer.take()
         sentByteCount += piece.count
         switch output {
         case .pipe(let pipe): try pipe.send(piece)

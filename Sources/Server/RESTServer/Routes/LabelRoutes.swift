@@ -135,7 +135,10 @@ private struct NodeList: ResultConsumer {
 
     var bytes: [UInt8] { json.bytes }
 
-    mutating func begin(columns: [String], in transaction: Transaction) { json.beginList() }
+    mutating func begin(columns: [String], in transaction: Transaction) {
+        json.meter = MemoryMeter(.results, in: transaction.memory)
+        json.beginList()
+    }
 
     mutating func rows(_ batch: ResultBatch, in transaction: Transaction) throws(GraphError) {
         var writer = RepresentationWriter(continuing: json, base: base, transaction: transaction)
@@ -143,6 +146,7 @@ private struct NodeList: ResultConsumer {
         json = JSONWriter(layout)
         for row in 0..<batch.rowCount { writer.value(batch.value(row: row, column: 0)) }
         json = writer.json
+        try json.requireRoom()
         if json.byteCount > byteCountMaximum {
             throw GraphError(
                 .queryMemory,

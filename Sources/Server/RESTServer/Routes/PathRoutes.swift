@@ -20,7 +20,7 @@ struct PathRoutes: Sendable {
                 }
                 var writer = RepresentationWriter(call.layout, base: call.base, transaction: transaction)
                 writer.path(found.path, weight: found.weight)
-                return [ByteBuffer(bytes: writer.json.bytes)]
+                return [ByteBuffer(bytes: try writer.take())]
             }
         }
         let all = PipedWork(database: database) { call throws(GraphError) in

@@ -101,21 +101,21 @@ private struct ChangeLines: Sendable {
     /// The next lines, as far as the snapshot goes. There may be none.
     mutating func next(from store: Store, _ snapshot: Transaction) throws(GraphError) -> [UInt8] {
         var bytes: [UInt8] = []
-        func write(_ fields: [(key: String, value: Value)]) {
+        func write(_ fields: [(key: String, value: Value)]) throws(GraphError) {
             var writer = RepresentationWriter(.compact, base: base, transaction: snapshot)
             writer.value(.map(MapValue(fields)))
-            bytes += writer.json.bytes
+            bytes += try writer.take()
             bytes.append(UInt8(ascii: "\n"))
         }
         for _ in 0..<Self.stepCountMaximum {
             if bytes.count >= Self.pieceByteCount || reader.hasReached(last ?? snapshot.snapshotTransactionID) { break }
             guard let change = try reader.advance(in: store), selectors.match(change) else { continue }
-            write(change.row(inDatabase: databaseName))
+            try write(change.row(inDatabase: databaseName))
             markTime = 0
         }
         let now = monotonicNanoseconds()
         if reader.position.isBetweenTransactions, now >= markTime || isAtEnd {
-            write([("id", .string(reader.position.description))])
+            try write([("id", .string(reader.position.description))])
             markTime = now + Self.markIntervalNanoseconds
         }
         return bytes
