@@ -49,9 +49,13 @@ def nicenesses(process):
 
 
 class PeakWatch:
-    """Samples the data segments of running servers. `peak` is the largest, without the stacks that they began with."""
+    """Samples the data segments of running servers. `peak` is the largest, without the stacks that they began with.
+
+    None of them may use its overflow file meanwhile.
+    """
 
     def __init__(self, servers):
+        self.servers = servers
         self.stacks = {server.process: counted_stacks(server.process) for server in servers}
         self.peak = 0
         self.stopped = threading.Event()
@@ -65,6 +69,20 @@ class PeakWatch:
         self.thread.start()
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, failure, *_):
         self.stopped.set()
         self.thread.join()
+        if not failure:
+            assert_no_overflow(self.servers)
+
+
+def metric(server, name):
+    return int(re.search(rf"^{name} (\d+)$", server.connect().ask("/metrics")[1], re.M)[1])
+
+
+def assert_no_overflow(servers):
+    """The overflow file is for inputs that nobody knows of. The log also tells of earlier starts."""
+    for server in servers:
+        assert not re.findall(".*memory overflows to the disk.*", server.log())
+        if server.process.poll() is None:
+            assert metric(server, "martlet_memory_overflows_total") == 0

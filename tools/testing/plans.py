@@ -18,6 +18,7 @@ MANY_PRIVILEGES: dict[str, str] = {"MARTLET_RESTRICTED_GRAPHS": "5000", "MARTLET
 # Only `soak` runs these, which take a minute or more each.
 LONG_OVERLOAD: str = (
     "test_large_store or test_keys_that_a_label or test_no_size or test_privileges or passes_requests_on"
+    " or test_drawn_shapes or test_crash_loops or test_overflow_disks or test_extreme_shapes and not hub-ulimit"
 )
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"

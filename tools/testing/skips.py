@@ -36,6 +36,7 @@ REMEDIES = {
     r"HAProxy": "install HAProxy; behind it, faults also need network namespaces",
     r"actionlint": "install actionlint, or micromamba",
     r"namespace": NAMESPACES,
+    r"control group|mount a file system": "run as root, outside a container or in a privileged one",
     r"cannot (reset a connection|delay packets)": "use a kernel with that feature",
     r"no property holds such a list": "none is needed: the case does not apply",
 }
