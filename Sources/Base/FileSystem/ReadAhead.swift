@@ -20,14 +20,18 @@ package struct ReadAhead: ~Copyable, Sendable {
 
     private let address: Int
     private let byteCount: Int
+    private let leadByteCount: Int
     private let isAdvised: Bool
     /// The block in which the last read has ended.
     private let lastBlock: Atomic<Int> = Atomic(-2)
     private let stepCount: Atomic<Int> = Atomic(0)
     private let isScanned: Atomic<Bool> = Atomic(false)
 
-    /// - Parameter bytes: must stay mapped as long as this value exists.
-    package init(for bytes: UnsafeRawBufferPointer) {
+    /// - Parameters:
+    ///   - bytes: must stay mapped as long as this value exists.
+    ///   - leadByteCount: so many bytes before them get the same advice. They hold what leads readers to these.
+    package init(for bytes: UnsafeRawBufferPointer, leadByteCount: Int) {
+        self.leadByteCount = leadByteCount
         address = Int(bitPattern: bytes.baseAddress)
         byteCount = bytes.count
         isAdvised = Self.advisedCount.add(1, ordering: .relaxed).newValue <= Self.advisedCountMaximum
@@ -35,7 +39,7 @@ package struct ReadAhead: ~Copyable, Sendable {
             Self.advisedCount.subtract(1, ordering: .relaxed)
             return
         }
-        advise(MADV_RANDOM, for: 0..<byteCount)
+        advise(MADV_RANDOM, for: -leadByteCount..<byteCount)
     }
 
     deinit { if isAdvised { Self.advisedCount.subtract(1, ordering: .relaxed) } }
@@ -59,12 +63,19 @@ package struct ReadAhead: ~Copyable, Sendable {
         let isScan = steps == Self.stepCountMinimum
         if isScanned.load(ordering: .relaxed) != isScan {
             isScanned.store(isScan, ordering: .relaxed)
-            advise(isScan ? MADV_NORMAL : MADV_RANDOM, for: 0..<byteCount)
+            advise(isScan ? MADV_NORMAL : MADV_RANDOM, for: -leadByteCount..<byteCount)
         }
         if !isScan, range.count > 1 << Self.blockShift { ask(range) }
     }
 
-    /// Has a long value read in one go.
+    /// For a reader that is about to load the pages at an offset by a system call. The kernel reads ahead only for faults.
+    package func willLoad(at offset: Int) {
+        let stepByteCount = 512 << 10
+        guard offset.isMultiple(of: stepByteCount), isScanned.load(ordering: .relaxed) else { return }
+        ask(offset..<min(byteCount, offset + 4 * stepByteCount))
+    }
+
+    /// Has many pages read in one go.
     private func ask(_ range: Range<Int>) {
         // The kernel cuts one request down to the disk's own size for reading ahead, which is 128 KiB by default.
         let pieceByteCount = 128 << 10

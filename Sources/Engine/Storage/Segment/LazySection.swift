@@ -45,7 +45,9 @@ final class LazySection: @unchecked Sendable {
 
     init(_ section: SegmentFile.Section, of file: SegmentFile, damage: StoreDamage) throws(GraphError) {
         (self.file, self.section, self.damage) = (file, section, damage)
-        readAhead = ReadAhead(for: file.bytes(of: section))
+        // The column's other sections, with the offsets of its values, come directly before the blob.
+        let columnStart = try file.section(section.tag - (ColumnSet.sectionsPerColumn - 1)).offset
+        readAhead = ReadAhead(for: file.bytes(of: section), leadByteCount: max(0, section.offset - columnStart))
         let tag = section.tag + Self.checksumTagOffset
         shift = file.has(tag) ? Self.blockShift : 62
         let count = (section.byteCount - 1) >> shift + 1
@@ -72,6 +74,7 @@ final class LazySection: @unchecked Sendable {
         let part = SegmentFile.Section(
             tag: section.tag, width: 1, offset: range.lowerBound, byteCount: range.count,
             crc: checksums?[block] ?? section.crc)
+        readAhead.willLoad(at: block << shift)
         do throws(GraphError) {
             try file.requireReadable(range)
             try file.verify(part, CRC32C.checksum(file.bytes(of: part)))
