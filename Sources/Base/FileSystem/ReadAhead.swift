@@ -6,7 +6,7 @@ internal import Synchronization
 /// The kernel answers each page fault with the pages around it, often a hundred of them. Where the files do not fit into
 /// memory, scattered reads then take a hundred times their size from the disk, and evict each other. With this, a fault
 /// reads one page. Readers tell what they are about to read. While they go forward, the kernel reads ahead as usual, and their
-/// first jump ends that.
+/// first jump ends that, as does the end of the part.
 ///
 /// All of it is advice. Threads may overwrite each other's state, which costs at most a needless or a late read.
 package struct ReadAhead: ~Copyable, Sendable {
@@ -60,7 +60,9 @@ package struct ReadAhead: ~Copyable, Sendable {
         let moreSteps = max(1, range.count >> Self.blockShift)
         let steps = goesForward ? min(stepCount.load(ordering: .relaxed) + moreSteps, Self.stepCountMinimum) : 0
         stepCount.store(steps, ordering: .relaxed)
-        let isScan = steps == Self.stepCountMinimum
+        // A scan ends in the last block. The next reader looks at the lead first, before it can tell of its jump.
+        let isAtEnd = (range.upperBound - 1) >> Self.blockShift == (byteCount - 1) >> Self.blockShift
+        let isScan = steps == Self.stepCountMinimum && !isAtEnd
         if isScanned.load(ordering: .relaxed) != isScan {
             isScanned.store(isScan, ordering: .relaxed)
             advise(isScan ? MADV_NORMAL : MADV_RANDOM, for: -leadByteCount..<byteCount)
