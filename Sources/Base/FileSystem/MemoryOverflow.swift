@@ -42,7 +42,7 @@ package enum MemoryOverflow {
         if let reading = MemoryGauge().read() { follow(reading) }
     }
 
-    /// Tells the allocator how much of the limit is left for its heap. Call it with each new reading.
+    /// Tells the allocator how much of the limit is left for its heap. Call it often when the limit is near.
     package static func follow(_ reading: MemoryGauge.Reading) {
         guard file.load() != nil else { return }
         let besideHeap = max(0, reading.byteCount - martlet_overflow_heap_bytes())

@@ -12,13 +12,9 @@ public func processorCount() -> Int {
 /// Reads the limits for a process's use of processors from files of the kernel.
 package enum ProcessorLimits {
     /// The content of a file in `/proc` or `/sys`, which reports a length of 0; empty when the file cannot be read.
-    static func read(_ path: String) -> String {
-        guard let file = try? POSIXFileSystem().open(path, .readOnly) else { return "" }
-        defer { file.close() }
-        var bytes: [UInt8] = []
-        do throws(FileError) { try file.forEachPart { bytes += $0 } } catch { return "" }
-        return String(decoding: bytes, as: UTF8.self)
-    }
+    ///
+    /// The memory guard comes here, so it takes only a small buffer: a large one could lie in the overflow file.
+    static func read(_ path: String) -> String { String(decoding: (try? readStream(path)) ?? [], as: UTF8.self) }
 
     /// The number of processors in the `Cpus_allowed_list` of `/proc/self/status`, which looks like `0-3,8`. nil when
     /// the line is missing or has another form.

@@ -18,12 +18,14 @@ struct MemoryWatch {
 
     /// nil where the system does not tell.
     mutating func read(now: UInt64, note: (String) -> Void) -> MemoryGauge.Reading? {
-        if now - renewedAt >= Self.renewalNanoseconds {
+        let isRenewalDue = now - renewedAt >= Self.renewalNanoseconds
+        if isRenewalDue {
             renewedAt = now
             renewLimits(note)
         }
         guard let reading = gauge.read() else { return nil }
-        MemoryOverflow.follow(reading)
+        // That measures the heap, which is not worth it each time while the limit is far.
+        if isRenewalDue || reading.byteCount > reading.limit / 2 { MemoryOverflow.follow(reading) }
         return reading
     }
 
