@@ -42,7 +42,8 @@ def test_drivers_renew_their_logins_and_go_on(tmp_path, directory):
             write_until_renewed()
             members.master().end(signal.SIGKILL)
             write_until_renewed()
-            found = by_token.execute_query("MATCH (n:Entry) RETURN n.number ORDER BY n.number").records
+            # A table from the failover names slaves as writers. Only this driver's bookmark covers the last write.
+            found = by_directory.execute_query("MATCH (n:Entry) RETURN n.number ORDER BY n.number").records
             assert [record[0] for record in found] == written
 
 
