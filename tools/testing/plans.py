@@ -23,6 +23,8 @@ LONG_OVERLOAD: str = (
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
 LONG_TRANSACTIONS: str = "test_sixteen_clients and cluster-None"
+# `soak` leaves these out of its second pass, which has another seed and limit.
+FIXED_OVERLOAD: str = "test_large_store or test_extreme_shapes or test_crash_loops or test_overflow_disks"
 
 
 def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Group:
@@ -120,7 +122,8 @@ def soak() -> list[Stage]:
         suite("backups", "-k", LONG_BACKUPS),
         suite("transactions", "-k", LONG_TRANSACTIONS),
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
-        suite("overload", "-k", "not test_large_store", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
+        suite("overload", "-k", f"not ({FIXED_OVERLOAD})", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
+        suite("overload", "-k", "test_drawn_shapes", MARTLET_SEED="1"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
         suite("databases", "-k", "test_rare"),
         suite("algorithms", MARTLET_ROUNDS="400"),
