@@ -74,8 +74,9 @@ extension EndToEnd {
             }
             let since = monotonicNanoseconds()
             let before = writers.acknowledgedCount
-            try waitUntil("five seconds have passed") { monotonicNanoseconds() > since + 5_000_000_000 }
-            #expect(writers.acknowledgedCount > before + 200)
+            try waitUntil("the stranger has tried for five seconds") { monotonicNanoseconds() > since + 5_000_000_000 }
+            // How many writes fit into that time depends on what else the machine does.
+            try waitUntil("writes go on beside the stranger") { writers.acknowledgedCount > before + 200 }
             let text = String(decoding: (try? POSIXFileSystem().readAll(log)) ?? [], as: UTF8.self)
             #expect(!text.contains("\nready "), "\(text)")
             withExtendedLifetime(foreign) { stranger.kill9() }
