@@ -58,6 +58,18 @@ def test_the_master_writes_and_the_others_read(cluster, driver):
     assert found["readers"] == addresses - found["writers"]
 
 
+@pytest.mark.parametrize("options", [{}, {"user_agent": "an application"}])
+def test_the_driver_connects_to_its_second_router_at_once(cluster, options):
+    first = cluster[master(cluster)].bolt_address
+    with neo4j.GraphDatabase.driver(f"neo4j://{first}", auth=None, **options) as driver:
+        lifetimes = []
+        for _ in range(3):
+            driver.execute_query("RETURN 1", database_="neo4j")
+            lifetimes.append(driver._pool.routing_tables["neo4j"].ttl)
+        assert lifetimes == [0, 0, 10]
+        assert len(driver._pool.connections) == 2
+
+
 def test_bookmarks_hold_on_every_member(cluster, driver, label):
     for number in range(30):
         with driver.session() as session:

@@ -94,15 +94,11 @@ def heal(cluster):
     cluster.heal()
 
 
-def asked_slave(cluster, entry):
-    """The slave at which a driver that began at the master renews its routing table, once it has done so."""
-
-    def has_client(member):
-        return b"\nmartlet_bolt_connections 0\n" not in member.client().request("GET", "/metrics").body
-
-    slaves = [member for member in cluster.members if member is not entry]
-    wait_until("the driver has renewed its table", lambda: any(map(has_client, slaves)), pause=0.2)
-    return next(filter(has_client, slaves))
+def asked_slave(cluster, driver):
+    """The slave at which a driver that began at the master will renew its routing table. It takes the first of this set."""
+    others = set(driver._pool.routing_tables["neo4j"].routers) - {driver._pool.address}
+    host = next(iter(others)).host
+    return next(member for member in cluster.members if member.address == host)
 
 
 def endure(cluster, fault, role, route, seconds=15):
@@ -115,7 +111,7 @@ def endure(cluster, fault, role, route, seconds=15):
     names_database = route == ELSEWHERE or (is_silent and route != "HAProxy")
     with running_application(cluster, entry, route, "neo4j" if names_database else None) as application:
         if route == ELSEWHERE and role == "slave":
-            victim = asked_slave(cluster, entry)
+            victim = asked_slave(cluster, application.driver)
         strike(cluster, victim)
         began = time.monotonic()
         wait_until("the status names the cause", lambda: names_cause(cluster, victim, words), PAUSE_LIMIT, 0.1)

@@ -10,6 +10,9 @@ extension RoutingTable {
     ///
     /// A member that is far behind reads only when all are. One that is isolated names those that it last knew as writers.
     ///
+    /// A sound member is the first of its own routers. A driver that asks them in order then keeps the connection that it has,
+    /// where a new one might meet a frozen process.
+    ///
     /// - Parameter zone: the client's. Members there serve its reads, if there are any.
     package init?(of status: DatabaseStatus, zone: String? = nil) {
         let members = status.members.filter { !$0.boltAddress.isEmpty && !$0.isDrained }
@@ -21,11 +24,13 @@ extension RoutingTable {
         let slaves = readers.filter { $0.id != status.masterID }
         let preferred = [slaves.filter { $0.zone == zone }, readers.filter { $0.zone == zone }, slaves]
         let unheard = status.isIsolated ? status.members.map(\.lastBoltAddress).filter { !$0.isEmpty } : []
+        let firstRouter = status.isIsolated || status.isStalled || status.isFenced ? nil : status.serverID
+        let routers = members.filter { $0.id == firstRouter } + members.filter { $0.id != firstRouter }
         self.init(
             lifetimeSeconds: 10,
             readers: (preferred.first { !$0.isEmpty } ?? readers).map(\.boltAddress),
             writers: [unheard, master].first { !$0.isEmpty } ?? others,
-            routers: members.map(\.boltAddress) + unheard)
+            routers: routers.map(\.boltAddress) + unheard)
     }
 }
 

@@ -125,8 +125,10 @@ public final class BoltService: Sendable {
             authenticator: options.authenticator, audit: options.audit, isBehindProxy: options.routesAtServer,
             relays: options.relays,
             routes: { [weak self] status, request in
-                self?.routingTable(of: status, reachedAt: request.address, zone: request.zone)
-                    ?? RoutingTable(alone: "")
+                guard let self else { return RoutingTable(alone: "") }
+                var table = routingTable(of: status, reachedAt: request.address, zone: request.zone)
+                if request.expiresAtOnce, table.routers.count > 1 { table.lifetimeSeconds = 0 }
+                return table
             })
     }
 

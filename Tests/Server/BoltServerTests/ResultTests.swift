@@ -80,6 +80,15 @@ import Testing
         #expect(table.readers.joined() == readers && table.routers.count == 3)
     }
 
+    @Test func aSoundMemberIsItsOwnFirstRouter() {
+        var status = DatabaseStatus(mode: .ha, role: .slave)
+        status.serverID = MemberID(3)
+        status.members = [member(1, "a"), member(2, "b"), member(3, "c")]
+        #expect(RoutingTable(of: status)?.routers == ["c", "a", "b"])
+        status.isStalled = true
+        #expect(RoutingTable(of: status)?.routers == ["a", "b", "c"])
+    }
+
     @Test func withoutAMasterEverybodyWrites() throws {
         let table = try #require(routes(master: nil, "a", "b"))
         #expect(table.writers == ["a", "b"] && table.readers == ["a", "b"])

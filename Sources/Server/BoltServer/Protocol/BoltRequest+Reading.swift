@@ -118,6 +118,7 @@ extension Credentials {
 extension Greeting {
     init(_ fields: MapValue, hasCredentials: Bool) throws(GraphError) {
         userAgent = try fields.checkedString("user_agent") ?? ""
+        driver = try fields.map("bolt_agent")?.checkedString("product")
         credentials = hasCredentials ? try Credentials(fields) : nil
         wantsUTC =
             try fields.list("patch_bolt")?.contains {

@@ -59,6 +59,12 @@ package struct Greeting: Sendable {
     /// Whether an older client can take dates with a time zone as instants.
     package var wantsUTC: Bool
     var notifications = NotificationFilter()
+    /// The driver's own name and version, from version 5.3 on. An application may replace the user agent, but not this.
+    var driver: String?
+
+    /// Whether the driver renews its routing table at another member than the one that it began with, whatever their order
+    /// in the table.
+    var renewsRoutesElsewhere: Bool { (driver ?? userAgent).hasPrefix("neo4j-python/") }
 
     package init(userAgent: String, credentials: Credentials?, wantsUTC: Bool) {
         self.userAgent = userAgent
@@ -128,4 +134,6 @@ package struct RouteRequest: Sendable {
     /// The address that the client has reached this server by.
     package var address: String?
     package var bookmark: Bookmark = Bookmark()
+    /// Whether the table is to expire at once, so that the driver connects to a second member while that is known to work.
+    package var expiresAtOnce: Bool = false
 }

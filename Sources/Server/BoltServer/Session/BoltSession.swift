@@ -75,6 +75,9 @@ package struct BoltSession: Sendable {
     /// The request that an action is to answer.
     private var current: Current?
     private var nextQueryID = 0
+    /// A driver waits a minute for the greeting of a frozen process, but only seconds on a connection that it has. So a driver
+    /// that will need a connection to another member for its next routing table is made to open that at once.
+    private var expiresNextTable: Bool = false
 
     private enum Waiting {
         case request(BoltRequest, byteCount: Int)
@@ -170,13 +173,21 @@ package struct BoltSession: Sendable {
         }
         if isLoggedOn, resetCount > 0 || state == .failed { return actions.append(.ignore) }
         switch (state, request) {
-        case (.greeting, .hello(let greeting)): start(.greeting, .greet(greeting), &actions)
+        case (.greeting, .hello(let greeting)):
+            expiresNextTable = greeting.renewsRoutesElsewhere
+            start(.greeting, .greet(greeting), &actions)
         case (.loggingOn, .logon(let credentials)): start(.loggingOn, .logOn(credentials), &actions)
         case (.ready, .logoff):
             state = .loggingOn
             actions.append(.succeed)
         case (.ready, .telemetry): actions.append(.succeed)
-        case (.ready, .route(let route)): start(.routing, .route(route), &actions)
+        case (.ready, .route(var route)):
+            // For a session that names no database, a driver always asks the member that it began with.
+            if route.database != nil {
+                route.expiresAtOnce = expiresNextTable
+                expiresNextTable = false
+            }
+            start(.routing, .route(route), &actions)
         case (.ready, .begin(let transaction)): start(.beginning, .begin(transaction), &actions)
         case (.ready, .run(let query)): start(.running(queryID: nil), .run(query, queryID: nil), &actions)
         case (.streaming, .pull(let demand)):
