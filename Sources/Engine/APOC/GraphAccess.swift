@@ -60,6 +60,9 @@ extension ProcedureContext {
     func relationships(of node: NodeID, _ direction: Direction = .both, types: [TokenID] = []) throws(GraphError)
         -> [RelationshipRecord]
     {
+        // Two ids, an entry of a set that is half full, a sorted copy, and the record.
+        let byteCountOfEach = 5 * MemoryLayout<UInt64>.stride + MemoryLayout<RelationshipRecord>.stride
+        try reserve(scratchByteCount: byteCountOfEach * transaction.expansionCost(node.rawValue, direction, types: types))
         var (neighbours, ids) = (ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
         transaction.expand(node, direction, types: types, neighbours: &neighbours, relationships: &ids)
         try step(1 + ids.count)

@@ -30,28 +30,80 @@ import Testing
         "MATCH (a:Hub {k: 0}), (b:Hub {k: 1}) WITH a, b LIMIT 1 MATCH (a)-[:U]->(n)<-[:T]-(b) RETURN n.k",
     ]
 
+    /// These go through a hub's relationships, and keep few of them.
+    private static let summaries = [
+        "MATCH (m)-[:T]->(a)-[:U]->(n) WHERE n.k > 50 RETURN count(*)",
+        "MATCH (m)-[:T]-(a)-[:T]-(n) WHERE n.k % 2 = 0 RETURN m.k, count(*)",
+        "MATCH (m)-[:T]->(a)-[:U]->(n) WHERE m <> n AND NOT (m)-[:T]->(n) RETURN count(*)",
+        "MATCH (a) RETURN a.k, size([(a)-[:T]-(:Hub) | 1]), COUNT { (a)-[:T]->(:Hub) }",
+        "MATCH (a:Hub), (b:Hub) WHERE (a)-[:T]->(b) RETURN a.k, b.k",
+        "MATCH (m {k: 2})-[:T]-()-[:T]-()-[:T]-(n) RETURN DISTINCT n.k",
+        "MATCH (m {k: 2})-[*1..3]-(n) RETURN DISTINCT n.k",
+        "MATCH (m {k: 2}), (n) WHERE n.k > 2 MATCH p = shortestPath((m)-[*]-(n)) RETURN n.k, length(p)",
+        "MATCH p = allShortestPaths((m {k: 2})-[*]->(n {k: 1})) RETURN count(p)",
+        "MATCH p = shortestPath((m {k: 2})-[*]-(n {k: 200})) WHERE all(r IN relationships(p) WHERE type(r) = 'T') RETURN length(p)",
+    ]
+
+    private func begin(_ state: State, _ graph: Graph) throws -> Transaction {
+        if state != .unmerged { try graph.store.checkpoint() }
+        guard state == .changedByTheTransaction else {
+            for change in Self.changes where state == .changedSinceCheckpoint { try graph.run(change) }
+            return graph.store.beginRead()
+        }
+        let transaction = graph.committer.begin(nodes: 200, relationships: 200)
+        for change in Self.changes { _ = try sortedRows(change, graph.engine, transaction) }
+        return transaction
+    }
+
+    private func sortedRows(_ query: String, _ engine: QueryEngine, _ transaction: Transaction) throws -> [String] {
+        try Graph.run(engine.prepare(query, dialect: .cypher9, over: transaction), transaction).sorted
+    }
+
+    private var smallBatches: QueryEngine.Options {
+        var options = QueryEngine.Options()
+        options.batchRowCount = 4
+        return options
+    }
+
+    @Test(arguments: State.allCases)
+    func countsAndSearchesAreTheSameInPieces(state: State) throws {
+        let graph = try Graph(Self.creation)
+        let transaction = try begin(state, graph)
+        for query in Self.summaries {
+            let whole = try sortedRows(query, graph.engine, transaction)
+            #expect(try sortedRows(query, QueryEngine(smallBatches), transaction) == whole, "\(query)")
+            #expect(!whole.isEmpty && whole != ["0"], "\(query)")
+        }
+    }
+
+    @Test(arguments: [State.unmerged, .stored, .changedSinceCheckpoint])
+    func aHubIsDetachedInPieces(state: State) throws {
+        let graph = try Graph(Self.creation)
+        _ = try begin(state, graph)
+        let transaction = graph.committer.begin(nodes: 1, relationships: 1)
+        let others = try sortedRows("MATCH (:Hub {k: 1})-[r]->() RETURN count(r)", graph.engine, transaction)
+        _ = try sortedRows("MATCH (a:Hub {k: 0}) DETACH DELETE a", QueryEngine(smallBatches), transaction)
+        #expect(try sortedRows("MATCH ()-[r]->() RETURN count(r)", graph.engine, transaction) == others)
+    }
+
+    @Test func aSearchInBothDirectionsReachesEveryPiece() throws {
+        let count = 2 * NeighbourPieces.defaultPieceCount + 1
+        let graph = try Graph()
+        try graph.run("CREATE (a) FOREACH (i IN range(1, \(count)) | CREATE (a)-[:T]->({k: i}))", reserve: count + 1)
+        try graph.store.checkpoint()
+        let query = "MATCH ({k: 1})-[*1..2]-(n) RETURN count(DISTINCT n)"
+        #expect(try sortedRows(query, graph.engine, graph.store.beginRead()) == ["\(count)"])
+    }
+
     @Test(arguments: State.allCases)
     func theRowsAreTheSameAndNoBatchHoldsAWholeNode(state: State) throws {
         let graph = try Graph(Self.creation)
-        if state != .unmerged { try graph.store.checkpoint() }
-        let transaction: Transaction
-        if state == .changedByTheTransaction {
-            transaction = graph.committer.begin(nodes: 200, relationships: 200)
-            for change in Self.changes {
-                _ = try Graph.run(graph.engine.prepare(change, dialect: .cypher9, over: transaction), transaction)
-            }
-        } else {
-            for change in Self.changes where state == .changedSinceCheckpoint { try graph.run(change) }
-            transaction = graph.store.beginRead()
-        }
-        var options = QueryEngine.Options()
-        options.batchRowCount = 4
+        let transaction = try begin(state, graph)
         for query in Self.queries {
-            let whole = try Graph.run(graph.engine.prepare(query, dialect: .cypher9, over: transaction), transaction)
-                .sorted
+            let whole = try sortedRows(query, graph.engine, transaction)
             var lines: [String] = []
             var largestRowCount = 0
-            let prepared = try QueryEngine(options).prepare(query, dialect: .cypher9, over: transaction)
+            let prepared = try QueryEngine(smallBatches).prepare(query, dialect: .cypher9, over: transaction)
             _ = try prepared.run(in: transaction, parameters: [:], control: ExecutionControl()) { batch in
                 largestRowCount = max(largestRowCount, batch.rowCount)
                 for row in 0..<batch.rowCount {

@@ -76,14 +76,17 @@ struct ConnectionTest {
         if labels.allSatisfy(frame.isLabelOfAll) {
             return frame.transaction.degree(NodeID(node), direction, types: types)
         }
-        neighbours.removeAll(keepingCapacity: true)
-        frame.transaction.expand(NodeID(node), direction, types: types, neighbours: &neighbours)
-        for label in labels.dropFirst() {
-            neighbours.removeAll { !frame.transaction.hasLabel(frame.token(label), NodeID($0)) }
+        var count = 0
+        var pieces = Hubs.pieces(of: node, direction, types, frame)
+        while pieces.next(&neighbours) {
+            for label in labels.dropFirst() {
+                neighbours.removeAll { !frame.transaction.hasLabel(frame.token(label), NodeID($0)) }
+            }
+            frame.transaction.test(frame.token(labels[0]), of: neighbours, into: hasLabel)
+            let cells = hasLabel.cells
+            count = cells.rows.reduce(count) { $0 &+ Int(cells.words[$1]) }
         }
-        frame.transaction.test(frame.token(labels[0]), of: neighbours, into: hasLabel)
-        let cells = hasLabel.cells
-        return cells.rows.reduce(0) { $0 &+ Int(cells.words[$1]) }
+        return count
     }
 
     /// The same for many nodes.
@@ -178,9 +181,11 @@ struct ConnectionTest {
     /// Searches the relationships of the node that has fewer of them.
     private mutating func look(_ frame: Frame, _ from: UInt64, _ to: UInt64, _ types: [TokenID]) -> Bool {
         let search = frame.transaction.search(from: from, to: to, direction, types: types)
-        neighbours.removeAll(keepingCapacity: true)
-        frame.transaction.expand(search.near, search.direction, types: types, neighbours: &neighbours)
-        return neighbours.contains(search.far)
+        var pieces = Hubs.pieces(of: search.near.rawValue, search.direction, types, frame)
+        while pieces.next(&neighbours) {
+            if neighbours.contains(search.far) { return true }
+        }
+        return false
     }
 
     /// Forgets everything about the execution.

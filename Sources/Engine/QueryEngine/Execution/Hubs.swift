@@ -14,6 +14,11 @@ enum Hubs {
         NeighbourCursor.isHub(node, direction, types: types, above: degree(frame), in: frame.transaction)
     }
 
+    @inline(__always)
+    static func pieces(of node: UInt64, _ direction: Direction, _ types: [TokenID], _ frame: Frame) -> NeighbourPieces {
+        NeighbourPieces(of: node, direction, types: types, pieceCount: degree(frame), in: frame.transaction)
+    }
+
     /// Lets `read` take pieces from a cursor, until that is at its end or `read` returns false. Returns false in the second case.
     static func expand(
         _ node: UInt64, _ direction: Direction, _ types: [TokenID], _ frame: Frame,

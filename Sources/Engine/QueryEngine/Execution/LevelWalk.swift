@@ -135,8 +135,7 @@ final class LevelWalk {
                     level.nodes, 0..<level.certainCount, hop.direction, types: types, into: &next.nodes,
                     ends: &next.ends)
                 next.certainCount = next.nodes.count
-                expandUncertain(level, hop, types)
-                for node in neighbours { next.nodes.insert(NodeID(node)) }
+                try forEachUncertainNeighbour(level, hop, types) { next.nodes.insert(NodeID($0)) }
             } else {
                 frame.transaction.expandDistinct(level.nodes, hop.direction, types: types, into: &next.nodes)
                 next.certainCount = next.nodes.count
@@ -156,19 +155,24 @@ final class LevelWalk {
         frame.transaction.expandDistinct(
             level.nodes, start..<level.certainCount, hop.direction, types: types, into: &next.nodes, ends: &next.ends)
         next.certainCount = next.nodes.count
-        expandUncertain(level, hop, types)
-        doubtful.append(contentsOf: neighbours)
-        for node in doubtful where !next.nodes.contains(NodeID(node)) {
+        func decide(_ node: UInt64) throws(GraphError) {
+            if next.nodes.contains(NodeID(node)) { return }
             var used: [UInt64] = []
             if try hasWay(to: node, index, backTo: index, &used) { next.nodes.insert(NodeID(node)) }
         }
+        for node in doubtful { try decide(node) }
+        try forEachUncertainNeighbour(level, hop, types, decide)
     }
 
-    /// Puts the neighbours of those nodes to which no path is known into `neighbours`.
-    private func expandUncertain(_ level: Level, _ hop: DistinctWalkPlan.Hop, _ types: [TokenID]) {
-        neighbours.removeAll(keepingCapacity: true)
+    /// Goes through the neighbours of those nodes to which no path is known.
+    private func forEachUncertainNeighbour(
+        _ level: Level, _ hop: DistinctWalkPlan.Hop, _ types: [TokenID], _ body: (UInt64) throws(GraphError) -> Void
+    ) throws(GraphError) {
         for place in level.certainCount..<level.nodes.count {
-            frame.transaction.expand(NodeID(level.nodes[place]), hop.direction, types: types, neighbours: &neighbours)
+            var pieces = Hubs.pieces(of: level.nodes[place], hop.direction, types, frame)
+            while pieces.next(&neighbours) {
+                for neighbour in neighbours { try body(neighbour) }
+            }
         }
     }
 
@@ -197,10 +201,15 @@ final class LevelWalk {
     private func expandWithoutExcluded(
         _ node: UInt64, _ hop: DistinctWalkPlan.Hop, _ types: [TokenID], into next: Level
     ) {
-        neighbours.removeAll(keepingCapacity: true)
-        frame.transaction.expand(NodeID(node), hop.direction, types: types, neighbours: &neighbours)
-        for neighbour in neighbours {
-            if excluded.contains(neighbour) { doubtful.append(neighbour) } else { next.nodes.insert(NodeID(neighbour)) }
+        var pieces = Hubs.pieces(of: node, hop.direction, types, frame)
+        while pieces.next(&neighbours) {
+            for neighbour in neighbours {
+                if !excluded.contains(neighbour) {
+                    next.nodes.insert(NodeID(neighbour))
+                } else if doubtful.last != neighbour {
+                    doubtful.append(neighbour)
+                }
+            }
         }
         next.ends.append(next.nodes.count)
     }
@@ -215,21 +224,21 @@ final class LevelWalk {
         let hop = plan.hops[index]
         var neighbours: ContiguousArray<UInt64> = []
         var relationships: ContiguousArray<UInt64> = []
-        frame.transaction.expand(
-            NodeID(node), hop.direction.reversed, types: resolved[index], neighbours: &neighbours,
-            relationships: &relationships)
+        var pieces = Hubs.pieces(of: node, hop.direction.reversed, resolved[index], frame)
         let (level, first) = (levels[index], min(first, hop.patternStart))
         let taken = used.indices.filter { plan.hops[index + used.count - $0].comparable.contains(index) }.map {
             used[$0]
         }
-        for (place, neighbour) in neighbours.enumerated() {
-            guard level.nodes.contains(NodeID(neighbour)), !taken.contains(relationships[place]) else { continue }
-            // No hop from here on is compared with an earlier one, so any path to the neighbour will do.
-            if index == first { return true }
-            used.append(relationships[place])
-            let isFound = try hasWay(to: neighbour, index - 1, backTo: first, &used)
-            used.removeLast()
-            if isFound { return true }
+        while pieces.next(&neighbours, &relationships) {
+            for (place, neighbour) in neighbours.enumerated() {
+                guard level.nodes.contains(NodeID(neighbour)), !taken.contains(relationships[place]) else { continue }
+                // No hop from here on is compared with an earlier one, so any path to the neighbour will do.
+                if index == first { return true }
+                used.append(relationships[place])
+                let isFound = try hasWay(to: neighbour, index - 1, backTo: first, &used)
+                used.removeLast()
+                if isFound { return true }
+            }
         }
         return false
     }
@@ -305,14 +314,12 @@ final class LevelWalk {
     private func expandFrontier(_ direction: Direction, _ types: [TokenID], _ filter: HopFilter) throws(GraphError) {
         var (neighbours, relationships) = (ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
         for place in 0..<frontier.count {
-            frame.transaction.expand(
-                NodeID(frontier[place]), direction, types: types, neighbours: &neighbours, relationships: &relationships
-            )
-            try frame.step(neighbours.count)
-            try filter.keep(from: frontier[place], &neighbours, &relationships, outer: nil)
-            for neighbour in neighbours { union.insert(NodeID(neighbour)) }
-            neighbours.removeAll(keepingCapacity: true)
-            relationships.removeAll(keepingCapacity: true)
+            var pieces = Hubs.pieces(of: frontier[place], direction, types, frame)
+            while pieces.next(&neighbours, &relationships) {
+                try frame.step(neighbours.count)
+                try filter.keep(from: frontier[place], &neighbours, &relationships, outer: nil)
+                for neighbour in neighbours { union.insert(NodeID(neighbour)) }
+            }
         }
     }
 }

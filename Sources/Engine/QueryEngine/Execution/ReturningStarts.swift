@@ -39,13 +39,12 @@ struct ReturningStarts {
         while place < reached.count, missingCount > 0, 2 * reached[place].depth < maximum {
             let near = reached[place]
             if place > 0, reached[place - 1].depth < near.depth, !mayFindMore(from: place) { return }
-            neighbours.removeAll(keepingCapacity: true)
-            relationships.removeAll(keepingCapacity: true)
-            frame.transaction.expand(
-                NodeID(near.node), .both, types: types, neighbours: &neighbours, relationships: &relationships)
-            try frame.step(neighbours.count + 1)
-            for (node, relationship) in zip(neighbours, relationships) where relationship != near.last {
-                try follow(relationship, from: near, to: node, maximum, frame)
+            var pieces = Hubs.pieces(of: near.node, .both, types, frame)
+            while pieces.next(&neighbours, &relationships) {
+                try frame.step(neighbours.count + 1)
+                for (node, relationship) in zip(neighbours, relationships) where relationship != near.last {
+                    try follow(relationship, from: near, to: node, maximum, frame)
+                }
             }
             place += 1
         }

@@ -225,10 +225,12 @@ final class ShortestPathSearch {
     private func add(
         neighboursOf place: Int, to side: inout Side, _ direction: Direction, _ allows: HopTest
     ) throws(GraphError) {
-        expand(side.nodes[place], direction)
-        try frame.step(neighbours.count)
-        for (node, relationship) in zip(neighbours, relationships) where !side.nodes.contains(NodeID(node)) {
-            if try allows(relationship, node) { side.nodes.insert(NodeID(node)) }
+        var pieces = Hubs.pieces(of: side.nodes[place], direction, types, frame)
+        while pieces.next(&neighbours, &relationships) {
+            try frame.step(neighbours.count)
+            for (node, relationship) in zip(neighbours, relationships) where !side.nodes.contains(NodeID(node)) {
+                if try allows(relationship, node) { side.nodes.insert(NodeID(node)) }
+            }
         }
         side.ends.append(side.nodes.count)
     }
@@ -299,28 +301,24 @@ final class ShortestPathSearch {
     /// The ways on from a node, for a path that has this many relationships so far.
     private func fork(at node: UInt64, _ count: Int, _ near: [IDSet], _ far: [IDSet]) throws(GraphError) -> Fork {
         let nearLength = near.count
-        expand(node, count < nearLength ? direction.reversed : direction)
+        var pieces = Hubs.pieces(of: node, count < nearLength ? direction.reversed : direction, types, frame)
         let level = count < nearLength ? near[nearLength - 1 - count] : far[far.count - 1 - (count - nearLength)]
         var fork = Fork(steps: [])
-        for (neighbour, relationship) in zip(neighbours, relationships) where level.contains(neighbour) {
-            if try allows?(relationship, neighbour) ?? true { fork.steps.append((neighbour, relationship)) }
+        while pieces.next(&neighbours, &relationships) {
+            for (neighbour, relationship) in zip(neighbours, relationships) where level.contains(neighbour) {
+                if try allows?(relationship, neighbour) ?? true { fork.steps.append((neighbour, relationship)) }
+            }
         }
         return fork
     }
 
     private func relationship(_ from: UInt64, _ to: UInt64) throws(GraphError) -> UInt64 {
-        expand(from)
-        for (index, neighbour) in neighbours.enumerated() where neighbour == to {
-            if try allows?(relationships[index], to) ?? true { return relationships[index] }
+        var pieces = Hubs.pieces(of: from, direction, types, frame)
+        while pieces.next(&neighbours, &relationships) {
+            for (index, neighbour) in neighbours.enumerated() where neighbour == to {
+                if try allows?(relationships[index], to) ?? true { return relationships[index] }
+            }
         }
         return noID
-    }
-
-    private func expand(_ node: UInt64, _ direction: Direction? = nil) {
-        neighbours.removeAll(keepingCapacity: true)
-        relationships.removeAll(keepingCapacity: true)
-        frame.transaction.expand(
-            NodeID(node), direction ?? self.direction, types: types, neighbours: &neighbours,
-            relationships: &relationships)
     }
 }

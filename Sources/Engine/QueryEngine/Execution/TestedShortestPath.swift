@@ -154,9 +154,9 @@ final class TestedPathSearch {
         depth += 1
         for node in frontier {
             try frame.step()
-            expand(node, step.direction.reversed)
-            for (neighbour, relationship) in zip(neighbours, relationships) where distances[neighbour] == nil {
-                guard try passes(relationship: relationship), try passes(node: neighbour) else { continue }
+            try forEachRelationship(of: node, step.direction.reversed) { neighbour, relationship throws(GraphError) in
+                guard distances[neighbour] == nil else { return }
+                guard try passes(relationship: relationship), try passes(node: neighbour) else { return }
                 distances[neighbour] = depth
                 next.append(neighbour)
             }
@@ -212,26 +212,28 @@ final class TestedPathSearch {
     private func steps(
         _ node: UInt64, left: Int, _ path: [UInt64]
     ) throws(GraphError) -> [(neighbour: UInt64, relationship: UInt64)] {
-        expand(node, step.direction)
         var result: [(neighbour: UInt64, relationship: UInt64)] = []
-        for (neighbour, relationship) in zip(neighbours, relationships) {
+        try forEachRelationship(of: node, step.direction) { neighbour, relationship throws(GraphError) in
             guard let distance = distances[neighbour], distance <= left else {
                 // This neighbour is too far away from the end, or its distance is not known yet.
                 if distances[neighbour] != nil || !frontier.isEmpty { mayGoOn = true }
-                continue
+                return
             }
-            if path.contains(relationship) { continue }
+            if path.contains(relationship) { return }
             if try passes(relationship: relationship) { result.append((neighbour, relationship)) }
         }
         return result
     }
 
-    private func expand(_ node: UInt64, _ direction: Direction) {
-        neighbours.removeAll(keepingCapacity: true)
-        relationships.removeAll(keepingCapacity: true)
+    private func forEachRelationship(
+        of node: UInt64, _ direction: Direction,
+        _ body: (_ neighbour: UInt64, _ relationship: UInt64) throws(GraphError) -> Void
+    ) throws(GraphError) {
         guard let types else { return }
-        frame.transaction.expand(
-            NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
+        var pieces = Hubs.pieces(of: node, direction, types, frame)
+        while pieces.next(&neighbours, &relationships) {
+            for (neighbour, relationship) in zip(neighbours, relationships) { try body(neighbour, relationship) }
+        }
     }
 
     // MARK: Conditions

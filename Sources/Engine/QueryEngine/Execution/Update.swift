@@ -244,10 +244,11 @@ private final class DeleteOperator: Operator {
     private func delete(_ id: NodeID) throws(GraphError) {
         guard frame.transaction.nodeExists(id) else { return }
         if plan.detaches {
-            neighbours.removeAll(keepingCapacity: true)
-            relationships.removeAll(keepingCapacity: true)
-            frame.transaction.expand(id, .both, types: [], neighbours: &neighbours, relationships: &relationships)
-            for relationship in relationships { try delete(RelationshipID(relationship)) }
+            var pieces = Hubs.pieces(of: id.rawValue, .both, [], frame)
+            while pieces.next(&neighbours, &relationships) {
+                try frame.step(relationships.count)
+                for relationship in relationships { try delete(RelationshipID(relationship)) }
+            }
         }
         try frame.transaction.deleteNode(id)
         frame.statistics.nodesDeleted += 1

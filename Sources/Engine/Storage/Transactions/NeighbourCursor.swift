@@ -57,6 +57,9 @@ package struct NeighbourCursor {
         if direction != .incoming { addParts(isIncoming: false) }
         if direction != .outgoing { addParts(isIncoming: true) }
         parts.reverse()
+        invariant(
+            parts.reduce(0) { $0 + $1.entries.count } <= transaction.expansionCost(node, direction, types: types),
+            "a cursor has more relationships than the node \(node)")
     }
 
     private mutating func addParts(isIncoming: Bool) {

@@ -101,11 +101,7 @@ extension Transaction {
         into.reserve(upTo: max(state.nextNodeID, writes?.createdNodesEnd ?? 0))
         var neighbours: ContiguousArray<UInt64> = []
         guard hasStoredAdjacency(types), direction != .both else {
-            from.forEach { node in
-                neighbours.removeAll(keepingCapacity: true)
-                expand(NodeID(node), direction, types: types, neighbours: &neighbours)
-                for neighbour in neighbours { into.insert(neighbour) }
-            }
+            from.forEach { into.insertNeighbours(of: $0, direction, types, in: self, using: &neighbours) }
             return
         }
         let isIncoming = direction == .incoming
@@ -113,9 +109,7 @@ extension Transaction {
             view.forEachRun(nodes, isIncoming: isIncoming, types: types, changed: changedTypes.among(types)) {
                 node, run in
                 if let run { return into.insert(run) }
-                neighbours.removeAll(keepingCapacity: true)
-                expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
-                for neighbour in neighbours { into.insert(neighbour) }
+                into.insertNeighbours(of: node, direction, types, in: self, using: &neighbours)
             }
         }
     }
@@ -131,9 +125,7 @@ extension Transaction {
         var neighbours: ContiguousArray<UInt64> = []
         guard hasStoredAdjacency(types), direction != .both else {
             for place in places {
-                neighbours.removeAll(keepingCapacity: true)
-                expand(NodeID(from[place]), direction, types: types, neighbours: &neighbours)
-                for neighbour in neighbours { into.insert(neighbour) }
+                into.insertNeighbours(of: from[place], direction, types, in: self, using: &neighbours)
                 ends.append(into.count)
             }
             return
@@ -146,9 +138,7 @@ extension Transaction {
                 if let run {
                     into.insert(run)
                 } else {
-                    neighbours.removeAll(keepingCapacity: true)
-                    expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
-                    for neighbour in neighbours { into.insert(neighbour) }
+                    into.insertNeighbours(of: node, direction, types, in: self, using: &neighbours)
                 }
                 ends.append(into.count)
             }
@@ -166,9 +156,7 @@ extension Transaction {
         var neighbours: ContiguousArray<UInt64> = []
         guard hasStoredAdjacency(types), direction != .both else {
             for place in places {
-                neighbours.removeAll(keepingCapacity: true)
-                expand(NodeID(nodes[place]), direction, types: types, neighbours: &neighbours)
-                for neighbour in neighbours { nodes.insert(neighbour) }
+                nodes.insertNeighbours(of: nodes[place], direction, types, in: self, using: &neighbours)
                 ends.append(nodes.count)
             }
             return
@@ -182,12 +170,24 @@ extension Transaction {
                 if let run {
                     nodes.insert(run)
                 } else {
-                    neighbours.removeAll(keepingCapacity: true)
-                    expandInSnapshot(node, direction, types: types, neighbours: &neighbours)
-                    for neighbour in neighbours { nodes.insert(neighbour) }
+                    nodes.insertNeighbours(of: node, direction, types, in: self, using: &neighbours)
                 }
                 ends.append(nodes.count)
             }
+        }
+    }
+}
+
+extension NodeSet {
+    /// The set must have room for all ids of the transaction.
+    @inline(__always)
+    fileprivate mutating func insertNeighbours(
+        of node: UInt64, _ direction: Direction, _ types: [TokenID], in transaction: Transaction,
+        using neighbours: inout ContiguousArray<UInt64>
+    ) {
+        var pieces = NeighbourPieces(of: node, direction, types: types, in: transaction)
+        while pieces.next(&neighbours) {
+            for neighbour in neighbours { insert(neighbour) }
         }
     }
 }

@@ -76,10 +76,19 @@ final class MaskedCounter {
         -> Int
     {
         if matrix.byteCount > min(frame.control.byteCountMaximum / 4, 1 << 32) { (matrix, hidden) = (Matrix(), []) }
-        try frame.hold(matrix.byteCount, insteadOf: &heldByteCount)
-        neighbours.removeAll(keepingCapacity: true)
+        var pieces = Hubs.pieces(of: node, expansion.direction, types, frame)
+        while pieces.next(&neighbours) {
+            try addEntries(counter, frame)
+            try frame.hold(matrix.byteCount, insteadOf: &heldByteCount)
+        }
+        matrix.rows.insert(Int64(bitPattern: node), matrix.starts.count - 1)
+        matrix.starts.append(matrix.entries.count)
+        return matrix.starts.count - 2
+    }
+
+    /// Adds `neighbours` to the last row.
+    private func addEntries(_ counter: BranchCounter, _ frame: Frame) throws(GraphError) {
         newEnds.removeAll(keepingCapacity: true)
-        frame.transaction.expand(NodeID(node), expansion.direction, types: types, neighbours: &neighbours)
         for end in neighbours {
             var column = matrix.columns.find(Int64(bitPattern: end))
             if column < 0 {
@@ -90,25 +99,26 @@ final class MaskedCounter {
             matrix.entries.append(Int32(column))
         }
         if !newEnds.isEmpty { matrix.weights += try counter.weights(ofEnds: newEnds, frame) }
-        matrix.rows.insert(Int64(bitPattern: node), matrix.starts.count - 1)
-        matrix.starts.append(matrix.entries.count)
-        return matrix.starts.count - 2
     }
 
     private func applyMask(of row: Int, _ batch: Batch, _ frame: Frame) {
         // Backwards, because a weight may have been hidden twice.
         while let (column, weight) = hidden.popLast() { matrix.weights[column] = weight }
-        neighbours.removeAll(keepingCapacity: true)
-        for slot in mask.nodes { neighbours.append(batch.columns[slot.index].ids[row]) }
+        for slot in mask.nodes { hide(batch.columns[slot.index].ids[row]) }
         for (index, own) in mask.neighbours.enumerated() {
             let node = batch.columns[own.node.index].ids[row]
             guard node != noID, let types = maskTypes[index].resolve(frame) else { continue }
-            frame.transaction.expand(NodeID(node), own.direction, types: types, neighbours: &neighbours)
+            var pieces = Hubs.pieces(of: node, own.direction, types, frame)
+            while pieces.next(&neighbours) {
+                for end in neighbours { hide(end) }
+            }
         }
-        for end in neighbours {
-            let column = matrix.columns.find(Int64(bitPattern: end))
-            if column >= 0 { hidden.append((column, exchange(&matrix.weights[column], with: 0))) }
-        }
+    }
+
+    @inline(__always)
+    private func hide(_ end: UInt64) {
+        let column = matrix.columns.find(Int64(bitPattern: end))
+        if column >= 0 { hidden.append((column, exchange(&matrix.weights[column], with: 0))) }
     }
 
     func reset() { (matrix, hidden, neighbours, newEnds, heldByteCount) = (Matrix(), [], [], [], 0) }

@@ -142,26 +142,43 @@ final class BranchCounter {
     }
 
     private func countNewNodes(_ types: [TokenID], _ frame: Frame) throws(GraphError) {
-        var place = UInt64(sums.count)
+        let firstPlace = sums.count
         sums += repeatElement(0, count: newNodes.count)
-        for start in stride(from: 0, to: newNodes.count, by: Self.blockNodeCount) {
-            let block = newNodes[start...].prefix(Self.blockNodeCount)
+        let limit = ExpansionLimit(neighbourCount: .max, degree: Hubs.degree(frame))
+        var next = 0
+        while next < newNodes.count {
+            let block = newNodes[next...].prefix(Self.blockNodeCount)
+            let firstWaiting = next - degrees.count
             frame.transaction.expand(
-                block, step.expansion.direction, types: types, neighbours: &ends.columns[slots[0].index].ids,
-                counts: &degrees)
-            ends.rowCount = ends.columns[slots[0].index].ids.count
-            guard ends.rowCount >= frame.batchRowCount || block.endIndex == newNodes.count else { continue }
-            var (index, left) = (-1, 0)
-            ends.columns[slots[1].index].ids.appendIDs(count: ends.rowCount) { [degrees] _ in
-                while left == 0 { (index, left) = (index + 1, degrees[index + 1]) }
-                left -= 1
-                return place &+ UInt64(index)
+                block, step.expansion.direction, types: types, limit: limit,
+                neighbours: &ends.columns[slots[0].index].ids, counts: &degrees)
+            next = firstWaiting + degrees.count
+            let isAtHub = next < block.endIndex
+            if isAtHub || next == newNodes.count || ends.columns[slots[0].index].ids.count >= frame.batchRowCount {
+                try addNeighbours(from: firstPlace + firstWaiting, frame)
             }
-            place += UInt64(degrees.count)
-            degrees.removeAll(keepingCapacity: true)
-            try addEnds(frame)
-            ends.clear(slots)
+            guard isAtHub else { continue }
+            var pieces = Hubs.pieces(of: newNodes[next], step.expansion.direction, types, frame)
+            while pieces.next(&ends.columns[slots[0].index].ids) {
+                degrees.append(ends.columns[slots[0].index].ids.count)
+                try addNeighbours(from: firstPlace + next, frame)
+            }
+            next += 1
         }
+    }
+
+    /// Counts the neighbours in `ends`, which `degrees` divides among the nodes from a place in `sums` on.
+    private func addNeighbours(from place: Int, _ frame: Frame) throws(GraphError) {
+        ends.rowCount = ends.columns[slots[0].index].ids.count
+        var (index, left) = (-1, 0)
+        ends.columns[slots[1].index].ids.appendIDs(count: ends.rowCount) { [degrees] _ in
+            while left == 0 { (index, left) = (index + 1, degrees[index + 1]) }
+            left -= 1
+            return UInt64(truncatingIfNeeded: place &+ index)
+        }
+        degrees.removeAll(keepingCapacity: true)
+        try addEnds(frame)
+        ends.clear(slots)
     }
 
     private func addEnds(_ frame: Frame) throws(GraphError) {

@@ -122,8 +122,10 @@ final class AncestorLists {
             try frame.step(block.count)
             parents.removeAll(keepingCapacity: true)
             parentCounts.removeAll(keepingCapacity: true)
-            frame.transaction.expand(nodes[block], direction, types: types, neighbours: &parents, counts: &parentCounts)
-            guard parentCounts.allSatisfy({ $0 <= 1 }) else { return false }
+            let limit = ExpansionLimit(neighbourCount: .max, degree: Hubs.degree(frame))
+            frame.transaction.expand(
+                nodes[block], direction, types: types, limit: limit, neighbours: &parents, counts: &parentCounts)
+            guard parentCounts.count == block.count, parentCounts.allSatisfy({ $0 <= 1 }) else { return false }
             numbers.prefetch(count: parents.count) { Int64(bitPattern: parents[$0]) }
             var taken = 0
             for (entry, count) in zip(block, parentCounts) where count == 1 {

@@ -42,14 +42,13 @@ struct PathTree {
         var (level, neighbours, relationships) = ([root], ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
         for _ in 0..<maximum {
             for node in exchange(&level, with: []).sorted() {
-                neighbours.removeAll(keepingCapacity: true)
-                relationships.removeAll(keepingCapacity: true)
-                transaction.expand(
-                    NodeID(node), direction, types: types, neighbours: &neighbours, relationships: &relationships)
-                try frame.step(1 + neighbours.count / 16)
-                for (index, next) in neighbours.enumerated() where parents[Int(next)].node == noID {
-                    parents[Int(next)] = (node, relationships[index])
-                    level.append(next)
+                var pieces = Hubs.pieces(of: node, direction, types, frame)
+                while pieces.next(&neighbours, &relationships) {
+                    try frame.step(1 + neighbours.count / 16)
+                    for (index, next) in neighbours.enumerated() where parents[Int(next)].node == noID {
+                        parents[Int(next)] = (node, relationships[index])
+                        level.append(next)
+                    }
                 }
             }
             if level.isEmpty { break }
