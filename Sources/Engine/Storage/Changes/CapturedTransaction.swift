@@ -23,21 +23,43 @@ struct CapturedTransaction: Sendable {
     private var before: [Key: Entity] = [:]
     private var after: [Key: Entity] = [:]
     private var changed: [Key] = []
+    private var meter: MemoryMeter
+
+    // Both are at most what ``CommitCost`` counts, so the budget that admitted a transaction admits its reader.
+    /// How often a command exists at once: in the entry, decoded, and in an entity.
+    private static let copyCount: Int = 3
+    private static let entityByteCount: Int = 160
 
     var count: Int { changed.count }
 
-    /// nil for an entry without a note.
-    init?(_ record: LogRecord, _ storeID: StoreID, _ tokens: TokenTable) throws(MalformedBytes) {
-        let (header, commands) = try record.decoded()
+    /// nil for an entry without a note. Throws `.corrupt`, and `.memoryBudget` when there is no room for the entry now.
+    init?(_ record: LogRecord, _ storeID: StoreID, _ state: AppliedState) throws(GraphError) {
+        func read<Content>(_ decode: () throws(MalformedBytes) -> Content) throws(GraphError) -> Content {
+            do { return try decode() } catch {
+                throw GraphError(.corrupt, "the changes of \(record.position) cannot be read: \(error)")
+            }
+        }
+        let (header, encoded) = try read { () throws(MalformedBytes) in try record.validated() }
+        meter = MemoryMeter(.results, in: state.view.base.memory)
+        var commands: [Command] = []
+        var byteCount = 0
+        for command in encoded.decoded {
+            byteCount += Self.copyCount * command.approximateByteCount
+            try meter.resize(to: byteCount)
+            commands.append(command)
+        }
         guard case .noteChanges(let bytes)? = commands.last else { return nil }
-        note = try ChangeNote(decoding: bytes)
+        note = try read { () throws(MalformedBytes) in try ChangeNote(decoding: bytes) }
         end = ChangePosition(storeID, behind: record.position)
         commitMilliseconds = header.wallClockMilliseconds
-        self.tokens = tokens
+        tokens = state.tokens
         for command in note.before { Self.apply(command, to: &before) }
         note.before = []
         after = before
-        for command in commands { Self.apply(command, to: &after) }
+        for command in commands {
+            Self.apply(command, to: &after)
+            try meter.resize(to: byteCount + Self.entityByteCount * max(before.count, after.count))
+        }
         changed = Set(before.keys).union(after.keys).compactMap { key in rank(of: key).map { (rank: $0, key: key) } }
             .sorted { ($0.rank, $0.key.id) < ($1.rank, $1.key.id) }.map(\.key)
     }

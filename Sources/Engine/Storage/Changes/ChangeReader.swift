@@ -34,9 +34,12 @@ package struct ChangeReader: Sendable {
     /// Takes a step: gives the next change, or nil for a transaction without any. Call it only while the reader has not
     /// reached a transaction that the store has applied. It may wait for the disk.
     ///
-    /// Throws `.captureDisabled`, `.invalidChangeID` when the next changes are gone, and `.corrupt`.
+    /// Throws `.captureDisabled`, `.invalidChangeID` when the next changes are gone, `.memoryBudget` and `.corrupt`.
     package mutating func advance(in store: Store) throws(GraphError) -> Change? {
-        if open == nil { try begin(try nextRecord(store), at: 0, store) }
+        if open == nil {
+            try begin(try nextRecord(store), at: 0, store)
+            records.removeFirst()
+        }
         guard let (transaction, index) = open else { return nil }
         let change = transaction[index]
         open = index + 1 < transaction.count ? (transaction, index + 1) : nil
@@ -53,18 +56,12 @@ package struct ChangeReader: Sendable {
             // Later entries may never be committed.
             records = read.prefix { $0.position.transactionID <= state.position.transactionID }
         }
-        guard let record = records.popFirst(), record.previousChecksum == position.checksum else { throw otherHistory }
+        guard let record = records.first, record.previousChecksum == position.checksum else { throw otherHistory }
         return record
     }
 
     private mutating func begin(_ record: LogRecord, at index: Int, _ store: Store) throws(GraphError) {
-        let transaction: CapturedTransaction?
-        do throws(MalformedBytes) {
-            transaction = try CapturedTransaction(record, store.storeID, store.state.tokens)
-        } catch {
-            throw GraphError(.corrupt, "the changes of \(record.position) cannot be read: \(error)")
-        }
-        if let transaction, index < transaction.count {
+        if let transaction = try CapturedTransaction(record, store.storeID, store.state), index < transaction.count {
             open = (transaction, index)
         } else {
             position = ChangePosition(store.storeID, behind: record.position)

@@ -205,13 +205,7 @@ extension LogRecord {
     }
 
     /// Verifies the entry and decodes its commands.
-    package func commands() throws(MalformedBytes) -> [Command] { try decoded().commands }
-
-    /// Verifies the entry and decodes its header and commands.
-    func decoded() throws(MalformedBytes) -> (header: LogEntryHeader, commands: [Command]) {
-        let (header, commands) = try validated()
-        return (header, Array(commands.decoded))
-    }
+    package func commands() throws(MalformedBytes) -> [Command] { Array(try validated().commands.decoded) }
 
     /// Verifies the entry, decodes its header, and validates its commands.
     func validated() throws(MalformedBytes) -> (header: LogEntryHeader, commands: CommandList) {
