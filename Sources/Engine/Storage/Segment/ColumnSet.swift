@@ -58,6 +58,9 @@ final class ColumnSet {
         hasRareKeys = directory.leavesColumns || below?.hasRareKeys == true
         replacedKeys = replaced
         slotCount = file.slotCount
+        invariant(
+            !hasRareKeys || Set(columns.map(\.key)).allSatisfy { self.columns(of: $0).count >= leftColumns(of: $0).count },
+            "a key of \(file.path) has some of its columns loaded, and not all")
     }
 
     private static func precedes(_ one: Column, _ other: Column) -> Bool {
@@ -117,7 +120,11 @@ final class ColumnSet {
 
     /// The columns of a key if it is rare, in the order of ``columns``.
     func rareColumns(of key: TokenID) -> [Column] {
-        guard hasRareKeys, !isLoaded(key) else { return [] }
+        hasRareKeys && !isLoaded(key) ? leftColumns(of: key) : []
+    }
+
+    /// Those of a key that count, and that the files' directories have left there.
+    private func leftColumns(of key: TokenID) -> [Column] {
         var found: [Column] = []
         for layer in layers {
             found += layer.directory?.leftColumns(of: key) ?? []
