@@ -13,7 +13,7 @@ struct CypherShellOptions: ParsableArguments {
     var accessMode = AccessMode.write
     @Option(help: "Whether wide cells wrap, or are cut.")
     var wrap = true
-    @Option(help: "Rows that decide the widths of a table.")
+    @Option(help: "Rows that decide the widths of a table, as far as they fit into 16 MiB.")
     var sampleRows = 1000
     @Flag(help: "Show warnings in every format.")
     var notifications = false

@@ -37,6 +37,9 @@ package final class BoltLink {
     /// See ``PackStreamReader/replaceUnsupported``.
     package var replaceUnsupported: ((GraphError) -> Value)?
 
+    /// Is told of the memory of each response while that is decoded, and may refuse it.
+    package var requireRoom: GrowthMeter.RequireRoom?
+
     package typealias EntityReader = (_ tag: UInt8, _ fields: [Value]) throws(GraphError) -> Value
 
     /// The minor version, then the major one.
@@ -133,7 +136,7 @@ package final class BoltLink {
     @discardableResult
     package func answer(entities: EntityReader? = nil, _ take: ([Value]) throws -> Void = { _ in }) throws -> Value {
         while true {
-            var reader = PackStreamReader(try nextMessage(), usesUTC: usesUTC)
+            var reader = PackStreamReader(try nextMessage(), usesUTC: usesUTC, meter: GrowthMeter(requireRoom))
             (reader.readEntity, reader.replaceUnsupported) = (entities, replaceUnsupported)
             let (tag, fieldCount) = try reader.message()
             let content = fieldCount > 0 ? try reader.value() : .null

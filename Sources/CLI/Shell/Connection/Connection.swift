@@ -125,11 +125,23 @@ final class Connection {
             onFailover()
         }
         link.checkIn = checkIn
+        link.requireRoom = Self.requireRoom
         try link.greet(as: options.user, password: options.password, program: "martlet-shell")
         try learnMembers(link)
         log("connected as \(options.user ?? "neo4j")")
         self.link = link
         return link
+    }
+
+    /// A row exists as a message, as values and as text.
+    private static let rowByteCountMaximum: Int = MemoryLimits.current / 3
+
+    private static func requireRoom(forRowOf byteCount: Int) throws(GraphError) {
+        guard byteCount > rowByteCountMaximum else { return }
+        throw GraphError(
+            .queryMemory,
+            "a row takes more than \(rowByteCountMaximum >> 20) MiB, a third of the memory that the shell may use: ask for smaller rows, or give it more"
+        )
     }
 
     /// Any member will do, because slaves pass writes on.

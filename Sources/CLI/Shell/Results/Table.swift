@@ -3,6 +3,9 @@ struct Table {
     private let console: Console
     /// The head and the first rows.
     private var waiting: [[String]]
+    private var waitingByteCount: Int = 0
+    /// With large rows, fewer than `--sample-rows` decide the widths.
+    private static let sampleByteCountMaximum: Int = 16 << 20
     private var widths: [Int] = []
     private let options: ShellOptions
     /// The columns, when they are too many for the terminal. A row then has a line for each.
@@ -17,7 +20,8 @@ struct Table {
     mutating func add(_ cells: [String]) {
         guard !waiting.isEmpty else { return printRow(cells.map(\.visible)) }
         waiting.append(cells.map(\.visible))
-        if waiting.count > options.sampleRowCount { begin() }
+        for cell in cells { waitingByteCount += MemoryLayout<String>.stride + cell.utf8.count }
+        if waiting.count > options.sampleRowCount || waitingByteCount > Self.sampleByteCountMaximum { begin() }
     }
 
     mutating func end() {

@@ -2,6 +2,7 @@ internal import BoltServer
 internal import Database
 internal import FileSystem
 package import GraphModel
+internal import QueryEngine
 internal import Storage
 
 /// A store that only this process reaches, over Bolt but without a port.
@@ -16,8 +17,19 @@ package struct PrivateServer: Sendable {
         options.isReadOnly = configuration.value(Settings.readOnly)
         let directory = Configuration.normalized(configuration.path(Settings.location))
         if !options.isReadOnly { try Configuration.requireNoMember(at: directory) }
-        database = Database(
-            try SingleDatabase(try Store.open(directory, options: options)), options: .init(configuration))
+        let memory = MemoryBudget(limit: configuration.memoryBudget)
+        options.memory = memory
+        let store = try Store.open(directory, options: options)
+        let spill: SpillDirectory?
+        do throws(GraphError) { spill = try configuration.openSpillDirectory() } catch {
+            store.close()
+            throw error
+        }
+        let databaseOptions = Database.Options(configuration)
+        let context = ServerContext(memory: memory, databaseOptions)
+        database = Database(try SingleDatabase(store), options: databaseOptions, in: context)
+        // The only client gets the error of a query that is ended, so it needs no notes.
+        context.serve(budget: memory.limit, followsLimit: configuration.hasDefaultMemoryBudget, spill: spill) { _ in }
         bolt = BoltService(database)
         let indexing = AutoIndexSettings(configuration)
         if !indexing.isEmpty, !options.isReadOnly { try await indexing.apply(to: database) }
