@@ -116,6 +116,10 @@ class Bolt(Martlet):
         return elapsed, self.client.rows(answer)
 
 
+class Earlier(Bolt):
+    """The same with the programs of another commit."""
+
+
 class Loop(Piped):
     """No engine, but a plain loop over arrays for each question that has one: Benchmarks/loops.c."""
 
@@ -271,4 +275,4 @@ class FalkorDB:
 
 
 PEERS = {engine.__name__: engine for engine in (Ladybug, DuckDB, SQLite, FalkorDB)}
-ENGINES = {engine.__name__: engine for engine in (Martlet, Bolt, Loop)} | PEERS
+ENGINES = {engine.__name__: engine for engine in (Martlet, Bolt, Earlier, Loop)} | PEERS

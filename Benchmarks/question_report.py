@@ -107,6 +107,10 @@ def means(results, names):
             if ratios:
                 faster = f"{sum(ratio < 1 for ratio in ratios)} of {len(ratios)}"
                 rows.append([f"{kind}, {name}", faster, number(statistics.geometric_mean(ratios))])
+        both = [one.times for one in results if one.writes == writes and one.times.keys() >= {"Bolt", "Earlier"}]
+        if ratios := [times["Bolt"] / times["Earlier"] for times in both]:
+            faster = f"{sum(ratio < 1 for ratio in ratios)} of {len(ratios)}"
+            rows.append([f"{kind}, the earlier commit", faster, f"{statistics.geometric_mean(ratios):.3f}"])
     head = [
         "of the queries that the peer answers",
         "Martlet is faster in",
