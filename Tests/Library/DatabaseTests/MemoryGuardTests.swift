@@ -125,6 +125,14 @@ import Testing
             ])
     }
 
+    @Test func shortCommandsBetweenLongOnesTakeLittleMemory() throws {
+        let transaction = committer.begin(nodes: 100, relationships: 0)
+        let text = Value.string(String(repeating: "x", count: 70_000))
+        for _ in 0..<100 { try transaction.setProperty("text", to: text, ofNode: try transaction.createNode()) }
+        #expect((6_500_000..<8_000_000).contains(memory.byteCount(of: .transactions)))
+        withExtendedLifetime(transaction) {}
+    }
+
     @Test func aCommitForWhichThereIsNoRoomChangesNothing() throws {
         let before = committer.store.last
         #expect((#expect(throws: GraphError.self) { try create(mebibytes: 8) })?.code == .memoryBudget)

@@ -17,6 +17,10 @@ struct CommandBuffer: ~Copyable {
     private var starts: ContiguousArray<UInt32> = []
     private var scratch = ByteWriter()
     private(set) var byteCount = 0
+    /// The ends of chunks at which the next command did not fit.
+    private(set) var unusedByteCount: Int = 0
+    /// `byteCount` behind the last command that was too long for any shared chunk.
+    private var lastLongCommandEnd: Int = 0
     /// What a member must know to read them.
     private(set) var content = LogContent.graph
 
@@ -64,7 +68,11 @@ struct CommandBuffer: ~Copyable {
 
     private mutating func makeRoom(byteCount needed: Int) -> UnsafeMutableRawBufferPointer {
         if chunks.last.map({ $0.memory.count - $0.usedCount < needed }) ?? true {
-            let usual = min(max(byteCount, Self.chunkByteCounts.lowerBound), Self.chunkByteCounts.upperBound)
+            if let last = chunks.last { unusedByteCount += last.memory.count - last.usedCount }
+            // The next long command ends this chunk. So after each, chunks begin small again.
+            let runByteCount = byteCount - lastLongCommandEnd
+            let usual = min(max(runByteCount, Self.chunkByteCounts.lowerBound), Self.chunkByteCounts.upperBound)
+            if needed > Self.chunkByteCounts.upperBound / 4 { lastLongCommandEnd = byteCount + needed }
             // A long command gets a chunk of its own size, so that little of any chunk stays unused.
             let size = needed > usual / 4 ? max(needed, Self.chunkByteCounts.lowerBound) : usual
             chunks.append(Chunk(memory: .allocate(byteCount: size, alignment: 1), first: count))

@@ -88,7 +88,8 @@ extension Writes {
         let relationshipByteCount = 280
         // An entry in an index that the transaction has read, and a claim of its key.
         let ownEntryByteCount = ownIndexes.count > 0 ? 200 : 0
-        return commands.byteCount + draftByteCount + changedNodeCount * (nodeByteCount + ownEntryByteCount)
+        let commandByteCount = commands.byteCount + commands.unusedByteCount
+        return commandByteCount + draftByteCount + changedNodeCount * (nodeByteCount + ownEntryByteCount)
             + changedRelationshipCount * (relationshipByteCount + ownEntryByteCount)
             + (indexLayers.isEmpty && fillings.isEmpty ? 0 : byteCount)
     }
