@@ -72,6 +72,23 @@ def test_the_samples_of_the_manual_with_their_privileges(start, tmp_path):
             driver.execute_query("CALL example.allNodes()")
 
 
+def test_a_host_with_the_allocator_of_glibc_keeps_to_the_budget(start, tmp_path):
+    server = Instance(PROGRAM, str(tmp_path), {"martlet.memory.budget": "256M"})
+    start("Plugins", server)
+    until("it serves", lambda: "Bolt listens" in server.log())
+
+    def own_mebibytes():
+        with open(f"/proc/{server.process.pid}/status") as status:
+            return int(re.search(r"RssAnon:\s+(\d+)", status.read())[1]) >> 10
+
+    before, peak = own_mebibytes(), 0
+    for first in range(0, 1_000_000, 20_000):
+        numbers = f"range({first}, {first + 19_999})"
+        server.connect().rows(f"UNWIND {numbers} AS i CREATE (:X {{i: i, s: '{'x' * 300}' + i}})")
+        peak = max(peak, own_mebibytes())
+    assert peak - before < 1.3 * 256
+
+
 def test_the_core_fits_beside_equal_module_names_and_has_no_networking(package):
     assert subprocess.check_output(package / ".build/debug/Alone") == b"42\n"
     objects = (package / ".build/debug/Alone.product/Objects.LinkFileList").read_text()

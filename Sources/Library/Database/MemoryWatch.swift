@@ -9,6 +9,8 @@ struct MemoryWatch {
     private let budgetFollowsLimit: Bool
     private var gauge: MemoryGauge = MemoryGauge()
     private var renewedAt: UInt64 = 0
+    /// nil in the martlet program, whose allocator gives pages back by itself.
+    private var trimming: HeapTrimming? = MemoryOverflow.isSupported ? nil : HeapTrimming()
 
     /// - Parameter budgetFollowsLimit: whether the budget is the default share of the limit, and no setting.
     init(_ memory: MemoryBudget, budgetFollowsLimit: Bool) {
@@ -23,10 +25,19 @@ struct MemoryWatch {
             renewedAt = now
             renewLimits(note)
         }
+        trimIfDue()
         guard let reading = gauge.read() else { return nil }
         // That measures the heap, which is not worth it each time while the limit is far.
         if isRenewalDue || reading.byteCount > reading.limit / 2 { MemoryOverflow.follow(reading) }
         return reading
+    }
+
+    private mutating func trimIfDue() {
+        guard trimming != nil, let before = processMemoryByteCount() else { return }
+        let start = monotonicNanoseconds()
+        guard trimming?.isDue(at: Int(before), budget: memory.limit, now: start) == true else { return }
+        returnFreeMemory()
+        trimming?.didTrim(to: Int(processMemoryByteCount() ?? before), during: start...monotonicNanoseconds())
     }
 
     private mutating func renewLimits(_ note: (String) -> Void) {

@@ -125,6 +125,15 @@ import Testing
             ])
     }
 
+    @Test func aHostsHeapIsTrimmedAfterGrowthAndNotAllTheTime() {
+        var trimming = HeapTrimming()
+        let answers = [500, 300, 400, 401].map { trimming.isDue(at: $0, budget: 800, now: 0) }
+        #expect(answers == [false, false, false, true])
+        trimming.didTrim(to: 350, during: 10...12)
+        let later = [(450, 99), (451, 31), (451, 32)].map { trimming.isDue(at: $0, budget: 800, now: UInt64($1)) }
+        #expect(later == [false, false, true])
+    }
+
     @Test func shortCommandsBetweenLongOnesTakeLittleMemory() throws {
         let transaction = committer.begin(nodes: 100, relationships: 0)
         let text = Value.string(String(repeating: "x", count: 70_000))
