@@ -121,6 +121,8 @@ def endure(cluster, fault, role, route, seconds=15):
         found = [f"{one.name} has ended" for one in spared if not one.is_running]
         if fault == "hung disk":
             found += turns_clients_away(victim, route)
+        if fault == "blackhole":
+            found += refuses_at_once(victim)
     cluster.wait_until_applied()
     found += application.violations(cluster.wait_for_master().client())
     line = f"{fault} at a {role} of {len(cluster.members)}, {route}: longest pause {pause:.1f} s, errors {dict(application.errors)}"
@@ -135,6 +137,20 @@ def turns_clients_away(victim, route):
         with neo4j.GraphDatabase.driver(direct_uri(victim), telemetry_disabled=True) as driver:
             driver.execute_query("CREATE (:Newcomer)")
     return found
+
+
+def refuses_at_once(victim):
+    """A member that has long been cut off lets nobody wait for a master: not for a bookmark, a transaction or a lock."""
+    began = time.monotonic()
+    read = victim.client().request("GET", "/db/data/node/0", headers={"X-HA-Tx": "1000000"})
+    found = ["a read ignores its bookmark"] if read.status < 500 else []
+    with neo4j.GraphDatabase.driver(f"bolt://{victim.address}:{proxied.BOLT_PORT}", telemetry_disabled=True) as driver:
+        with contextlib.suppress(neo4j.exceptions.Neo4jError), driver.session() as session:
+            with session.begin_transaction() as transaction:
+                transaction.run("MATCH (h:Hot) SET h.count = h.count + 1").consume()
+            found.append("it takes a write")
+    seconds = time.monotonic() - began
+    return found + ([f"its refusals take {seconds:.1f} s"] if seconds > 3 else [])
 
 
 def ends_after_limit(cluster):
@@ -219,6 +235,7 @@ FILLING = ("all disks fill", {"small_disks": 48 << 20}, all_disks_fill)
 SHORT = [
     case("hung disk", "master", "neo4j://", seconds=6),
     case("slow disk", "slave", "HAProxy", seconds=5),
+    case("blackhole", "slave", "HAProxy", seconds=8),
     FILLING,
 ]
 CASES = [

@@ -275,7 +275,17 @@ public final class ClusterMember: CommitPipeline {
     }
 
     public func waitForMaster(timeout: Milliseconds, done: @escaping @Sendable () -> Void) {
-        letClientWait(deadline: .now + timeout, until: { $0.isMaster || $0.master != nil }, done: done)
+        waitForElection(timeout: timeout, until: { $0.isMaster || $0.master != nil }, done: done)
+    }
+
+    /// One request may wait for a master at several of its steps. At a member that is cut off, all these waits end at the same
+    /// time, so that they do not add up.
+    func waitForElection(
+        timeout: Milliseconds, until holds: @escaping @Sendable (MemberSnapshot) -> Bool,
+        done: @escaping @Sendable () -> Void
+    ) {
+        let patience = configuration.replication.writeTimeout
+        letClientWait(deadline: .now + timeout, until: { holds($0) || $0.isStranded(for: patience) }, done: done)
     }
 
     /// Hands over a frame that came for this member.
@@ -349,8 +359,10 @@ public final class ClusterMember: CommitPipeline {
         _ transactionID: TransactionID, timeout: Milliseconds, done: @escaping @Sendable (Bool) -> Void
     ) {
         guard let wait = waits.begin(done, inStall: { _ in false }) else { return }
+        let patience = configuration.replication.writeTimeout
+        let isInVain = snapshot.withLock { $0.isStranded(for: patience) }
         let accepted = enqueue { engine, now in
-            engine.waitUntilApplied(transactionID, deadline: now + timeout) { wait.end($0) }
+            engine.waitUntilApplied(transactionID, deadline: isInVain ? now : now + timeout) { wait.end($0) }
         }
         if !accepted { wait.end(false) }
     }

@@ -189,6 +189,15 @@ struct MemberSnapshot: Sendable {
         syncSet.contains { id in peers[id]?.lastContact.map { now.milliseconds(since: $0) <= time } ?? false }
     }
 
+    /// Whether it has been without a working master for so long, and hears no other member. A client would then wait in vain.
+    func isStranded(for time: Milliseconds) -> Bool {
+        guard obstacle == .noMaster || obstacle == .noVoters || obstacle == .noQuorum, let obstructedSince else {
+            return false
+        }
+        let hearsNobody = members.count > 1 && silentMembers.count >= members.count - 1
+        return hearsNobody && takenAt >= obstructedSince + time
+    }
+
     /// Whether a presence, or the status of the whole member, may differ for the two.
     func tellsOthersMore(than previous: MemberSnapshot) -> Bool {
         let isSameState =

@@ -69,7 +69,7 @@ final class ClusterLocks: LockAuthority {
         if let site { return site }
         whileBlocked {
             waitForOutcome { done in
-                member.letClientWait(deadline: .now + member.configuration.replication.writeTimeout) {
+                member.waitForElection(timeout: member.configuration.replication.writeTimeout) {
                     $0.lockSite != nil || cancellation?.cancellationError != nil
                 } done: {
                     done(())

@@ -308,8 +308,9 @@ final class BoltConnection: @unchecked Sendable {
         output.fail(failure, version)
         backend.context.bolt.failed(with: failure.code)
         // A driver would try again on this connection for ever. With a new one, the proxy can choose another member.
-        let needsAnotherMember = [.noMaster, .noQuorum, .masterChanged, .unavailable, .bookmarkTimeout].contains(
-            error.code)
+        let needsAnotherMember = [
+            .noMaster, .noQuorum, .masterChanged, .unavailable, .bookmarkTimeout, .lockTimeout, .outcomeUnknown,
+        ].contains(error.code)
         if backend.isBehindProxy, needsAnotherMember, database.status.isCutOff { isDraining = true }
     }
 
