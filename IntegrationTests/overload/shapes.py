@@ -3,9 +3,12 @@
 A case works at a server, and returns queries with the rows that they must give from then on.
 """
 
+import contextlib
+import signal
 import time
 
-from clients import Bolt, QueryAPI, once
+from clients import Bolt, QueryAPI, once, rows
+from harness import bolt, until
 
 DOCUMENT_COUNT = 1500
 
@@ -25,6 +28,18 @@ def surely(server, text, /, **parameters):
     answer = patiently(server, text, **parameters)
     assert not answer.error, (text, answer.error, server.log()[-2000:])
     return answer.rows
+
+
+def kill_and_restart(members):
+    """Returns once every member has applied a write from after the start."""
+    for member in members:
+        member.end(signal.SIGKILL)
+    for member in members:
+        member.start()
+    members.whole()
+    rows(members.master(), "CREATE (:Restarted)")
+    for member in members:
+        until("it has caught up", lambda: once(Bolt, member, "RETURN COUNT { (:Restarted) }").rows == [[1]])
 
 
 def answers_or_refuses(server, text, /, **parameters):
@@ -86,6 +101,10 @@ def hub(server):
     ]:
         start = f"MATCH (a:Citizen)-[:LIVES_IN]->(c) WITH a, c, {carried}"
         assert len(surely(server, f"{start} {rest} LIMIT 3")) == 3
+    pair = "MATCH (a:Citizen {k: 1}), (b:Person {k: 999999})"
+    assert surely(server, f"{pair} RETURN length(shortestPath((a)-[*]-(b)))") == [[2]]
+    assert surely(server, "MATCH (a:Citizen)-->()<-[:BORN_IN]-(b) WHERE b.k < 5 RETURN count(*)") == [[5000]]
+    answers_or_refuses(server, "MATCH (c:Country) RETURN apoc.node.relationship.types(c)")
     return {"MATCH (:Country)<-[r:BORN_IN]-(b) RETURN count(r), max(b.k)": [[1_000_000, 999_999]]}
 
 
@@ -119,4 +138,19 @@ def large_documents(server):
     return {"MATCH (n:Seen) RETURN count(n)": [[DOCUMENT_COUNT]]}
 
 
-CASES = [many_keys, wide_rows, long_text, hub, large_documents]
+def readers_of_changes(server):
+    """Twenty slow readers stand in the middle of one transaction of 20 MB."""
+    surely(server, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'DIFF'")
+    [[start]] = surely(server, "CALL db.cdc.current()")
+    surely(server, "UNWIND range(1, 20000) AS k CREATE (:Note {text: toString(k) + $text})", text="x" * 1000)
+    read = "CALL db.cdc.query($start) YIELD event"
+    with contextlib.ExitStack() as stack:
+        for _ in range(20):
+            reader = stack.enter_context(contextlib.closing(Bolt(server)))
+            answer = reader.exchange((bolt.RUN, f"{read} RETURN event", {"start": start}, {}), (bolt.PULL, {"n": 1}))
+            assert not answer.error or answer.is_refusal, answer.error
+    assert surely(server, f"{read} RETURN count(*)", start=start) == [[20_000]]
+    return {"MATCH (n:Note) RETURN count(n)": [[20_000]]}
+
+
+CASES = [many_keys, wide_rows, long_text, hub, large_documents, readers_of_changes]

@@ -8,7 +8,6 @@ import itertools
 import json
 import os
 import random
-import signal
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
@@ -16,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from clients import INTERFACES, Bolt, once, rows
 from harness import PROGRAM, Members, until
 from limits import PeakWatch, launcher, promised_peak
+from shapes import kill_and_restart
 from workload import FIRST_DATA, READ_MILLISECONDS, SCHEMA, WORDS, Workload
 
 SEED = int(os.environ.get("MARTLET_SEED", "1"))
@@ -149,13 +149,7 @@ def test_no_member_ends_and_nothing_is_lost(tmp_path):
         assert len(run.acknowledged) >= ROUNDS * len(Workload.WRITES) / 2, run.outcomes
         assert run.acknowledged_small
 
+        kill_and_restart(members)
         for member in members:
-            member.end(signal.SIGKILL)
-        for member in members:
-            member.start()
-        members.whole()
-        rows(members.master(), "CREATE (:Restarted)")
-        for member in members:
-            until("it has caught up", lambda: once(Bolt, member, "RETURN COUNT { (:Restarted) }").rows == [[1]])
             run.require_data(member)
             rows(member, "CALL db.checkpoint()")

@@ -1,53 +1,23 @@
 """Data of a shape that a seed draws goes through every interface, and every procedure, function and route that the server lists.
 
 Most calls make no sense, and may fail in any way. None may end the server, or need its overflow file.
-MARTLET_SEED 1 takes a hundred times the usual size of each shape, and other seeds draw the factor.
 """
 
 import contextlib
 import http.client
 import json
-import os
-import random
 import re
+from functools import partial
 
 import pytest
 from clients import BEGIN, INTERFACES, Bolt, once, rows
 from harness import PROGRAM, Instance, bolt
+from harness.drawn import PREAMBLE, READS, SEED, SHAPES, factor, fill
 from limits import launcher, metric
 from shapes import surely
 
-SEED = int(os.environ.get("MARTLET_SEED", "1"))
 LIMIT = 500
 MILLISECONDS = 1500
-# For each shape its usual size, the number of nodes, how many of them one commit makes, and what a node gets.
-SHAPES = {
-    "keys": (5, 1000, 20, "SET n += apoc.map.fromPairs([x IN range(1, $size) | ['key' + (k * $size + x), x]])"),
-    "width": (20, 4000, 50, "SET n += apoc.map.fromPairs([x IN range(1, $size) | ['key' + x, k * x / 7.0]])"),
-    "text": (4000, 1200, 20, "SET n.value = toString(k) + left($words, $size)"),
-    "list": (1000, 400, 5, "SET n.value = [x IN range(1, $size) | k * x / 7.0]"),
-    "degree": (500, 20, 1, "FOREACH (x IN range(1, $size) | CREATE (:Leaf {k: x})-[:NEXT]->(hub))"),
-    "depth": (1000, None, 5000, ""),
-}
-WORDS = " ".join(f"w{number % 5000}" for number in range(100_000))
-PREAMBLE = """
-    MATCH (n:Shaped) WITH n ORDER BY n.k WITH collect(n) AS nodes WITH nodes, nodes[0] AS first, nodes[-1] AS last
-    MATCH path = shortestPath((first)-[:NEXT*]->(last)) WITH *, relationships(path) AS links
-"""
-READS = [
-    "RETURN nodes",
-    "RETURN path",
-    "UNWIND nodes AS n RETURN n",
-    "RETURN [n IN nodes | properties(n)]",
-    "UNWIND nodes AS n RETURN n {.*} AS map ORDER BY map",
-    "MATCH (first)-[r]-(other) RETURN *",
-    "MATCH p = (first)-[*..3]-(other) RETURN p",
-    "MATCH (first)((a)-[r]-(b)){1,3}(other) RETURN *",
-    "RETURN [(first)--(other) | other]",
-    "RETURN reduce(nested = [], n IN nodes | [nested, n])",
-    "FOREACH (n IN nodes | CREATE (copy:Copy) SET copy = properties(n)) WITH 0 AS zero RETURN 1 / zero",
-    "DETACH DELETE first WITH 0 AS zero RETURN 1 / zero",
-]
 BY_TYPE = {
     "NODE": "first",
     "RELATIONSHIP": "links[0]",
@@ -78,23 +48,6 @@ BY_NAME = {
 }
 # What an argument of any type gets, in one call each.
 ANYTHING = ["nodes", "path", "first"]
-
-
-def fill(server, shape, factor):
-    """A chain of nodes, of which the first is the hub."""
-    usual, count, step, change = SHAPES[shape]
-    size = usual * factor
-    surely(server, "CREATE INDEX FOR (n:Shaped) ON (n.k)")
-    surely(server, "CREATE (:Shaped {k: 0})")
-    surely(server, "CALL db.awaitIndexes()")
-    for first in range(1, (count or size) + 1, step):
-        numbers = list(range(first, first + step))
-        create = f"MATCH (hub:Shaped {{k: 0}}) UNWIND $numbers AS k CREATE (n:Shaped {{k: k}}) {change}"
-        surely(server, create, numbers=numbers, size=size, words=WORDS)
-        link = "UNWIND $numbers AS k MATCH (a:Shaped {k: k - 1}), (b:Shaped {k: k}) CREATE (a)-[:NEXT]->(b)"
-        surely(server, link, numbers=numbers)
-    surely(server, "CALL db.checkpoint()")
-    surely(server, "CALL gds.graph.project('shaped', '*', '*')")
 
 
 def argument(name, described, anything):
@@ -189,12 +142,11 @@ class Probes:
 
 @pytest.mark.parametrize("shape", SHAPES)
 def test_drawn_shapes(tmp_path, shape):
-    factor = 100 if SEED == 1 else random.Random(f"{SEED} {shape}").randint(1, 100)
     server = Instance(PROGRAM, str(tmp_path))
     server.launcher = launcher(LIMIT)
     with server:
         probes = Probes(server)
-        probes.send("the writes", fill, server, shape, factor)
+        probes.send("the writes", fill, partial(surely, server), shape)
         for text in READS:
             for interface in dict.fromkeys(INTERFACES):
                 probes.send(f"{interface.__name__} {text}", once, interface, server, PREAMBLE + text, {}, MILLISECONDS)
@@ -202,7 +154,10 @@ def test_drawn_shapes(tmp_path, shape):
             probes.send(request[1], fetch, server, *request)
         for call in list(calls(server)):
             probes.send(call, run_and_roll_back, server, PREAMBLE + call)
-    print(f"seed {SEED}, {shape} times {factor}: {probes.success_count} requests succeeded")
+        # The guard is for what no estimate knows.
+        endings = re.findall(".*of which the budget knows.*", server.log())
+    print(f"seed {SEED}, {shape} times {factor(shape)}: {probes.success_count} requests succeeded")
     assert not probes.harmful, "\n".join(probes.harmful)
+    assert not endings
     # Arguments that nothing takes would pass all else.
     assert probes.success_count > 400

@@ -1,14 +1,13 @@
 """Data of extreme shapes is stored, checkpointed and opened again under 500 MiB, and never needs the overflow file."""
 
 import contextlib
-import signal
 
 import pytest
 import shapes
 from groups import group
-from harness import PROGRAM, Members, until
+from harness import PROGRAM, Members
 from limits import assert_no_overflow, launcher
-from shapes import surely
+from shapes import kill_and_restart, surely
 
 LIMIT = 500
 
@@ -25,14 +24,8 @@ def test_extreme_shapes(tmp_path, case, limit):
         assert [member.process.poll() for member in members] == [None] * 3
         assert_no_overflow(members)
 
+        kill_and_restart(members)
         for member in members:
-            member.end(signal.SIGKILL)
-        for member in members:
-            member.start()
-        members.whole()
-        surely(members.master(), "CREATE (:Restarted)")
-        for member in members:
-            until("it has caught up", lambda: surely(member, "RETURN COUNT { (:Restarted) }") == [[1]])
             surely(member, "CALL db.checkpoint()")
             assert {text: surely(member, text) for text in expected} == expected
         assert_no_overflow(members)

@@ -18,7 +18,8 @@ MANY_PRIVILEGES: dict[str, str] = {"MARTLET_RESTRICTED_GRAPHS": "5000", "MARTLET
 # Only `soak` runs these, which take a minute or more each.
 LONG_OVERLOAD: str = (
     "test_large_store or test_keys_that_a_label or test_no_size or test_privileges or passes_requests_on"
-    " or test_drawn_shapes or test_crash_loops or test_overflow_disks or test_extreme_shapes and not hub-ulimit"
+    " or test_drawn_shapes or test_crash_loops or test_overflow_disks"
+    " or test_drawn_tools or test_extreme_shapes and not hub-ulimit"
 )
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
@@ -88,7 +89,8 @@ def everything() -> list[Stage]:
     ]
     # These mostly wait for their servers. The longest first.
     patient = [
-        *map(suite, ["operation", "python"]),
+        suite("operation"),
+        suite("python", "-k", "not test_drawn_shapes"),
         suite("databases", "-k", "not test_rare"),
         serial("end-to-end", PATIENT),
         suite("releases", "--brief"),
@@ -123,7 +125,7 @@ def soak() -> list[Stage]:
         suite("transactions", "-k", LONG_TRANSACTIONS),
         suite("overload", MARTLET_ROUNDS="12", MARTLET_SEED="2"),
         suite("overload", "-k", f"not ({FIXED_OVERLOAD})", MARTLET_ROUNDS="12", MARTLET_SEED="3", MARTLET_LIMIT="1000"),
-        suite("overload", "-k", "test_drawn_shapes", MARTLET_SEED="1"),
+        suite("overload", "-k", "test_drawn_shapes or test_drawn_tools", MARTLET_SEED="1"),
         suite("databases", "-k", "test_faults", MARTLET_ROUNDS="60", MARTLET_SEED="2"),
         suite("databases", "-k", "test_rare"),
         suite("algorithms", MARTLET_ROUNDS="400"),
