@@ -59,7 +59,8 @@ final class ColumnSet {
         replacedKeys = replaced
         slotCount = file.slotCount
         invariant(
-            !hasRareKeys || Set(columns.map(\.key)).allSatisfy { self.columns(of: $0).count >= leftColumns(of: $0).count },
+            !hasRareKeys
+                || Set(columns.map(\.key)).allSatisfy { self.columns(of: $0).count >= leftColumns(of: $0).count },
             "a key of \(file.path) has some of its columns loaded, and not all")
     }
 
