@@ -3,7 +3,7 @@ package import GraphModel
 /// Slows down who guesses passwords. After a few wrong ones for a name, nobody is heard for some seconds who gives that
 /// name from that address; after many from one address, whatever the names, nobody from there.
 ///
-/// A try counts as wrong until it has succeeded, so many at once do not help either. Knows no clock.
+/// A try counts as wrong while it is compared, so many at once do not help either. Knows no clock.
 package struct LoginLimiter: Sendable {
     private enum Key: Hashable {
         case name(String, address: String)

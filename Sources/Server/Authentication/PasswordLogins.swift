@@ -6,8 +6,8 @@ internal import Security
 /// Logins by name and password, at one place that knows passwords. It remembers right ones, has equal tries share one
 /// comparison, and counts wrong ones.
 ///
-/// The accounts and the directory each have one. A try counts as wrong while it waits, so a slow directory would otherwise
-/// lock everybody out who shares an address with its users.
+/// A try counts as wrong only from the beginning of its comparison, so a burst of right passwords waits and locks nobody out.
+/// Guesses gain nothing by that: one that has waited is refused if its name or address is locked by then.
 final class PasswordLogins: Sendable {
     private typealias Outcome = Result<Login, GraphError>
 
@@ -38,7 +38,8 @@ final class PasswordLogins: Sendable {
         let digest = digest(name, password)
         let now = Instant(nanoseconds: monotonicNanoseconds())
         let (isLocked, known) = state.withLock {
-            ($0.limiter.isLocked(name, from: address, now: now), $0.known[digest])
+            // The lock may be that of the very comparison that this try is going to share.
+            ($0.waiting[digest] == nil && $0.limiter.isLocked(name, from: address, now: now), $0.known[digest])
         }
         if isLocked { throw Self.tooManyFailures }
         guard let known, holds(known) else { return nil }
@@ -55,16 +56,17 @@ final class PasswordLogins: Sendable {
         let outcome = await withCheckedContinuation { (continuation: CheckedContinuation<Outcome, Never>) in
             let isFirst = state.withLock { state in
                 state.waiting[digest, default: []].append(continuation)
-                guard state.waiting[digest]?.count == 1 else { return false }
-                state.limiter.begin(name, from: address, now: Instant(nanoseconds: monotonicNanoseconds()))
-                return true
+                return state.waiting[digest]?.count == 1
             }
             guard isFirst else { return }
-            let isAccepted = threads.start { [self] in finish(digest, Outcome(catching: comparison), name, address) }
-            if !isAccepted { finish(digest, .failure(PasswordThread.overloaded), name, address) }
+            let isAccepted = threads.start { [self] in finish(digest, count(name, from: address, comparison)) }
+            if !isAccepted { finish(digest, .failure(PasswordThread.overloaded)) }
         }
         return try outcome.get()
     }
+
+    /// Everybody has to be compared again.
+    func forget() { state.withLock { $0.known = [:] } }
 
     private static let tooManyFailures: GraphError = GraphError(
         .authenticationRateLimit,
@@ -74,16 +76,32 @@ final class PasswordLogins: Sendable {
         Crypto.sha256(key + Array(name.utf8) + [0] + Array(password.utf8))
     }
 
-    private func finish(_ digest: [UInt8], _ outcome: Outcome, _ name: String, _ address: String) {
-        let waiting = state.withLock { state in
+    /// Runs a comparison unless the client is locked out, and tells the limiter.
+    private func count(_ name: String, from address: String, _ comparison: () throws(GraphError) -> Login) -> Outcome {
+        let now = Instant(nanoseconds: monotonicNanoseconds())
+        let isHeard = state.withLock { state in
+            if state.limiter.isLocked(name, from: address, now: now) { return false }
+            state.limiter.begin(name, from: address, now: now)
+            return true
+        }
+        guard isHeard else { return .failure(Self.tooManyFailures) }
+        let outcome = Outcome(catching: comparison)
+        state.withLock { state in
             switch outcome {
-            case .success(let login):
-                state.limiter.succeed(name, from: address)
-                if state.known.count >= knownCountMaximum { state.known = [:] }
-                state.known[digest] = login
+            case .success: state.limiter.succeed(name, from: address)
             case .failure(let error):
                 // Nobody has looked at the password.
                 if error.code != .unauthorized { state.limiter.withdraw(name, from: address) }
+            }
+        }
+        return outcome
+    }
+
+    private func finish(_ digest: [UInt8], _ outcome: Outcome) {
+        let waiting = state.withLock { state in
+            if case .success(let login) = outcome, knownCountMaximum > 0 {
+                if state.known.count >= knownCountMaximum { state.known = [:] }
+                state.known[digest] = login
             }
             return state.waiting.removeValue(forKey: digest) ?? []
         }
