@@ -62,7 +62,8 @@ extension ProcedureContext {
     {
         // Two ids, an entry of a set that is half full, a sorted copy, and the record.
         let byteCountOfEach = 5 * MemoryLayout<UInt64>.stride + MemoryLayout<RelationshipRecord>.stride
-        try reserve(scratchByteCount: byteCountOfEach * transaction.expansionCost(node.rawValue, direction, types: types))
+        try reserve(
+            scratchByteCount: byteCountOfEach * transaction.expansionCost(node.rawValue, direction, types: types))
         var (neighbours, ids) = (ContiguousArray<UInt64>(), ContiguousArray<UInt64>())
         transaction.expand(node, direction, types: types, neighbours: &neighbours, relationships: &ids)
         try step(1 + ids.count)
@@ -101,6 +102,21 @@ extension ProcedureContext {
             of: .written("WITH $a AS a, $b AS b CREATE (a)-[r:$($type) $properties]->(b) RETURN r"),
             ["a": .node(start), "b": .node(end), "type": .string(type), "properties": .map(MapValue(properties))]
         ).first ?? .null
+    }
+
+    /// Throws `.forbidden` for an entity that is to be replaced by a copy, which would lack the properties that are hidden.
+    func requireAllProperties(of entity: Value) throws(GraphError) {
+        guard transaction.isFiltered else { return }
+        func propertyCount() -> Int {
+            switch entity {
+            case .node(let id): transaction.properties(ofNode: id).count
+            case .relationship(let id): transaction.properties(ofRelationship: id).count
+            default: 0
+            }
+        }
+        if propertyCount() == transaction.unfiltered(propertyCount) { return }
+        throw GraphError(
+            .forbidden, "this would lose properties that the user may not read: it takes READ {*} on what it replaces")
     }
 
     func delete(_ entity: Value) throws(GraphError) {

@@ -36,6 +36,7 @@ struct NodeMerger {
         for source in nodes.dropFirst() {
             try context.change(context.labels(of: source), false, of: .node(target))
             for old in try context.relationships(of: source) {
+                try context.requireAllProperties(of: .relationship(old.id))
                 let becomesLoop = merged.contains(old.start) && merged.contains(old.end)
                 if producesLoops || !becomesLoop { try context.copy(old, replacing: source, by: target) }
             }

@@ -44,6 +44,7 @@ struct PropertyMerger {
 
     /// Deletes an entity and gives its properties to another.
     func absorb(_ source: Value, into target: Value) throws(GraphError) {
+        for entity in [source, target] { try context.requireAllProperties(of: entity) }
         let own = MapValue(try context.properties(of: target))
         let added = try context.properties(of: source)
         let byDefault: Rule = if case .node = target { .overwrite } else { .combine }

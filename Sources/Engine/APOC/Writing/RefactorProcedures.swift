@@ -80,6 +80,7 @@ enum RefactorProcedures {
             let old = try context.record(arguments.relationship(0))
             var shape: Shape = (context.type(of: old), old.start, old.end)
             try change(&shape, arguments)
+            try context.requireAllProperties(of: arguments[0])
             let new = try context.createRelationship(
                 shape.type, from: shape.start, to: shape.end, context.properties(of: arguments[0]))
             try context.delete(arguments[0])
