@@ -120,6 +120,16 @@ import Testing
         #expect(codes.allSatisfy { $0 == nil })
     }
 
+    @Test func manyGuessesAtOnceGetNoMoreComparisons() async throws {
+        let users = try Users()
+        let authenticator = users.authenticator(LoginLimiter(lockTime: 3_600_000))
+        let codes = await withTaskGroup(of: ErrorCode?.self) { group in
+            for number in 0..<300 { group.addTask { await Self.code(authenticator, "eve", "guess \(number)") } }
+            return await group.reduce(into: [ErrorCode?]()) { $0.append($1) }
+        }
+        #expect(codes.count { $0 == .unauthorized } == 3 && codes.count { $0 == .authenticationRateLimit } == 297)
+    }
+
     /// Also the right one is refused then: otherwise somebody could go on guessing.
     @Test func wrongPasswordsLockTheNameAtThatAddress() async throws {
         let users = try Users()

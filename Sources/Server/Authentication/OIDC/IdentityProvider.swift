@@ -101,27 +101,46 @@ package final class IdentityProvider: Sendable {
             throw GraphError(
                 .overloaded, "\(Self.redemptionCountMaximum) logins wait for the identity provider: try again later")
         }
-        let trouble = publications.trouble
         guard let client = options.webClient, let address = publications.known.endpoints.token else {
-            throw trouble.refusal
+            throw publications.trouble.refusal
         }
-        let fields: KeyValuePairs<String, String?> = [
+        let grant = [
             "grant_type": "authorization_code", "code": code, "code_verifier": verifier,
-            "redirect_uri": redirectAddress, "client_id": client.clientID, "client_secret": client.clientSecret,
+            "redirect_uri": redirectAddress,
         ]
-        let form = fields.compactMap { key, value in value.map { "\(key)=\(percentEncoded($0))" } }
-        let answer: MapValue?
-        do throws(GraphError) {
-            answer = MapValue.parsing(try await connection.ask(address, form: form.joined(separator: "&")).body)
-        } catch {
-            trouble.note(error.message)
-            throw trouble.refusal
+        let usesHeader = publications.known.endpoints.needsBasicScheme
+        var answer = try await post(grant, to: address, as: client, inHeader: usesHeader)
+        // Some providers offer both ways, and allow each client only one.
+        if !usesHeader, client.clientSecret != nil, answer?.text("error") == "invalid_client" {
+            answer = try await post(grant, to: address, as: client, inHeader: true)
         }
         if let token = answer?.text(client.tokenField) { return token }
         let reason = answer?.text("error")?.prefix(100) ?? "it names no reason"
         throw GraphError(
             .invalidRequest,
             "the identity provider gives no \(client.tokenField) for this code (\(reason)): log in again")
+    }
+
+    /// - Parameter inHeader: whether the client's secret goes by HTTP's Basic scheme (RFC 6749, 2.3.1), and not in the body.
+    private func post(_ grant: [String: String], to address: String, as client: WebLogin, inHeader: Bool)
+        async throws(GraphError) -> MapValue?
+    {
+        var fields = grant
+        var authorization: String?
+        if inHeader, let secret = client.clientSecret {
+            let credentials = "\(percentEncoded(client.clientID)):\(percentEncoded(secret))"
+            authorization = "Basic " + Base64.encode(Array(credentials.utf8))
+        } else {
+            fields["client_id"] = client.clientID
+            fields["client_secret"] = client.clientSecret
+        }
+        let form = fields.sorted(by: <).map { "\($0)=\(percentEncoded($1))" }.joined(separator: "&")
+        do throws(GraphError) {
+            return MapValue.parsing(try await connection.ask(address, form: form, authorization: authorization).body)
+        } catch {
+            publications.trouble.note(error.message)
+            throw publications.trouble.refusal
+        }
     }
 }
 

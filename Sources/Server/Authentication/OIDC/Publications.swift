@@ -7,6 +7,8 @@ package struct ProviderEndpoints: Sendable {
     package var keys: String?
     package var authorization: String?
     package var token: String?
+    /// Whether the token endpoint is known to take a client's secret only in the header.
+    var needsBasicScheme: Bool = false
 
     package init() {}
 }
@@ -16,7 +18,9 @@ package protocol ProviderConnection: Sendable {
     /// Throws with the reason.
     ///
     /// - Parameter form: the body of a POST; nil for GET.
-    func ask(_ address: String, form: String?) async throws(GraphError) -> (status: Int, body: [UInt8])
+    func ask(_ address: String, form: String?, authorization: String?) async throws(GraphError) -> (
+        status: Int, body: [UInt8]
+    )
 }
 
 /// The endpoints and keys that an identity provider publishes. They are fetched regularly, so that withdrawn keys go, and
@@ -102,6 +106,9 @@ final class Publications: Sendable {
         endpoints.keys = configured.keys ?? document.text("jwks_uri")
         endpoints.authorization = configured.authorization ?? document.text("authorization_endpoint")
         endpoints.token = configured.token ?? document.text("token_endpoint")
+        if case .list(let methods)? = document["token_endpoint_auth_methods_supported"] {
+            endpoints.needsBasicScheme = !methods.elements.contains(.string("client_secret_post"))
+        }
         return endpoints
     }
 
@@ -115,7 +122,7 @@ final class Publications: Sendable {
     }
 
     private func object(at address: String) async throws(GraphError) -> MapValue {
-        let (status, body) = try await connection.ask(address, form: nil)
+        let (status, body) = try await connection.ask(address, form: nil, authorization: nil)
         guard status == 200, let object = MapValue.parsing(body) else {
             throw GraphError(
                 .authProviderFailed,

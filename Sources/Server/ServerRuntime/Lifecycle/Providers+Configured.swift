@@ -37,12 +37,15 @@ private struct WebProviderConnection: ProviderConnection {
     private static let answerByteCountMaximum: Int = 1 << 20
 
     /// Follows no redirection: it might lead to plain HTTP.
-    func ask(_ text: String, form: String?) async throws(GraphError) -> (status: Int, body: [UInt8]) {
+    func ask(_ text: String, form: String?, authorization: String?) async throws(GraphError) -> (
+        status: Int, body: [UInt8]
+    ) {
         guard let address = WebAddress(confidential: text) else {
             throw GraphError(.network, "\(text.prefix(200)) is no address with https://")
         }
         var headers = [("Accept", "application/json")]
         if form != nil { headers.append(("Content-Type", "application/x-www-form-urlencoded")) }
+        if let authorization { headers.append(("Authorization", authorization)) }
         let request = ClientRequest(
             form == nil ? "GET" : "POST", address.path, headers: headers, body: form.map { Array($0.utf8) },
             timeout: .total(Self.timeout))
