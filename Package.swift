@@ -174,7 +174,9 @@ var targets: [Target] = [
 
     module("Cluster/Coordination", ["GraphModel", "FileSystem"], exclude: ["DESIGN.md"]),
     module("Cluster/EtcdCoordination", ["GraphModel", "FileSystem", "JSON", "Coordination"]),
-    module("Cluster/Replication", ["GraphModel", "FileSystem", "Storage", "Coordination"], exclude: ["DESIGN.md"]),
+    module(
+        "Cluster/Replication", ["GraphModel", "FileSystem", "Security", "Storage", "Coordination"],
+        exclude: ["DESIGN.md"]),
     module("Cluster/Reconciliation", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication"]),
 
     module(
@@ -277,7 +279,10 @@ targets += [
     module("Support/TestSupport", in: "Tests", ["GraphModel", "FileSystem", "Security", "Storage", "Authentication"]),
     module(
         "Support/Simulation", in: "Tests",
-        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "Reconciliation", "TestSupport"]),
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "Reconciliation",
+            "TestSupport",
+        ]),
     module(
         "Support/QueryTestSupport", in: "Tests",
         ["GraphModel", "FileSystem", "Storage", "Cypher", "QueryEngine", "TestSupport"]),
@@ -330,7 +335,7 @@ targets += [
     tests("Cluster/ReconciliationTests", ["GraphModel", "FileSystem", "Storage", "Replication", "Reconciliation"]),
     tests(
         "Cluster/ReplicationTests",
-        ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication", "TestSupport"]),
+        ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

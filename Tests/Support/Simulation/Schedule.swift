@@ -91,6 +91,11 @@ package struct Schedule: Sendable {
     /// Whether take-overs cut the end off the catalog now and then.
     package var losesCatalogEnds = false
 
+    /// With it, users are dropped, and members watch the age of theirs: `SimulatedCluster+Users.swift`.
+    package var usersAgeMaximum: Milliseconds?
+    /// Whether the members hear nothing of each other's users, as from earlier releases.
+    package var dropsAccountFrames = false
+
     package init(seed: UInt64) { self.seed = seed }
 
     /// Draws the shape of the cluster and the mix of faults from the seed.

@@ -10,6 +10,7 @@ extension SimulatedCluster {
         guard !node.isUp, !node.isRetired else { return }
         do throws(GraphError) {
             try node.start()
+            beginAccountWatch(at: node)
             trace("node \(node.index) starts, log ends at \(node.engine?.store?.last.description ?? "no store")")
         } catch {
             guard isExcused(error, of: node) else {

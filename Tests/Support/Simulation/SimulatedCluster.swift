@@ -22,6 +22,7 @@ package final class SimulatedCluster {
     let answers = Answers()
     var tellers: [Int: Teller] = [:]
     var operatorState = SimulatedOperator()
+    var users = SimulatedUsers()
     var isCalm = false
     /// The machines that a standing fault has struck. Clients keep away from them.
     var sick: Set<Int> = []
@@ -97,6 +98,7 @@ package final class SimulatedCluster {
 
     func scheduleBeginning() {
         beginCatalog()
+        if schedule.usersAgeMaximum != nil { events.schedule(.revocation, at: 1_000_000_000) }
         for node in nodes {
             let isLate = node.memberID != nil && node.index >= schedule.memberCount - schedule.lateCount
             events.schedule(
@@ -180,6 +182,9 @@ package final class SimulatedCluster {
         case .client(let index): runClient(index)
         case .catalogStep: takeCatalogStep()
         case .command: runCommand()
+        case .accountWatch(let index, let incarnation):
+            if nodes[index].incarnation == incarnation { runAccountWatch(at: nodes[index]) }
+        case .revocation: replaceUser()
         case .fault: injectFault()
         case .heal(let kind, let index): heal(kind, index)
         }
@@ -204,6 +209,7 @@ package final class SimulatedCluster {
             guard !network.isBlocked(index, source) else { return }
             return schedule(.connectionRefused(node: source, peerAddress: address), in: 100_000 + random.below(400_000))
         }
+        if AccountFrame.isMarked(frame) { return runAccountWatch(at: node, for: frame) }
         if Presence.isMarked(frame) { return deliverPresence(frame, to: node) }
         guard let decoded = try? DatabaseFrame(decoding: frame) else { return }
         if address == node.coordinatorAddress {
@@ -238,6 +244,7 @@ package final class SimulatedCluster {
         }
         collectAnswers(of: node)
         collectConfirmation(of: node)
+        collectRevocations()
         guard node.isUp else { return }
         beginSyncs(of: node)
         var due: Instant?

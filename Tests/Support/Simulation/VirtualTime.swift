@@ -85,6 +85,8 @@ enum SimulationEvent {
     /// The members look at the catalog.
     case catalogStep
     case command
+    case accountWatch(node: Int, incarnation: Int)
+    case revocation
     case fault
     case heal(FaultKind, Int)
 }

@@ -1,4 +1,4 @@
-internal import FileSystem
+package import FileSystem
 internal import GraphModel
 internal import Security
 
@@ -64,6 +64,17 @@ extension Account {
 }
 
 extension Accounts {
+    /// For another member.
+    package func encodeWithRoles(into writer: inout ByteWriter) {
+        encode(into: &writer)
+        roles.encode(into: &writer)
+    }
+
+    package init(withRoles reader: inout ByteReader) throws(MalformedBytes) {
+        try self.init(&reader)
+        roles = try CustomRoles(&reader)
+    }
+
     func encode(into writer: inout ByteWriter) {
         writer.write(UInt32(count))
         for account in all { account.encode(into: &writer) }

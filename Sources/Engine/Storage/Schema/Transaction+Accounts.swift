@@ -4,11 +4,20 @@ package import Security
 extension Store {
     /// The users of the database, as of the last applied transaction. Costs no more than a look at a variable.
     package var accounts: Accounts { state.view.schema.schema.accounts }
+
+    /// The same with the last transaction that is applied.
+    package var accountsAndPosition: (accounts: Accounts, position: LogPosition) {
+        let state = state
+        return (state.view.schema.schema.accounts, state.position)
+    }
 }
 
 extension Transaction {
     /// The users as this transaction sees them, with its own changes.
-    package var accounts: Accounts { isReadOnly ? view.schema.schema.accounts : currentSchema.accounts }
+    package var accounts: Accounts { isReadOnly ? accountsOfSnapshot : currentSchema.accounts }
+
+    /// Without its own changes.
+    package var accountsOfSnapshot: Accounts { view.schema.schema.accounts }
 
     /// Changes users and roles. Like all changes of the schema it is refused as a conflict when another one was faster.
     package func changeAccounts(_ body: (inout Accounts) throws(GraphError) -> Void) throws(GraphError) {
