@@ -242,7 +242,7 @@ def test_public_is_everybodys_role(server):
     admin.rows("GRANT EXECUTE PROCEDURE db.* ON DBMS TO PUBLIC")
     assert [ada.cypher(text)[0] for text in ("CALL db.labels()", "CALL apoc.meta.stats()")] == [200, 403]
     admin.rows("CALL apoc.meta.stats()")
-    assert ["GRANT EXECUTE PROCEDURE db.* ON DBMS TO `PUBLIC`"] in ada.rows("SHOW USER PRIVILEGES AS COMMANDS")
+    assert ["GRANT EXECUTE PROCEDURE db.* ON DBMS TO $role"] in ada.rows("SHOW USER PRIVILEGES AS COMMANDS")
     with open(server.store + ".audit.jsonl") as audit:
         until("it is recorded", lambda: "GRANT EXECUTE PROCEDURE db.*" in audit.readline())
 

@@ -7,6 +7,7 @@ import subprocess
 import neo4j
 import pytest
 from harness import PROGRAM, Instance, basic
+from issuer import Issuer
 from slapd import Slapd
 
 PASSWORD = "planted first"
@@ -79,9 +80,9 @@ class Authority:
         subprocess.run([*request.split(), "-out", certificate, "-keyout", key, *words], check=True, capture_output=True)
         return certificate, key
 
-    def issue(self, name, days=10, address="127.0.0.1"):
+    def issue(self, name, days=10, address="IP:127.0.0.1"):
         """The files of certificate and key."""
-        extensions = ["-addext", f"subjectAltName=IP:{address}", "-addext", "basicConstraints=CA:FALSE"]
+        extensions = ["-addext", f"subjectAltName={address}", "-addext", "basicConstraints=CA:FALSE"]
         return self.make(name, days, "-CA", self.file, "-CAkey", f"{self.directory}/{self.name}.key", *extensions)
 
 
@@ -95,3 +96,14 @@ def directory(tmp_path, authority):
     directory = Slapd(tmp_path / "directory", authority.issue("directory")).start()
     yield directory
     directory.end()
+
+
+@pytest.fixture
+def issuer():
+    issuer = Issuer()
+    yield issuer
+    issuer.close()
+
+
+def bearer(server, token):
+    return server.connect(f"Bearer {token}")

@@ -6,6 +6,7 @@ import json
 import threading
 import time
 
+from harness import basic
 from joserfc import jwk, jws
 
 CURVES = {"ES256": "P-256", "ES384": "P-384", "ES512": "P-521"}
@@ -28,6 +29,8 @@ def encoded(value):
 class Issuer:
     def __init__(self):
         self.keys, self.fetch_count, self.status = [make_key("first")], 0, 200
+        # Its one document has the keys, and also serves for discovery.
+        self.discovered, self.redemption_count = {}, 0
         self.is_answering = threading.Event()
         self.is_answering.set()
         issuer = self
@@ -36,8 +39,23 @@ class Issuer:
             def do_GET(self):
                 issuer.fetch_count += 1
                 issuer.is_answering.wait()
-                body = json.dumps({"keys": [key.as_dict(private=False) for key in issuer.keys]}).encode()
-                self.send_response(issuer.status)
+                self.reply(
+                    issuer.status, {"keys": [key.as_dict(private=False) for key in issuer.keys]} | issuer.discovered
+                )
+
+            def do_POST(self):
+                """Redeems any code, for a client that shows its secret by the Basic scheme only."""
+                form = self.rfile.read(int(self.headers["Content-Length"]))
+                issuer.redemption_count += 1
+                is_known = self.headers["Authorization"] == basic("martlet", "a%3Ab") and b"client_secret" not in form
+                self.reply(
+                    200 if is_known else 401,
+                    {"access_token": issuer.token()} if is_known else {"error": "invalid_client"},
+                )
+
+            def reply(self, status, content):
+                body = json.dumps(content).encode()
+                self.send_response(status)
                 self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
                 self.wfile.write(body)

@@ -21,6 +21,8 @@ moduleload back_mdb
 moduleload memberof
 # As Active Directory does, it lets a name without a password in.
 allow bind_anon_dn
+# And it limits a page, but not their sum.
+sizelimit size=500 size.prtotal=unlimited
 TLSCertificateFile {certificate}
 TLSCertificateKeyFile {key}
 database mdb

@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import neo4j
 import pytest
+from active_directory import ActiveDirectory
 from conftest import COUNT, WHO, Authority, audit_lines, code_of, driver_of, refusal_to_start, rows
 from harness import basic, free_ports, until
 from slapd import BASE, SYSTEM, group_of
@@ -100,7 +101,10 @@ def test_tls_needs_the_right_certificate(start, directory, authority, tmp_path, 
     way = {"use_starttls": "true"} if starts_tls else {"host": directory.secure_url}
     server = start(directory.settings(**way) | {"martlet.security.ldap.ca_file": authority.file})
     assert status_of(server, *ADA) == 200
-    for identity in (authority.issue("elsewhere", address="10.1.2.3"), Authority(tmp_path, "other").issue("untrusted")):
+    for identity in (
+        authority.issue("elsewhere", address="IP:10.1.2.3"),
+        Authority(tmp_path, "other").issue("untrusted"),
+    ):
         directory.end()
         directory.identity = identity
         directory.start()
@@ -172,3 +176,76 @@ def test_an_open_connection_follows_the_directory(start, directory):
         until("the same holds over Bolt", is_refused)
         directory.start()
         assert session.run(WHO).values() == [["ada", ["reader", "publisher"]]]
+
+
+def test_groups_are_compared_by_meaning_and_missing_roles_are_named(start, directory):
+    mapping = '"CN=staff, OU=Groups, DC=example, DC=com"=reader,contractor; writers=editor'
+    server = start(
+        directory.settings(**{"authorization.group_to_role_mapping": mapping})
+        | {"martlet.security.role.suport.query_timeout": "1s"}
+    )
+    assert server.connect(basic(*ADA)).rows(WHO) == [["ada", ["reader"]]]
+    warning = lambda: json.loads(server.connect().ask("/hastatus")[1]).get("warning")
+    assert "contractor, suport" in warning() and "contractor, suport" in server.log()
+    assert 'no user of the directory is in the group "writers"' in server.log()
+    for role in ("contractor", "suport"):
+        server.connect().rows(f"CREATE ROLE {role}")
+    assert warning() is None
+    assert "still name" in server.connect().ask("/db/neo4j/query/v2", {"statement": "DROP ROLE contractor"})[1]
+
+
+def test_groups_are_read_in_ranges_or_the_login_is_refused(start):
+    with ActiveDirectory([f"CN=g{number},DC=example" for number in range(3200)]) as directory:
+        server = start(directory.settings('"cn=g0,dc=example"=reader; "cn=g3199,dc=example"=editor'))
+        assert server.connect(basic(*ADA)).rows(WHO) == [["ada", ["reader", "editor"]]]
+        directory.withholds = True
+        assert status_of(server, "bo") == 503
+        assert "it does not send memberof;range=1500-*" in server.log()
+
+
+def test_groups_are_searched_in_pages(start, directory):
+    directory.end()
+    directory.start({f"g{number}": ["ada"] for number in range(520)} | {"Staff": ["ada"]})
+    searches = {
+        "authorization.user_search_base": BASE,
+        "authorization.nested_groups_enabled": "true",
+        "authorization.nested_groups_search_filter": "(member={0})",
+    }
+    assert start(directory.settings(**searches)).connect(basic(*ADA)).rows(WHO) == [["ada", ["reader"]]]
+
+
+def test_a_burst_of_right_passwords_waits(start):
+    with ActiveDirectory(["CN=staff,DC=example"]) as directory, ThreadPoolExecutor(150) as pool:
+        directory.delay = 0.2
+        server = start(directory.settings('"cn=staff,dc=example"=reader') | {"dbms.security.ldap.read_timeout": "3s"})
+        assert set(pool.map(lambda number: status_of(server, f"user{number}"), range(150))) == {200}
+
+
+@pytest.mark.parametrize("name", ["localhost", socket.getfqdn()])
+def test_localhost_is_checked_by_its_own_name_or_by_the_machines(start, directory, authority, name):
+    directory.end()
+    directory.identity = authority.issue(
+        "named", address=f"DNS:{name},DNS:{name if name == 'localhost' else socket.gethostname()}"
+    )
+    directory.start()
+    settings = directory.settings(host=f"ldaps://localhost:{directory.secure_port}")
+    assert status_of(start(settings | {"martlet.security.ldap.ca_file": authority.file}), *ADA) == 200
+
+
+def test_a_removed_user_is_forgotten_on_command_or_never_remembered(start, directory):
+    server = start(directory.settings())
+    kept = server.connect(basic(*ADA))
+    with driver_of(server, ADA) as driver:
+        assert rows(driver, WHO) == kept.rows(WHO) == [["ada", ["reader", "publisher"]]]
+        directory.end()
+        directory.start({"Staff": ["bo"]})
+        assert status_of(server, *ADA) == 200
+        server.connect().rows("CALL dbms.security.clearAuthCache()")
+        assert rows(driver, WHO) == kept.rows(WHO) == [["ada", []]]
+
+    server.end()
+    server.configure({"dbms.security.ldap.authentication.cache_enabled": "false"})
+    assert status_of(server.start().ready(), "bo") == 200
+    directory.end()
+    directory.start({})
+    assert status_of(server, "bo") == 403

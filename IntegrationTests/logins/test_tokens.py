@@ -8,23 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 import neo4j
 import pytest
-from conftest import COUNT, WHO, audit_lines, code_of, driver_of, make_user, refusal_to_start, rows
+from conftest import COUNT, WHO, audit_lines, bearer, code_of, driver_of, make_user, refusal_to_start, rows
 from harness import Connection, until
-from issuer import ALGORITHMS, Issuer, encoded, make_key
+from issuer import ALGORITHMS, encoded, make_key
 
 pytestmark = pytest.mark.filterwarnings("ignore::joserfc.errors.SecurityWarning")
 OWN = "martlet.security.oidc.own."
-
-
-@pytest.fixture
-def issuer():
-    issuer = Issuer()
-    yield issuer
-    issuer.close()
-
-
-def bearer(server, token):
-    return server.connect(f"Bearer {token}")
 
 
 def outcomes(server, token):

@@ -38,3 +38,23 @@ def test_a_refusal_is_audited(handle):
     for line in lines_with(handle, mark):
         assert line["user"] == handle.user
         assert line["outcome"] != "success"
+
+
+@promise(without={"admin": "is refused nothing"})
+def test_a_refusal_is_audited_with_the_database_and_the_privilege(handle):
+    refusals = lambda: [
+        line for line in handle.deployment.audited() if (line["event"], line.get("user")) == ("refusal", handle.user)
+    ]
+    count = len(refusals())
+    with refused("Forbidden"):
+        handle.run("CREATE INDEX FOR (n:Item) ON (n.k)")
+    line = until("the audit log has it", lambda: refusals()[count:], 30)[-1]
+    assert line["database"] == handle.database and "lacks the privilege" in line["reason"]
+
+
+@promise(needs=["CREATE INDEX ON DATABASE {db}"], without=NO_USER)
+def test_an_effect_is_audited_with_its_resolved_name(handle):
+    name = "index" + uuid.uuid4().hex
+    handle.run("CREATE INDEX $name FOR (n:Item) ON (n.k)", name=name)
+    [line] = lines_with(handle, name)
+    assert (line["event"], line["user"], line["database"]) == ("effect", handle.user, handle.database)

@@ -88,7 +88,10 @@ def fill(server):
 @pytest.fixture(scope="session")
 def browser():
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=os.environ.get("CHROMIUM", "/usr/bin/chromium"))
+        # So tests can serve the pages of other sites.
+        rules = "--host-resolver-rules=MAP *.test 127.0.0.1"
+        program = os.environ.get("CHROMIUM", "/usr/bin/chromium")
+        browser = playwright.chromium.launch(executable_path=program, args=[rules])
         yield browser
         browser.close()
 
@@ -121,3 +124,10 @@ def open_page(browser, request):
 
 def is_own(address, server, others):
     return address.startswith((server.page[: -len("webadmin/")], "blob:", "data:", *others))
+
+
+def enter_password(page, name, password):
+    page.get_by_label("User", exact=True).fill(name)
+    page.get_by_label("Password", exact=True).fill(password)
+    page.keyboard.press("Enter")
+    return page

@@ -139,6 +139,7 @@ def soak() -> list[Stage]:
         suite("rest_clients", "openapi"),
         suite("access", "-k", "test_described"),
         suite("access", "-k", "test_random_privileges", MARTLET_ROUNDS="500", MARTLET_SEED="100"),
+        suite("access", "-k", "test_random_roles", MARTLET_ROUNDS="300", MARTLET_SEED="100"),
         swift("restricted", "--filter", "Restricted", variables=MANY_PRIVILEGES),
         Group("thread-sanitizer", sanitize.split(), sanitizer),
         *(swift(name, "--filter", name, variables={"MARTLET_FUZZ_SECONDS": "300"}) for name in suites),

@@ -86,7 +86,7 @@ extension MemberCore {
                 case .capturedChanges: (.captureUnsupported, "changes cannot be captured")
                 case .databases: (.unsupportedAdministration, "there cannot be a second database")
                 case .roles: (.unsupportedAdministration, "there cannot be custom roles or privileges")
-                case .aliases: (.unsupportedAdministration, "a database cannot have an alias")
+                case .aliases: (.unsupportedAdministration, "a database cannot have an alias, nor a privilege a date")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

@@ -13,6 +13,8 @@ extension ExecutionControl {
 
     var policy: DatabasePolicy { administration?.policy ?? DatabasePolicy() }
 
+    var accessPolicy: AccessPolicy { administration?.accessPolicy ?? AccessPolicy() }
+
     /// The users of the server. A transaction in the database that has them also sees its own changes.
     func accounts(in transaction: Transaction) throws(GraphError) -> Accounts {
         guard let ownDatabase, !ownDatabase.holdsAdministration else { return transaction.accounts }

@@ -55,6 +55,7 @@ package struct ListedDatabase: Sendable {
 /// What belongs to a server, and not to one of its databases.
 package protocol ServerAdministration: AnyObject, Sendable {
     var policy: DatabasePolicy { get }
+    var accessPolicy: AccessPolicy { get }
     var defaultNames: DefaultDatabaseNames { get }
     /// The users, as they are committed now. Throws `.unavailable` while there is no store to ask.
     func accounts() throws(GraphError) -> Accounts

@@ -9,6 +9,8 @@ package struct Access: Sendable, Equatable {
     private enum Standing: Sendable, Equatable {
         case unrestricted
         case nobody
+        /// A web page of another site, at a server where nobody logs in.
+        case foreignPage
         case user(Role?, mustChangePassword: Bool)
     }
 
@@ -36,7 +38,9 @@ package struct Access: Sendable, Equatable {
     package private(set) var home: String?
     /// The privileges of each role of a restricted user; empty for all others.
     private var grants: [[Grant]] = []
-    /// See ``within(_:isHome:)``.
+    /// Whether the user has a role beside the built-in ones and `PUBLIC`.
+    package private(set) var hasCustomRoles: Bool = false
+    /// See ``within(_:isHome:needsEveryLabel:)``.
     private var resolved: Rights?
     /// nil for most users.
     private var particulars: Particulars?
@@ -54,6 +58,12 @@ package struct Access: Sendable, Equatable {
     /// For a sender who has not logged on.
     package static let nobody = Access(.nobody, user: "")
 
+    /// For a web page that may only read. Its origin serves as its name, so it owns nobody else's transactions and named graphs.
+    package static func foreignPage(of origin: String) -> Access { Access(.foreignPage, user: origin) }
+
+    /// nil for anybody but such a page.
+    package var foreignOrigin: String? { standing == .foreignPage ? user : nil }
+
     /// What the owner of an account may do; the same as for nobody while the account is suspended.
     package init(of account: Account, _ roles: CustomRoles = CustomRoles()) {
         self.init(
@@ -62,7 +72,8 @@ package struct Access: Sendable, Equatable {
             user: account.name)
         home = account.home
         guard !account.isSuspended, !account.customRoles.isEmpty || roles.isPublicChanged else { return }
-        grants = (account.roleNames + [CustomRoles.publicName]).compactMap { roles[$0] }
+        hasCustomRoles = !account.customRoles.isEmpty
+        grants = roles.held(by: account.roleNames).map(\.grants)
     }
 
     /// What a user without an account may do.
@@ -72,12 +83,23 @@ package struct Access: Sendable, Equatable {
         self.init(.user(builtIn.max(), mustChangePassword: false), user: name)
         particulars = Particulars(voucher: voucher)
         guard builtIn.count < names.count || roles.isPublicChanged else { return }
-        grants = (names + [CustomRoles.publicName]).compactMap { roles[$0] }
+        hasCustomRoles = builtIn.count < names.count
+        grants = roles.held(by: names).map(\.grants)
+    }
+
+    /// What a user may do whom an identity provider knows, and whose roles are those of an account.
+    init(of account: Account, _ voucher: Voucher, _ roles: CustomRoles) {
+        var account = account
+        account.mustChangePassword = false
+        self.init(of: account, roles)
+        particulars = Particulars(voucher: voucher)
     }
 
     /// Without `PUBLIC`.
     package func roleNames(in accounts: Accounts) -> [String] {
-        if let voucher = particulars?.voucher { return accounts.roles.existing(among: voucher.roleNames) }
+        if let voucher = particulars?.voucher, !voucher.isForAccount {
+            return accounts.roles.existing(among: voucher.roleNames)
+        }
         return accounts[user]?.roleNames ?? []
     }
 
@@ -137,13 +159,13 @@ package struct Access: Sendable, Equatable {
     package var isAdministrator: Bool { role == .admin && rights?.allows(.removePrivilege) ?? true }
 
     /// What the same user may do in one database.
-    package func within(_ database: DatabaseID, isHome: Bool) -> Access {
+    package func within(_ database: DatabaseID, isHome: Bool, needsEveryLabel: Bool = false) -> Access {
         guard isRestricted else { return self }
         var access = self
         access.resolved = Rights(
             grants.joined().filter {
                 $0.scope == .all || $0.scope == .database(database) || $0.scope == .home && isHome
-            })
+            }, needsEveryLabel: needsEveryLabel)
         return access
     }
 
@@ -185,6 +207,14 @@ package struct Access: Sendable, Equatable {
 
     // MARK: All users
 
+    /// Whether it depends on the users and roles.
+    package var isOfUser: Bool { if case .user = standing { true } else { false } }
+
+    /// Limits do not count.
+    package func hasSameRights(as other: Access) -> Bool {
+        standing == other.standing && home == other.home && grants == other.grants
+    }
+
     /// What the same user may do now, for work that commits more than once. A store without accounts has no say.
     package func renewed(from accounts: Accounts) -> Access {
         guard case .user = standing, !accounts.isEmpty else { return self }
@@ -209,6 +239,7 @@ package struct Access: Sendable, Equatable {
         switch standing {
         case .unrestricted: .admin
         case .nobody: nil
+        case .foreignPage: .reader
         case .user(let role, _): role
         }
     }
@@ -231,6 +262,12 @@ package struct Access: Sendable, Equatable {
         switch standing {
         case .unrestricted: return nil
         case .nobody: return Self.unauthorized
+        case .foreignPage:
+            if privilege <= .read { return nil }
+            return GraphError(
+                .forbidden,
+                "a web page of \(user) may only read here: if it is to \(privilege.action), add its origin to martlet.http.allowed_origins, or have clients log in"
+            )
         case .user(let role, let mustChangePassword):
             if privilege == .ownPassword { return nil }
             if mustChangePassword {

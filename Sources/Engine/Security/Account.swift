@@ -21,13 +21,13 @@ package struct Account: Sendable, Equatable {
         _ name: String, password: PasswordHash, mustChangePassword: Bool, isSuspended: Bool = false,
         roles: Set<Role> = []
     ) throws(GraphError) {
-        try Self.requireValid(name, as: "a username")
         self.name = name
         self.password = password
         passwordID = .random(in: .min ... .max)
         self.mustChangePassword = mustChangePassword
         self.isSuspended = isSuspended
         self.roles = roles
+        try requireValidName()
     }
 
     /// As it was stored.
@@ -70,6 +70,19 @@ package struct Account: Sendable, Equatable {
     package static let passwordCharacterCountMinimum = 8
     /// Longer ones only cost time.
     package static let passwordByteCountMaximum = 1024
+
+    /// A suspended account shuts an external user out, so it can have any name that such a user has.
+    func requireValidName() throws(GraphError) {
+        guard isSuspended else { return try Self.requireValid(name, as: "the name of a user who is not suspended") }
+        // The order of unassigned characters may change with the version of Unicode.
+        let isPrintable = name.unicodeScalars.allSatisfy {
+            ![.control, .unassigned].contains($0.properties.generalCategory)
+        }
+        guard isPrintable, (1...Self.nameByteCountMaximum).contains(name.utf8.count) else {
+            throw GraphError(
+                .argumentError, "a username has 1 to \(Self.nameByteCountMaximum) bytes of printable characters")
+        }
+    }
 
     /// Names have the characters that Neo4j allows. HTTP divides name and password by a colon.
     static func requireValid(_ name: String, as what: String) throws(GraphError) {

@@ -2,7 +2,7 @@ package import GraphModel
 
 /// All users and roles of a database as of one transaction. They are the same on every member of a cluster.
 package struct Accounts: Sendable, Equatable {
-    // Names are ASCII, so that Swift's comparison of strings is exact.
+    // The names of active users are ASCII, so that Swift's comparison of strings is exact.
     private var byName: [String: Account] = [:]
     package var roles: CustomRoles = CustomRoles()
 
@@ -26,9 +26,12 @@ package struct Accounts: Sendable, Equatable {
     /// has another password.
     ///
     /// The name of an account belongs to its owner alone. Whoever can choose a name at a provider must not get that account's
-    /// transactions, tokens or password.
+    /// transactions, tokens or password, unless the operator has said that its users are the owners.
     package func access(of login: Login) -> Access? {
-        if let voucher = login.voucher { return isActive(login) ? Access(of: login.name, voucher, roles) : nil }
+        if let voucher = login.voucher {
+            guard isActive(login) else { return nil }
+            return byName[login.name].map { Access(of: $0, voucher, roles) } ?? Access(of: login.name, voucher, roles)
+        }
         guard let account = byName[login.name], account.passwordID == login.passwordID, !account.isSuspended else {
             return nil
         }
@@ -37,8 +40,10 @@ package struct Accounts: Sendable, Equatable {
 
     /// Whether the account of someone who has logged on is still there and not suspended, whatever its password is now.
     package func isActive(_ login: Login) -> Bool {
-        guard let account = byName[login.name] else { return login.voucher != nil }
-        return login.voucher == nil && !account.isSuspended
+        let needsAccount = login.voucher?.isForAccount ?? true
+        guard let account = byName[login.name] else { return !needsAccount }
+        // Swift takes some other strings for equal to one in ASCII.
+        return needsAccount && !account.isSuspended && codeUnitsEqual(account.name, login.name)
     }
 
     // MARK: Changes by commands
@@ -62,6 +67,7 @@ package struct Accounts: Sendable, Equatable {
             throw GraphError(.argumentError, "Failed to alter the specified user '\(name)': User does not exist.")
         }
         body(&account)
+        try account.requireValidName()
         try replace(name, by: account)
     }
 

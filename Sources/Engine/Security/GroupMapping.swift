@@ -8,7 +8,9 @@ package struct GroupMapping: Sendable, Equatable {
     private let entries: [Entry]
 
     /// Reads `group=role,role; "a,b=c",group=role`. A name with one of these marks stands in quotes. nil for another text.
-    package init?(_ text: String) {
+    package init?(_ written: String) {
+        // A variable may have the lines of a file.
+        let text = written.replacing("\\\n", with: " ").replacing("\\\r\n", with: " ")
         var entries: [Entry] = []
         guard text.count(where: { $0 == "\"" }).isMultiple(of: 2) else { return nil }
         for entry in Self.split(text[...], at: ";") where !entry.isEmpty {
@@ -19,6 +21,9 @@ package struct GroupMapping: Sendable, Equatable {
         guard !entries.isEmpty else { return nil }
         self.entries = entries
     }
+
+    package var groupNames: [String] { entries.flatMap(\.groups) }
+    package var allRoleNames: Set<String> { Set(entries.flatMap(\.roles)) }
 
     /// - Parameter isMember: whether the user is in a group.
     package func roleNames(where isMember: (String) -> Bool) -> Set<String> {

@@ -40,8 +40,11 @@ package final class Voucher: Sendable, Equatable {
     package let roleNames: Set<String>
     /// Milliseconds since 1970.
     package let expiresAt: Int64
+    /// Whether the user has the roles of the account with the same name instead, and needs one.
+    package let isForAccount: Bool
 
-    package init(_ source: Source, roleNames: Set<String>, expiresAt: Int64) {
+    package init(_ source: Source, roleNames: Set<String>, expiresAt: Int64, isForAccount: Bool = false) {
+        self.isForAccount = isForAccount
         self.source = source
         self.roleNames = roleNames
         self.expiresAt = expiresAt
@@ -49,5 +52,6 @@ package final class Voucher: Sendable, Equatable {
 
     package static func == (left: Voucher, right: Voucher) -> Bool {
         left.source == right.source && left.roleNames == right.roleNames && left.expiresAt == right.expiresAt
+            && left.isForAccount == right.isForAccount
     }
 }

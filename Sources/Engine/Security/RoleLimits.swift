@@ -6,6 +6,8 @@ package struct RoleLimit: Sendable, Equatable {
     package var queryByteCount: Int?
     /// Of the changes of one transaction.
     package var transactionByteCount: Int?
+    /// Of the named graphs of each user in a database.
+    package var graphByteCount: Int?
     /// Of all its users together.
     package var transactionCount: Int?
 
@@ -21,6 +23,7 @@ package struct RoleLimits: Sendable, Equatable {
     package var queryTimeout: Milliseconds? { lowest(\.queryTimeout) }
     package var queryByteCount: Int? { lowest(\.queryByteCount) }
     package var transactionByteCount: Int? { lowest(\.transactionByteCount) }
+    package var graphByteCount: Int? { lowest(\.graphByteCount) }
 
     private func lowest<Amount: Comparable>(_ kind: (RoleLimit) -> Amount?) -> Amount? {
         byRole.values.compactMap(kind).min()

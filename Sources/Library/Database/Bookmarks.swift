@@ -61,7 +61,7 @@ package struct Bookmark: Sendable {
         }
     }
 
-    private mutating func include(_ transactionID: TransactionID, of database: DatabaseID) {
+    package mutating func include(_ transactionID: TransactionID, of database: DatabaseID) {
         let latest = max(self[database] ?? transactionID, transactionID)
         if database == .default { ofDefault = latest } else { ofOthers[database] = latest }
     }

@@ -321,19 +321,7 @@ extension Database {
         // What failed for a moment, or in a brief try, runs again.
         guard !control.isBrief, query.changesAdministration || error?.code == .forbidden, !(error?.isRetryable ?? false)
         else { return }
-        options.noteStatement?(query.changesAdministration ? query.text : "a statement", control.origin, error)
-    }
-
-    /// What tells the audit log, once the outcome of the commit is known, of the changes of the schema that no
-    /// statement's text has shown; nil when there are none.
-    func auditOfHiddenChanges(in transaction: Transaction) -> (@Sendable (GraphError?) -> Void)? {
-        guard transaction.hasHiddenSchemaChanges, let note = options.noteStatement else { return nil }
-        let descriptions = SchemaChangeList(of: transaction).descriptions
-        let origin = transaction.author as? QueryOrigin
-        return { error in
-            guard error == nil || error?.code == .outcomeUnknown else { return }
-            for description in descriptions { note(description, origin, error) }
-        }
+        AuditTrail(of: self).note(query.changesAdministration ? query.text : "a statement", of: control.origin, error)
     }
 }
 

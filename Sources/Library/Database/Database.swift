@@ -35,9 +35,8 @@ public final class Database: Sendable {
         public var isReadOnly = false
         /// Makes the hashes of users' passwords; nil where none can be made.
         package var passwords: (any PasswordHasher)?
-        /// Told of each statement that changes users or the schema, when it has run, and of each that its sender may not
-        /// run. Texts hold no passwords.
-        package var noteStatement: (@Sendable (_ text: String, QueryOrigin?, GraphError?) -> Void)?
+        /// Is told of each change of users or the schema, and of each statement that its sender may not run.
+        package var audit: (@Sendable (AuditNote) -> Void)?
         /// Is told of every other statement, each time that it has run.
         package var noteDataStatement:
             (@Sendable (PreparedQuery, _ database: String, QueryOrigin?, GraphError?) -> Void)?
@@ -190,6 +189,7 @@ public final class Database: Sendable {
             status.isReadOnly = true
             status.obstacle = status.obstacle ?? .readOnlySetting
         }
+        if status.obstacle == nil, !context.databases.hasCurrentAccounts { status.obstacle = .usersStale }
         return status
     }
 

@@ -24,6 +24,11 @@ extension DatabaseStatus {
             description: "the disks are full: writes that add data are refused, and deletions go on",
             nextStep: "delete data or enlarge the disks; writes resume by themselves")
 
+        static let usersStale: Self = Self(
+            code: "users_stale", summary: "the users are out of date",
+            description: "this member takes no writes: its users are older than martlet.security.privileges_max_age",
+            nextStep: "bring back the master of the database system, or mend the network")
+
         static let memberStalled = Self(
             code: "member_stalled", summary: "the member stands still",
             description: "this member takes no part in the cluster: it waits for its disk, or for a processor",

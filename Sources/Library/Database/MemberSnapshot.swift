@@ -20,8 +20,6 @@ struct MemberSnapshot: Sendable {
     var behindSince: Instant?
     /// When this member last heard a master, or was one.
     var heardMasterAt: Instant?
-    /// When it last heard a master, or had a master's lease.
-    var inTouchAt: Instant?
     var startedAt: Instant?
     var isCopying = false
     var hasStore = false
@@ -223,7 +221,6 @@ struct MemberSnapshot: Sendable {
     /// Takes over what outlasts a round.
     mutating func follow(_ previous: MemberSnapshot) {
         hasJoined = previous.hasJoined || isLeftAlone || heardMasterAt != nil || claimEnd != nil
-        inTouchAt = role == .master ? takenAt : followed != nil ? heardMasterAt : previous.inTouchAt
         obstructedSince = obstacle == nil || obstacle == .readOnly ? nil : previous.obstructedSince ?? takenAt
         roleSince = role == previous.role ? previous.roleSince ?? wallClockMilliseconds() : wallClockMilliseconds()
         lastUpdate = applied != previous.applied && followed != nil ? wallClockMilliseconds() : previous.lastUpdate

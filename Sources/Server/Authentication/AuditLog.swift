@@ -16,6 +16,8 @@ package final class AuditLog: Sendable {
         case refusal
         /// Somebody has changed users, the schema or the cluster, or could not.
         case change
+        /// A commit has changed a user, a role, a database or the schema.
+        case effect
         /// A statement or a route has read or written data, or could not.
         case data
         /// The server has started, with these settings.
@@ -96,6 +98,7 @@ package final class AuditLog: Sendable {
         if let database { json.field("database", database) }
         json.field("outcome", error?.code.name ?? "success")
         json.field("detail", event == .data ? Self.shortened(detail) : detail)
+        if event == .refusal, let error { json.field("reason", Self.shortened(error.message)) }
         json.endObject()
         let line = json.bytes + [UInt8(ascii: "\n")]
         let isFirst = queue.withLock { queue -> Bool in

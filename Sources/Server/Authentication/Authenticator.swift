@@ -36,7 +36,7 @@ package final class Authenticator: Sendable {
     /// - Parameters:
     ///   - accounts: the users of this moment; throws while there is no store to ask.
     ///   - omitted: a check that a test leaves out.
-    ///   - areCurrent: whether the accounts are recent enough for restricted users.
+    ///   - areCurrent: whether the accounts are recent enough for users with custom roles.
     package init(
         _ passwords: PasswordThread, limiter: LoginLimiter = LoginLimiter(),
         accounts: @escaping @Sendable () throws(GraphError) -> Accounts,
@@ -71,13 +71,18 @@ package final class Authenticator: Sendable {
             else { return nil }
         }
         if let voucher = login.voucher,
-            voucher.expiresAt <= wallClockMilliseconds() - (isUnderWay ? Self.graceMilliseconds : 0)
+            isUnderWay ? voucher.expiresAt <= wallClockMilliseconds() - Self.graceMilliseconds : hasEnded(voucher)
         {
             if voucher.source == .identityProvider { throw .expiredToken }
             return nil
         }
         guard let access = accounts.access(of: login) else { return nil }
         return try serving(access.omitting(omitted), as: impersonated, accounts)
+    }
+
+    /// Whether no new work may begin with it.
+    package func hasEnded(_ voucher: Voucher) -> Bool {
+        voucher.expiresAt <= wallClockMilliseconds() || providers.directory?.hasForgotten(voucher) == true
     }
 
     /// What a client may do in the name of another user. Throws as ``access(of:as:isUnderWay:)`` does.
@@ -90,7 +95,7 @@ package final class Authenticator: Sendable {
         var access = client
         if let impersonated { access = try client.impersonating(impersonated, in: accounts) }
         // Administrators are needed to mend the cluster.
-        if client.isRestricted || access.isRestricted, !areAccountsCurrent(),
+        if client.hasCustomRoles || access.hasCustomRoles, !areAccountsCurrent(),
             !client.isAdministrator || !access.isAdministrator
         {
             throw Self.outOfTouch
@@ -100,7 +105,7 @@ package final class Authenticator: Sendable {
 
     private static let outOfTouch: GraphError = GraphError(
         .unavailable,
-        "this member has heard no master within martlet.security.privileges_max_age, and may not know your privileges: ask another member"
+        "this member has heard nothing of the users from their master within martlet.security.privileges_max_age, and may not know your privileges: ask another member"
     )
 
     /// Whether somebody who has logged on may hear the rest of an answer: unlike ``access(of:)`` this does not ask for the

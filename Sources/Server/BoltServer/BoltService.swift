@@ -6,6 +6,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import Glibc
 internal import QueryEngine
+package import Security
 internal import Synchronization
 public import Transport
 
@@ -39,6 +40,8 @@ public final class BoltService: Sendable {
         /// Knows the users; nil while authentication is off.
         package var authenticator: Authenticator?
         package var audit: AuditLog?
+        /// The web pages that may write while authentication is off, beside those of loopback.
+        package var allowedOrigins: WebOrigins = WebOrigins()
         /// 0 is no limit.
         package var connectionCountMaximum = 0
         /// Whether members, too, name only the address that the client has used.
@@ -122,7 +125,8 @@ public final class BoltService: Sendable {
             defaultDatabase: database,
             messageByteCountMaximum: options.messageByteCountMaximum,
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
-            authenticator: options.authenticator, audit: options.audit, isBehindProxy: options.routesAtServer,
+            authenticator: options.authenticator, audit: options.audit, allowedOrigins: options.allowedOrigins,
+            isBehindProxy: options.routesAtServer,
             relays: options.relays,
             routes: { [weak self] status, request in
                 guard let self else { return RoutingTable(alone: "") }
@@ -197,6 +201,7 @@ struct BoltBackend: Sendable {
     /// nil while authentication is off.
     let authenticator: Authenticator?
     let audit: AuditLog?
+    let allowedOrigins: WebOrigins
     /// Whether routing tables name only the address that the client has used.
     let isBehindProxy: Bool
     let relays: Relays?

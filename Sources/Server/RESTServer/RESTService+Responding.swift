@@ -28,10 +28,13 @@ extension RESTService {
         if case .success(let found) = found, found.takesBody {
             incoming = try await read(head, connection, maximum: bodyByteCountMaximum(found))
         }
-        let result = await answer(head, found, incoming, origin)
+        let result: Result<Answer, GraphError> =
+            if let preflight = sharing.preflight(head) { .success(preflight) } else {
+                await answer(head, found, incoming, origin)
+            }
         audit(head, found, origin, result)
         let database = (try? found.get().database.get()) ?? database
-        let answer: Answer
+        var answer: Answer
         switch result {
         case .success(let made):
             // The last look before the answer leaves: a process that was stopped may have waited here for minutes.
@@ -39,6 +42,7 @@ extension RESTService {
             answer = refusal.map { self.answer(to: $0, head, found) } ?? made
         case .failure(let error): answer = self.answer(to: error, head, found)
         }
+        answer.headers += sharing.fields(for: head)
         defer {
             metrics.record(
                 route: (try? found.get())?.resource, status: answer.status.code,

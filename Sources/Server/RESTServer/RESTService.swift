@@ -43,6 +43,8 @@ public final class RESTService: Sendable {
         /// Origins of web pages that may change something here, beside this server's own: `https://app.example.com`,
         /// `null` for pages without one, `*` for all.
         public var allowedOrigins: [String] = []
+        /// Those whose pages may read answers, in the same form.
+        package var corsOrigins: [String] = []
         /// Whether answers carry this member's role and epoch.
         public var isClustered = false
         /// Knows the users; nil while authentication is off.
@@ -98,6 +100,7 @@ public final class RESTService: Sendable {
     let metrics: RequestMetrics
     let dateHeader = DateHeader()
     let originGuard: OriginGuard
+    let sharing: CrossOriginSharing
     let access: RequestAccess
     let discovery: DiscoveryDocument
     private let draining: DrainingFlag
@@ -130,6 +133,7 @@ public final class RESTService: Sendable {
         self.options = options
         self.logger = logger
         discovery = DiscoveryDocument(edition: database.context.databases.policy.edition.rawValue)
+        sharing = CrossOriginSharing(origins: WebOrigins(options.corsOrigins))
         originGuard = OriginGuard(allowed: options.allowedOrigins)
         access = RequestAccess(
             options.authenticator, rules: options.rules, audit: options.audit, databases: database.context.databases)
@@ -181,7 +185,10 @@ public final class RESTService: Sendable {
         CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
         ModeRoutes(database: database).add(to: &table)
         UserRoutes(database: database).add(to: &table)
-        LoginRoutes(providers: options.authenticator?.providers ?? Providers()).add(to: &table)
+        LoginRoutes(
+            providers: options.authenticator?.providers ?? Providers(), isRequired: options.authenticator != nil
+        )
+        .add(to: &table)
         activity = ActivityRecorder(
             database: database, file: options.activityFile, logger: logger, metrics: { requests.metrics })
         ConsoleRoutes(

@@ -128,6 +128,25 @@ import Testing
         }
     }
 
+    @Test func theRecordCountsTheLinesThatItHasDropped() throws {
+        let directory = try TemporaryDirectory()
+        let later = directory.path + "/later"
+        // Its first line cannot be written, and its thread stands still while it tells of that.
+        let state = Monitor((isHeld: false, isFree: false))
+        let audit = AuditLog(path: later + "/audit.jsonl", byteCountMaximum: .max) { _ in
+            state.change { $0.isHeld = true }
+            _ = state.wait { $0.isFree ? true : nil }
+        }
+        audit.record(.start, "", "", nil, "")
+        _ = state.wait { $0.isHeld ? true : nil }
+        for _ in 0..<20 { audit.record(.change, "", "", nil, String(repeating: "x", count: 1 << 20)) }
+        try POSIXFileSystem().createDirectory(later)
+        state.change { $0.isFree = true }
+        audit.close()
+        let end = try POSIXFileSystem().readAll(later + "/audit.jsonl").suffix(100)
+        #expect(String(decoding: end, as: UTF8.self).hasSuffix("{\"event\":\"lost\",\"lines\":4}\n"))
+    }
+
     @Test func theRecordHasLoginsAndRefusals() async throws {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/audit.jsonl"

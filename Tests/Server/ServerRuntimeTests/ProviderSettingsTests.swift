@@ -9,11 +9,11 @@ import Testing
         chosen, oidc + "audience=us", oidc + "well_known_discovery_uri=https://firm.invalid/d",
     ]
 
-    private func load(_ lines: [String]) throws -> Configuration {
+    private func load(_ lines: [String], _ environment: [String: String] = [:]) throws -> Configuration {
         let overrides = lines.map { line in
             (key: String(line.prefix { $0 != "=" }), value: String(line.drop { $0 != "=" }.dropFirst()))
         }
-        return try Configuration(file: nil, environment: [:], overrides: overrides)
+        return try Configuration(file: nil, environment: environment, overrides: overrides)
     }
 
     static let refused: [([String], String)] = [
@@ -23,7 +23,8 @@ import Testing
         (complete + ["martlet.security.oidc.firm.algorithms=RS256,HS256"], "algorithms=RS256,HS256 is not valid"),
         (complete + [oidc + "get_groups_from_user_info=true"], "allowed: false"),
         (complete + [oidc + "params=client_id=us;client_secret=x"], "without a client_secret"),
-        (complete + ["dbms.security.authorization_providers=native"], "who has checked the login"),
+        (complete + ["dbms.security.authorization_providers=oidc-firm"], "who has checked the login"),
+        (complete + [oidc + "claims.groups=g", oidc + "group_to_role_mapping=a=reader"], "is not understood"),
         (complete + ["dbms.security.require_local_user=true"], "have no account"),
         (["dbms.security.authentication_providers=plugin-x"], "native, ldap and oidc-NAME"),
         (
@@ -32,6 +33,31 @@ import Testing
         ),
         (["martlet.security.role.own.max_transactions=0"], "1 to 1000000"),
     ]
+
+    @Test(arguments: [
+        ("MARTLET_DBMS_SECURITY_OIDC_MY_FIRM_AUTH_PARAMS", "a=b", "dbms.security.oidc.My-Firm.auth_params"),
+        ("MARTLET_DBMS_SECURITY_OIDC_OTHER_AUTH_PARAMS", "a=b", "dbms.security.oidc.other.auth_params"),
+        ("MARTLET_MARTLET_SECURITY_ROLE_PUBLIC_QUERY_MEMORY", "1M", "martlet.security.role.PUBLIC.query_memory"),
+        ("MARTLET_MARTLET_DATABASE_SALES_CORES", "1", "martlet.database.sales.cores"),
+    ])
+    func aVariableSetsAKeyOfAFamily(variable: String, value: String, key: String) throws {
+        let lines = Self.complete.map {
+            $0.replacing("oidc.firm", with: "oidc.My-Firm").replacing("oidc-firm", with: "oidc-My-Firm")
+        }
+        #expect(try load(lines, [variable: value]).dump.contains("\(key)=\(value)  # environment"))
+    }
+
+    @Test(arguments: [
+        "MARTLET_DBMS_SECURITY_OIDC_FIRM_GROUP_TO_ROLE_MAPPING",
+        "MARTLET_DBMS_SECURITY_OIDC_FIRM_AUTHORIZATION_GROUP__TO__ROLE__MAPPING",
+        "NEO4J_DBMS_SECURITY_OIDC_FIRM_AUTHORIZATION_GROUP__TO__ROLE__MAPPING",
+        "NEO4J_dbms_security_oidc_firm_authorization_group_to_role_mapping",
+    ])
+    func aMisspeltMappingEndsTheStart(variable: String) throws {
+        let lines = Self.complete + [Self.oidc + "claims.groups=groups"]
+        let error = try #require(throws: GraphError.self) { try load(lines, [variable: "staff=reader"]) }
+        #expect(error.message.contains("is not understood"))
+    }
 
     @Test(arguments: refused)
     func whatCannotBeObeyedEndsTheStart(lines: [String], reason: String) throws {

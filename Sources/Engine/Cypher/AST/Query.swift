@@ -20,6 +20,8 @@ public struct Query: Sendable {
     package var directives: [Directive] = []
     /// The names in its USE clauses.
     package var usedDatabases: [String] = []
+    /// The functions of libraries that it calls, and that the parser has turned into others.
+    package var rewrittenFunctions: [String] = []
     /// Set for the commands that manage databases. Their statement is the call of a procedure.
     package var databaseCommand: DatabaseCommand?
 

@@ -61,14 +61,18 @@ extension Parser {
             position += 2
             return "dbms.security.showCurrentUser"
         }
+        if isWord("SUPPORTED"), isWord("PRIVILEGES", 1) || isWord("PRIVILEGE", 1) {
+            position += 2
+            return "dbms.security.showSupportedPrivileges"
+        }
         let adjective = isNext(.all) || isWord("POPULATED") ? 1 : 0
-        if isWord("USERS"), !isNameOfAccount(1) {
+        if isWord("USERS") || isWord("USER"), !isNameOfAccount(1) {
             position += 1
             guard accept(.with) else { return "dbms.security.showUsers" }
             try expect("AUTH")
             return "dbms.security.showUsersWithAuth"
         }
-        if isWord("ROLES", adjective), !isNameOfAccount(adjective + 1) {
+        if isWord("ROLES", adjective) || isWord("ROLE", adjective), !isNameOfAccount(adjective + 1) {
             arguments = [Expression(.literal(.boolean(isWord("POPULATED"))), at: current.start)]
             position += adjective + 1
             guard accept(.with) else { return "dbms.security.showRoles" }

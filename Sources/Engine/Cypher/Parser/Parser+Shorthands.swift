@@ -74,6 +74,7 @@ extension Parser {
     mutating func collectingAggregate(_ function: String, isDistinct: Bool, _ arguments: [Expression], _ offset: Int)
         throws(GraphError) -> Expression?
     {
+        if function == "gds.graph.project" || function.hasPrefix("apoc.agg.") { rewrittenFunctions.insert(function) }
         if function == "gds.graph.project" {
             guard (2...5).contains(arguments.count), !isDistinct else {
                 throw fail("gds.graph.project() takes 2 to 5 arguments, and no DISTINCT", at: offset)

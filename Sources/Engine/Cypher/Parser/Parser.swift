@@ -23,6 +23,7 @@ public struct Parser {
     var searchOffsets: [Int] = []
     var directives: [Directive] = []
     var usedDatabases: Set<String> = []
+    var rewrittenFunctions: Set<String> = []
     var dialect: Dialect
     var isCypher25 = false
     private var meter: GrowthMeter
@@ -175,7 +176,8 @@ public struct Parser {
         guard current.kind == .end else { throw expected("the end of the query") }
         return Query(
             dialect: dialect, mode: mode, statement: statement, source: shown, isCypher25: isCypher25,
-            directives: directives, usedDatabases: usedDatabases.sorted(), databaseCommand: managing?.command)
+            directives: directives, usedDatabases: usedDatabases.sorted(),
+            rewrittenFunctions: rewrittenFunctions.sorted(), databaseCommand: managing?.command)
     }
 
     private var isAtEnd: Bool {

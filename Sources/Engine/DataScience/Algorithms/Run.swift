@@ -143,7 +143,7 @@ final class Run {
         let labels = (view.selection.labels ?? graph.manifest.parts(.label)).map(\.name)
         let part = Part(
             .nodeProperty(whole), named: request.property ?? "", nodeCount: graph.nodes.count, labels: labels)
-        try call.catalog.add(part, to: graph.manifest, job, call.control)
+        try call.add(part, to: graph.manifest, job)
         report("nodePropertiesWritten", .count((0..<nodeCount).count { !column.isMissing($0) }))
     }
 
@@ -188,7 +188,7 @@ final class Run {
         }
         let set = try builder.finished(isUndirected: false)
         let part = Part(.relationships(set), named: type, nodeCount: graph.nodes.count)
-        try call.catalog.add(part, to: graph.manifest, job, call.control)
+        try call.add(part, to: graph.manifest, job)
         return set.count
     }
 

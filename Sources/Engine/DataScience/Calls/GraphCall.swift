@@ -160,8 +160,28 @@ package struct GraphCall {
             id: .random(in: 0 ... .max), key: try key(name), createdAt: now, modifiedAt: now,
             transaction: context.transaction.snapshotTransactionID, hasStoredNodes: hasStoredNodes, filter: filter,
             configuration: configuration, parts: parts.map(\.form))
+        try requireRoom(for: parts)
         try catalog.create(manifest, of: parts, job, control)
         return manifest
+    }
+
+    func add(_ part: Part, to manifest: GraphManifest, _ job: Job) throws(GraphError) {
+        try requireRoom(for: [part])
+        try catalog.add(part, to: manifest, job, control)
+    }
+
+    /// A user whose queries are limited must leave room for the graphs of others.
+    private func requireRoom(for parts: [Part]) throws(GraphError) {
+        guard let limits = statement.access.limits else { return }
+        let halfOfRoom = catalog.account.budget.limit / 4
+        guard let limit = limits.graphByteCount ?? limits.queryByteCount.map({ max($0, halfOfRoom) }) else { return }
+        let own = try catalog.list(control).filter { codeUnitsEqual($0.key.user, user) }
+        let byteCount = own.reduce(0) { $0 + $1.byteCount } + parts.reduce(0) { $0 + $1.form.byteCount }
+        guard byteCount > limit else { return }
+        throw GraphError(
+            .queryMemory,
+            "the graphs of user '\(user)' would take \(byteCount) bytes, and may have \(limit): drop one, or raise martlet.security.role.<role>.graph_memory"
+        )
     }
 }
 

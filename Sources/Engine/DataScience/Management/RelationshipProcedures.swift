@@ -163,7 +163,7 @@ enum RelationshipProcedures {
                 set = try set.merged(by: aggregations, nodeCount: type.nodeCount, use.job)
             }
             let part = Part(.relationships(set), named: newName, nodeCount: type.nodeCount)
-            try call.catalog.add(part, to: use.manifest, use.job, call.control)
+            try call.add(part, to: use.manifest, use.job)
             return [[.count(part.form.relationshipCount)] + changeRow(inputCount: type.relationshipCount, use)]
         })
 

@@ -29,6 +29,12 @@ extension RoleCommand {
     }
 }
 
+extension Grant {
+    fileprivate var isForWritesOfOneLabel: Bool {
+        element == .node && name != nil && (concerns(.create) || concerns(.delete))
+    }
+}
+
 private struct RoleChange {
     let frame: Frame
     let arguments: Arguments
@@ -39,8 +45,11 @@ private struct RoleChange {
         case .drop, .rename:
             let name = try arguments.string(0)
             if try arguments.boolean(1), accounts.roles[name] == nil { return }
-            if command == .drop { return try accounts.dropRole(name) }
-            try accounts.renameRole(name, to: arguments.string(2))
+            if command == .drop { try accounts.dropRole(name) } else { try rename(name, &accounts) }
+            if frame.control.accessPolicy.names(name) {
+                frame.warn(
+                    "The settings still name the role '\(name)', in a mapping of groups or a limit: correct them.")
+            }
         case .grant, .deny: try add(areDenials: command == .deny, &accounts)
         case .revoke: try remove(&accounts) { _ in true }
         case .revokeGrant: try remove(&accounts) { !$0.isDenial }
@@ -62,8 +71,25 @@ private struct RoleChange {
         try accounts.createRole(name, with: grants)
     }
 
+    /// Users without an account have their roles by name. So they gain the role with the new name, and lose it with the old one.
+    private func rename(_ name: String, _ accounts: inout Accounts) throws(GraphError) {
+        let newName = try arguments.string(2)
+        let policy = frame.control.accessPolicy
+        var needs: [Need] = []
+        if policy.assigns(newName) { needs.append(.action(.assignRole)) }
+        if policy.assigns(name) || policy.names(name) { needs.append(.action(.removeRole)) }
+        try frame.control.access.require(.manageUsers, or: needs, at: .statement)
+        try accounts.renameRole(name, to: newName)
+    }
+
     private func add(areDenials: Bool, _ accounts: inout Accounts) throws(GraphError) {
         let added = try privileges(areDenials: areDenials)
+        if !areDenials, !frame.control.accessPolicy.writesNeedEveryLabel, added.contains(where: \.isForWritesOfOneLabel)
+        {
+            frame.warn(
+                "This also holds for nodes that have any other labels beside. With martlet.security.writes_need_every_label=true each label needs the privilege, as in Neo4j."
+            )
+        }
         try changeRoles(&accounts) { _, grants in
             for grant in added where !grants.contains(grant) { grants.append(grant) }
         }

@@ -47,10 +47,13 @@ struct ShownGrant {
     // MARK: As a command
 
     /// One that gives the privilege, or one that takes it.
-    func command(revokes: Bool) -> String {
+    ///
+    /// - Parameter receiver: stands in place of the role's name.
+    func command(revokes: Bool, for receiver: String? = nil) -> String {
+        let receiver = receiver ?? role.cypherName
         let verb = grant.isDenial ? "DENY" : "GRANT"
         let words = [grant.action.words, object, "ON", scope, elements].compactMap(\.self).joined(separator: " ")
-        return revokes ? "REVOKE \(verb) \(words) FROM \(role.cypherName)" : "\(verb) \(words) TO \(role.cypherName)"
+        return revokes ? "REVOKE \(verb) \(words) FROM \(receiver)" : "\(verb) \(words) TO \(receiver)"
     }
 
     private var object: String? {
@@ -109,6 +112,9 @@ struct ShownGrant {
     }
 
     private static func literal(_ value: Value) -> String {
+        if case .temporal(let temporal) = value {
+            return "\(value.kindName.lowercased())('\(temporal.content.text(omitsZeroSeconds: false))')"
+        }
         guard case .string(let string) = value else { return value.notation }
         return "'" + string.text.replacingScalar("\\", with: "\\\\").replacingScalar("'", with: "\\'") + "'"
     }

@@ -38,6 +38,7 @@ extension Procedure {
             "dbms.security.showRolePrivileges": [.action(.showPrivilege)],
             "dbms.security.showRoleCommands": [.action(.showPrivilege)],
             "dbms.security.showCurrentUser": [],
+            "dbms.security.showSupportedPrivileges": [],
             "dbms.security.showUserPrivileges": [],
             "dbms.security.showUserCommands": [],
         ]
@@ -107,7 +108,7 @@ extension LogicalPlan {
         case .query:
             if steps.contains(where: { $0.isGraphClause && $0.privilege == .write }) { needs.append(.part(.write)) }
         }
-        return needs + context.needs
+        return needs + context.query.rewrittenFunctions.map { .function($0) } + context.needs
     }
 }
 

@@ -31,7 +31,7 @@ extension PlanContext {
             let wrong = call.command.dropFirst().joined(separator: " ")
             throw fail("\(verb) takes \(known), not \(wrong)", at: call.offset)
         }
-        if request.command.ending != .names, let argument = call.arguments?.first {
+        if !request.command.ending.takesNames, let argument = call.arguments?.first {
             throw fail("\(request.command.verb) \(request.command.noun) takes no names", at: argument.offset)
         }
         return TableCommand.procedure(for: request, yielding: Set(call.yields?.map(\.field) ?? []))

@@ -81,7 +81,7 @@ enum AccountTables {
     static func grants(ofRoles names: [Value], _ frame: Frame) throws(GraphError) -> [ShownGrant] {
         let accounts = try accounts(frame)
         let roles = names.isEmpty ? roleNames(of: accounts) : try names.map(text)
-        return try grants(of: roles, in: accounts, frame)
+        return shown(try roles.map { role throws(GraphError) in (role, try accounts.roles.grants(of: role)) }, frame)
     }
 
     /// Those of the users with these names, or of the client's own user when there is no name.
@@ -90,33 +90,33 @@ enum AccountTables {
         let accounts = try accounts(frame)
         // Without logins everybody may do everything. Applications ask that only of the enterprise edition.
         if names.isEmpty, access.user.isEmpty, frame.control.policy.edition == .enterprise {
-            return try grants(of: [Role.admin.name], in: accounts, frame)
+            return shown([(Role.admin.name, Role.admin.grants)], frame)
         }
-        var held: Set<String> = []
+        var held: [String: [Grant]] = [:]
         for name in names.isEmpty ? [access.user] : try names.map(text) {
             if name != access.user {
                 try access.require(.manageUsers, or: [.action(.showPrivilege), .action(.showUser)], at: .otherUser)
             }
-            if name == access.user, access.isExternal {
-                held.formUnion(access.roleNames(in: accounts) + [CustomRoles.publicName])
+            let isExternal = name == access.user && access.isExternal
+            guard let roles = isExternal ? access.roleNames(in: accounts) : accounts[name]?.roleNames else { continue }
+            // Of `PUBLIC`, a user without a role may have only a part.
+            for (role, grants) in accounts.roles.held(by: roles) where grants.count >= held[role]?.count ?? 0 {
+                held[role] = grants
             }
-            if let account = accounts[name] { held.formUnion(account.roleNames + [CustomRoles.publicName]) }
         }
-        return try grants(of: roleNames(of: accounts).filter(held.contains), in: accounts, frame)
+        return shown(roleNames(of: accounts).compactMap { role in held[role].map { (role, $0) } }, frame)
     }
 
     /// Leaves out those for databases that are dropped.
-    private static func grants(of roles: [String], in accounts: Accounts, _ frame: Frame) throws(GraphError)
-        -> [ShownGrant]
-    {
+    private static func shown(_ roles: [(name: String, grants: [Grant])], _ frame: Frame) -> [ShownGrant] {
         var names: [DatabaseID: String] = [.default: DatabaseName.usual]
         for listed in frame.control.administration?.listed ?? []
         where listed.entry.id == .default || listed.entry.holdsName {
             names[listed.entry.id] = listed.entry.name
         }
         var shown: [ShownGrant] = []
-        for role in roles {
-            for grant in try accounts.roles.grants(of: role) {
+        for (role, grants) in roles {
+            for grant in grants {
                 if case .database(let id) = grant.scope {
                     if let name = names[id] { shown.append(ShownGrant(role: role, grant: grant, database: name)) }
                 } else {
@@ -137,6 +137,13 @@ enum AccountTables {
 
 extension [ShownGrant] {
     fileprivate func commands(revokes: Bool) -> [[Value]] { map { [.string($0.command(revokes: revokes))] } }
+
+    /// Each privilege once, for a role that a parameter names.
+    fileprivate func commandsForAnyRole(revokes: Bool) -> [[Value]] {
+        var seen: Set<CodeUnitKey> = []
+        let commands = map { $0.command(revokes: revokes, for: "$role") }
+        return commands.filter { seen.insert(CodeUnitKey($0)).inserted }.map { [.string($0)] }
+    }
 }
 
 // The procedures behind SHOW USERS, SHOW ROLES and SHOW PRIVILEGES.
@@ -193,7 +200,19 @@ extension Procedure {
             gives: AccountTables.commandFields,
             mode: .dbms, "What users may do, as statements."
         ) { frame, arguments throws(GraphError) in
-            try AccountTables.grants(ofUsers: arguments.list(0), frame).commands(revokes: arguments.boolean(1))
+            try AccountTables.grants(ofUsers: arguments.list(0), frame)
+                .commandsForAnyRole(revokes: arguments.boolean(1))
+        },
+        Procedure(
+            "dbms.security.showSupportedPrivileges", gives: SupportedPrivileges.fields, mode: .dbms,
+            "What can be granted and denied."
+        ) { _, _ in SupportedPrivileges.rows },
+        Procedure(
+            "dbms.security.clearAuthCache", gives: [:], mode: .dbms, needs: .operate,
+            "Has this member ask the directory again about each of its users."
+        ) { frame, _ in
+            (frame.control.surroundings as? any OperatedSurroundings)?.operations.forgetLogins?()
+            return []
         },
     ]
 }

@@ -14,6 +14,8 @@ package struct ServerOperations: Sendable {
     /// The table of a database that Bolt gives to a client in a zone that has used an address.
     package var routingTable:
         (@Sendable (_ database: String, _ address: String?, _ zone: String?) throws(GraphError) -> RoutingTable?)?
+    /// Has the directory asked again about each of its users.
+    package var forgetLogins: (@Sendable () -> Void)?
     /// The open connections of Bolt, in any order.
     package var connections: (@Sendable () -> [ListedConnection])?
     /// `host:port` of this server's HTTPS.

@@ -10,6 +10,6 @@ extension QueryEngine {
             return ("CALL \(procedure.name)(\(arguments))", procedure.privilege)
         }
         return calls
-            + TableCommand.all.map { ("\($0.verb) \($0.noun)" + ($0.ending == .names ? " 'x'" : ""), $0.privilege) }
+            + TableCommand.all.map { ("\($0.verb) \($0.noun)" + ($0.ending.takesNames ? " 'x'" : ""), $0.privilege) }
     }
 }

@@ -16,8 +16,10 @@ struct TableCommand: Sendable {
         case nothing
         /// Names, as strings, parameters or a word.
         case names
-        /// `EXECUTABLE [BY …]`. Here everybody may execute everything.
-        case executable
+        /// `EXECUTABLE [BY …]`, with the test of whether a user may execute what a row names.
+        case executable(@Sendable (Row, Access, Frame) -> Bool)
+
+        var takesNames: Bool { if case .names = self { true } else { false } }
     }
 
     let verb: String
@@ -72,6 +74,13 @@ struct TableCommand: Sendable {
         let selection: Selection?
         /// A name that is a word, as in SHOW DATABASE neo4j.
         let name: String?
+        var executor: Executor?
+    }
+
+    /// The user whom EXECUTABLE means.
+    enum Executor: Sendable {
+        case current
+        case named(String)
     }
 
     /// - Parameter words: as typed, the verb first.
@@ -86,8 +95,11 @@ struct TableCommand: Sendable {
             if selection == nil, !kind.isEmpty, kind != "ALL" { return nil }
             let rest = capitals[(index + 1)...]
             switch found.ending {
-            case .nothing where rest.isEmpty, .executable where isExecutable(rest):
+            case .nothing where rest.isEmpty, .executable where rest.isEmpty:
                 return Request(command: found, selection: selection, name: nil)
+            case .executable:
+                let executor = executor(in: Array(words[(index + 1)...]))
+                return executor.map { Request(command: found, selection: selection, name: nil, executor: $0) }
             case .names where rest.count < 2:
                 return Request(command: found, selection: selection, name: rest.isEmpty ? nil : words[index + 1])
             default: return nil
@@ -96,10 +108,24 @@ struct TableCommand: Sendable {
         return nil
     }
 
-    private static func isExecutable(_ words: ArraySlice<String>) -> Bool {
-        let words = Array(words)
-        return words.isEmpty || words == ["EXECUTABLE"] || words == ["EXECUTABLE", "BY", "CURRENT", "USER"]
-            || words.count == 3 && words.starts(with: ["EXECUTABLE", "BY"])
+    /// nil for other words than `EXECUTABLE [BY …]`.
+    private static func executor(in words: [String]) -> Executor? {
+        let capitals = words.map { $0.uppercased() }
+        if capitals == ["EXECUTABLE"] || capitals == ["EXECUTABLE", "BY", "CURRENT", "USER"] { return .current }
+        return capitals.dropLast() == ["EXECUTABLE", "BY"] ? .named(words[2]) : nil
+    }
+
+    /// What that user may do in the statement's database.
+    private static func access(of executor: Executor, _ frame: Frame) throws(GraphError) -> Access {
+        let own = frame.control.access
+        // Without logins everybody may do everything.
+        guard case .named(let name) = executor, name != own.user, own != .unrestricted else { return own }
+        try own.require(.manageUsers, or: [.action(.showUser)], at: .otherUser)
+        let accounts = try AccountTables.accounts(frame)
+        guard var account = accounts[name] else { return .nobody }
+        account.mustChangePassword = false
+        let access = Access(of: account, accounts.roles)
+        return (frame.control.surroundings as? any OperatedSurroundings)?.access(of: access) ?? access
     }
 
     /// The request as something to call. Its argument has the names that are not words; null for none.
@@ -111,7 +137,11 @@ struct TableCommand: Sendable {
             .rows { frame, arguments throws(GraphError) in
                 var names = request.name.map { [$0] }
                 if !arguments[0].isNull { names = try Self.names(arguments[0], command) }
-                let rows = try command.rows(frame, names).filter { !command.isHidden($0, yielded) }
+                var rows = try command.rows(frame, names).filter { !command.isHidden($0, yielded) }
+                if let executor = request.executor, case .executable(let mayExecute) = command.ending {
+                    let access = try access(of: executor, frame)
+                    rows.removeAll { !mayExecute($0, access, frame) }
+                }
                 return rows.filter { request.selection?($0) ?? true }.map { row in
                     command.fields.map { row[$0.name] ?? .null }
                 }

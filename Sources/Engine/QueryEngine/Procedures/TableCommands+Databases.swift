@@ -93,10 +93,11 @@ private struct ShownDatabase {
         return shown.map { ShownDatabase($0, seenFrom: frame) }
     }
 
-    /// Restricted users are told only of the databases that are theirs to use or manage.
+    /// Users are told only of the databases that are theirs to use or manage.
     private static func isKnown(_ entry: DatabaseEntry, to control: ExecutionControl) -> Bool {
-        guard entry.id != .system, let rights = control.access(in: entry.id, named: entry.name).rights else {
-            return true
+        if entry.id == .system { return true }
+        guard let rights = control.access(in: entry.id, named: entry.name).rights else {
+            return control.access.allows(.read)
         }
         let reasons: [Action] = [
             .access, .start, .stop, .createDatabase, .dropDatabase, .setDatabaseAccess, .serverManagement,

@@ -7,7 +7,7 @@ internal import Storage
 // SHOW for what the server has and does, and TERMINATE TRANSACTIONS.
 extension TableCommand {
     static let showProcedures = TableCommand(
-        "PROCEDURES", singular: "PROCEDURE", ending: .executable,
+        "PROCEDURES", singular: "PROCEDURE", ending: .executable(mayExecuteProcedure),
         gives: [
             "name": .string, "description": .string, "mode": .string, "worksOnSystem": .boolean, "signature*": .string,
             "argumentDescription*": .maps, "returnDescription*": .maps, "admin*": .boolean,
@@ -32,7 +32,7 @@ extension TableCommand {
         })
 
     static let showFunctions = TableCommand(
-        "FUNCTIONS", singular: "FUNCTION", ending: .executable,
+        "FUNCTIONS", singular: "FUNCTION", ending: .executable(mayExecuteFunction),
         gives: [
             "name": .string, "category": .string, "description": .string, "signature*": .string,
             "isBuiltIn*": .boolean, "argumentDescription*": .maps, "returnDescription*": .string,
@@ -59,6 +59,18 @@ extension TableCommand {
                 ]
             }
         })
+
+    private static func mayExecuteProcedure(_ row: Row, _ access: Access, _ frame: Frame) -> Bool {
+        guard let procedure = frame.extensions.procedure(named: row["name"]?.scalarText ?? "") else { return false }
+        // Those behind SHOW USER need no EXECUTE, but are not meant to be called.
+        let needs = procedure.needs + [.procedure(procedure.name)]
+        return (try? access.require(procedure.privilege, or: needs, at: .otherUser)) != nil
+    }
+
+    private static func mayExecuteFunction(_ row: Row, _ access: Access, _ frame: Frame) -> Bool {
+        let needs: [Need] = row["isBuiltIn"] == .boolean(true) ? [] : [.function(row["name"]?.scalarText ?? "")]
+        return (try? access.require(.anyUser, or: needs, at: .otherUser)) != nil
+    }
 
     private static func described(_ name: String, _ type: String, _ text: String) -> Value {
         .map([

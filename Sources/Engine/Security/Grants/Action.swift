@@ -24,6 +24,8 @@ package enum Action: UInt8, CaseIterable, Sendable {
     /// What follows ON in a command.
     package enum Level: Sendable {
         case graph, database, system, data
+
+        var isOfDatabase: Bool { self == .graph || self == .database }
     }
 
     package var level: Level {

@@ -25,6 +25,23 @@ package struct CustomRoles: Sendable, Equatable {
         stored[name] ?? (name == Self.publicName ? Self.usualPublicGrants : Role(name: name)?.grants)
     }
 
+    /// The privileges that hold for a user with these roles. Checks and SHOW USER PRIVILEGES both go by this.
+    ///
+    /// A user without a role has no ACCESS and no LOAD by the usual privileges of `PUBLIC`. With single sign-on that is anybody who
+    /// has a token. They count once `PUBLIC` grants something else of a graph or a database, so only a grant can add them.
+    package func held(by names: [String]) -> [(role: String, grants: [Grant])] {
+        let own = names.compactMap { name in self[name].map { (role: name, grants: $0) } }
+        var ofPublic = self[Self.publicName] ?? []
+        let opensData = ofPublic.contains { grant in
+            !grant.isDenial && grant.action.level.isOfDatabase && !Self.usualPublicGrants.contains(grant)
+        }
+        if own.isEmpty, !opensData { ofPublic.removeAll { !$0.isDenial && $0.action.level != .system } }
+        return own + [(Self.publicName, ofPublic)]
+    }
+
+    /// Whether a rule compares with a date or a time, which releases before 0.5.0 cannot read.
+    package var hasTemporalRules: Bool { stored.values.joined().contains(where: \.hasTemporalRule) }
+
     /// The built-in roles among these names from the lowest on, and then the others that exist, without `PUBLIC`.
     func existing(among names: Set<String>) -> [String] {
         let builtIn = Role.allCases.map(\.name).filter(names.contains)

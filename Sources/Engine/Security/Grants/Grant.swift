@@ -33,7 +33,7 @@ package struct Grant: Sendable, Equatable {
 
     /// Whether its fields fit its action.
     package var isWellFormed: Bool {
-        let takesScope = action.level == .graph || action.level == .database
+        let takesScope = action.level.isOfDatabase
         let takesName = action.takesElements || action.takesLabels || action.takesUsers || action.takesPatterns
         return (takesScope || scope == .all) && action.takesElements == (element != nil) && (takesName || name == nil)
             && (action.takesKeys || key == nil) && (action.takesRule || rule == nil) && !(isDenial && action == .merge)
@@ -49,6 +49,10 @@ package struct Grant: Sendable, Equatable {
 
     /// Whether it holds for everything that the action can be done to.
     func isBlanket(for part: Action) -> Bool { name == nil && rule == nil && (key == nil || !part.takesKeys) }
+
+    package var hasTemporalRule: Bool {
+        rule?.values.contains { if case .temporal = $0 { true } else { false } } ?? false
+    }
 
     /// Roughly, in a log entry.
     package var byteCount: Int {

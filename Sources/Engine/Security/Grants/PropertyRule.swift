@@ -10,7 +10,7 @@ package struct PropertyRule: Sendable, Equatable {
     package let key: String
     package let test: Test
     package let isNegated: Bool
-    /// Booleans, finite numbers and strings: none for ``Test/isNull``, any number for ``Test/isIn``, and otherwise one.
+    /// Booleans, finite numbers, strings, dates and times: none for ``Test/isNull``, any number for ``Test/isIn``, and otherwise one.
     package let values: [Value]
 
     /// - Throws: `.argumentError` for values that do not fit the test.
@@ -21,7 +21,7 @@ package struct PropertyRule: Sendable, Equatable {
         for value in values where !Self.admits(value) {
             throw GraphError(
                 .argumentError,
-                "a property rule compares with booleans, finite numbers and strings, not with this \(value.kindName). For a missing property, say IS NULL"
+                "a property rule compares with booleans, finite numbers, strings, dates and times, not with this \(value.kindName). For a missing property, say IS NULL"
             )
         }
         self.key = key
@@ -34,6 +34,7 @@ package struct PropertyRule: Sendable, Equatable {
         switch value {
         case .boolean, .integer, .string: true
         case .float(let number): number.isFinite
+        case .temporal(let temporal): temporal.content.sort != .duration
         default: false
         }
     }
@@ -65,8 +66,9 @@ package struct PropertyRule: Sendable, Equatable {
         switch (value, other) {
         case (.float(let number), .integer) where number.isNaN, (.float(let number), .float) where number.isNaN:
             return .notANumber
+        case (.temporal(let left), .temporal(let right)) where left.content.sort != right.content.sort: return nil
         case (.integer, .integer), (.integer, .float), (.float, .integer), (.float, .float), (.string, .string),
-            (.boolean, .boolean):
+            (.boolean, .boolean), (.temporal, .temporal):
             let order = value.order(other)
             return order == 0 ? .same : order < 0 ? .below : .above
         default: return nil

@@ -8,9 +8,12 @@ package final class Rights: Sendable, Equatable {
     package let readsAll: Bool
     /// Whether every node and relationship may be changed in every way.
     package let writesAll: Bool
+    /// See ``AccessPolicy/writesNeedEveryLabel``.
+    package let needsEveryLabel: Bool
 
     /// - Parameter grants: those that hold in the database.
-    package init(_ grants: [Grant]) {
+    package init(_ grants: [Grant], needsEveryLabel: Bool = false) {
+        self.needsEveryLabel = needsEveryLabel
         let hasAccess = Self.allows(.access, by: grants)
         // Without ACCESS, the privileges on the graph count for nothing.
         self.grants = hasAccess ? grants : grants.filter { $0.action.level != .graph }

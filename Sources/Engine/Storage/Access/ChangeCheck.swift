@@ -51,16 +51,21 @@ package struct ChangeCheck {
         switch command {
         case .createNode(let id, let first, let properties):
             let added = (labels(of: id) ?? []).filter { !first.contains($0) }
-            return lack(ofCreating: .node, first + added, properties)
+            return lack(ofCreating: .node, first + added, properties) ?? lack(ofEachLabel: .create, first)
         case .createRelationship(_, let type, _, _, let properties):
             return lack(ofCreating: .relationship, [type], properties)
-        case .deleteNode(let id): return labels(of: id).flatMap { lack(of: .delete, .node, $0) }
+        case .deleteNode(let id):
+            return labels(of: id).flatMap { lack(of: .delete, .node, $0) ?? lack(ofEachLabel: .delete, $0) }
         case .deleteRelationship(let id): return type(of: id).flatMap { lack(of: .delete, .relationship, [$0]) }
         case .setNodeProperty(let id, let key, _):
             return labels(of: id).flatMap { lack(of: .setProperty, .node, $0, key) }
         case .setRelationshipProperty(let id, let key, _):
             return type(of: id).flatMap { lack(of: .setProperty, .relationship, [$0], key) }
-        case .addLabel(_, let label): return lack(of: .setLabel, .node, [label])
+        case .addLabel(let id, let label):
+            // `CREATE (:$(name))` adds the label in a step of its own.
+            let isNew = !transaction.view.nodeExists(id, at: transaction.at)
+            if isNew, lack(of: .create, .node, [label]) == nil { return nil }
+            return lack(of: .setLabel, .node, [label])
         case .removeLabel(_, let label): return lack(of: .removeLabel, .node, [label])
         case .createSchemaRule(let rule): return lack(of: rule.kind == .index ? .createIndex : .createConstraint)
         case .dropSchemaRule(let id):
@@ -80,6 +85,13 @@ package struct ChangeCheck {
     }
 
     private func lack(of action: Action) -> String? { rights.allows(action) ? nil : action.words }
+
+    private mutating func lack(ofEachLabel action: Action, _ labels: [TokenID]) -> String? {
+        for label in labels where rights.needsEveryLabel {
+            if let lack = lack(of: action, .node, [label]) { return lack }
+        }
+        return nil
+    }
 
     /// An automatic index follows changes that are checked themselves.
     private func lack(ofFilling index: ManualIndex?) -> String? {

@@ -14,12 +14,13 @@ struct Manifest: Sendable {
     static let formatVersion: UInt16 = 11
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
     /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3,
-    /// version 7 no versions of analyzers, version 8 no catalog, version 9 no custom roles, version 10 no aliases.
+    /// version 7 no versions of analyzers, version 8 no catalog, version 9 no custom roles, version 10 no aliases
+    /// and no dates in privileges.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
-        if schema.catalog.hasAliases { return 11 }
+        if schema.catalog.hasAliases || schema.accounts.roles.hasTemporalRules { return 11 }
         if !schema.accounts.roles.stored.isEmpty { return 10 }
         if schema.catalog.role != .standard { return 9 }
         if schema.hasAnalyzerVersions { return 8 }

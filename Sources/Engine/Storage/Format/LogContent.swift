@@ -18,7 +18,7 @@ package enum LogContent: Comparable, Sendable {
     case databases
     /// Custom roles and their privileges. A program that passed over a denial would show what is hidden.
     case roles
-    /// Entries of the catalog that have aliases.
+    /// Entries of the catalog that have aliases. Also privileges whose rules have dates or times.
     case aliases
 }
 
@@ -26,6 +26,7 @@ extension Command {
     var content: LogContent {
         switch self {
         case .setDatabase(let entry) where !entry.aliases.isEmpty: .aliases
+        case .setRole(_, let grants) where grants.contains(where: \.hasTemporalRule): .aliases
         case .setRole, .dropRole: .roles
         case .setAccount(let account) where !account.customRoles.isEmpty: .roles
         case .setDatabase, .forgetDatabase, .setStoreRole: .databases
@@ -46,7 +47,7 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
-        if Catalog(of: self).hasAliases { return .aliases }
+        if Catalog(of: self).hasAliases || accounts.roles.hasTemporalRules { return .aliases }
         if !accounts.roles.stored.isEmpty { return .roles }
         if Catalog(of: self).role != .standard { return .databases }
         if state.view.schema.schema.hasAnalyzerVersions { return .analyzerVersions }

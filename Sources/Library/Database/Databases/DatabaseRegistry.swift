@@ -2,6 +2,7 @@ internal import Cypher
 internal import FileSystem
 package import GraphModel
 package import QueryEngine
+internal import Replication
 package import Security
 package import Storage
 internal import Synchronization
@@ -29,6 +30,8 @@ package final class DatabaseRegistry: Sendable {
     /// Spares a server with one database all work for several.
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)
     private let isInCluster: Atomic<Bool> = Atomic(false)
+    private let currentFeed: BriefMutex<AccountFeed?> = BriefMutex(nil)
+    private let currentAccessPolicy: BriefMutex<AccessPolicy> = BriefMutex(AccessPolicy())
 
     init() {}
 
@@ -56,6 +59,20 @@ package final class DatabaseRegistry: Sendable {
             currentDatabases.withLock { $0 = newValue }
             isInCluster.store(newValue is MemberDatabases, ordering: .relaxed)
         }
+    }
+
+    /// Whether others may know of commits that this server has not applied.
+    var mayLag: Bool { isInCluster.load(ordering: .relaxed) }
+
+    /// nil unless this is a member whose clients log in.
+    var accountFeed: AccountFeed? {
+        get { mayLag ? currentFeed.withLock { $0 } : nil }
+        set { currentFeed.withLock { $0 = newValue } }
+    }
+
+    package var accessPolicy: AccessPolicy {
+        get { currentAccessPolicy.withLock { $0 } }
+        set { currentAccessPolicy.withLock { $0 = newValue } }
     }
 
     package var ofMember: MemberDatabases? { ofServer as? MemberDatabases }
@@ -143,6 +160,17 @@ package final class DatabaseRegistry: Sendable {
         let home = try resolve(nil)
         try requireAdministration(in: home)
         return home
+    }
+
+    /// The users of this server's own store.
+    func storedAccounts() throws(GraphError) -> AccountWatch.Copy {
+        if let system { return try system.storedAccounts() }
+        let home = try resolve(nil)
+        let ofDefault = try home.storedAccounts()
+        // The default store gives up its users only after `system` is here.
+        if let system { return try system.storedAccounts() }
+        if ofDefault.accounts.isEmpty { try requireAdministration(in: home) }
+        return ofDefault
     }
 
     /// A member may have a default store that has handed over, and no copy of `system` yet. Then it knows neither users nor
@@ -235,16 +263,6 @@ package final class DatabaseRegistry: Sendable {
 }
 
 extension DatabaseRegistry: ServerAdministration {
-    package func accounts() throws(GraphError) -> Accounts {
-        if let system { return try system.pipeline.readableStore().accounts }
-        let home = try resolve(nil)
-        let ofDefault = try home.pipeline.readableStore().accounts
-        // The default store gives up its users only after `system` is here.
-        if let system { return try system.pipeline.readableStore().accounts }
-        if ofDefault.isEmpty { try requireAdministration(in: home) }
-        return ofDefault
-    }
-
     package var listed: [ListedDatabase] {
         let (catalog, ofServer, open) = (catalog, ofServer, all)
         func listing(_ entry: DatabaseEntry, _ database: Database?) -> ListedDatabase {
@@ -279,7 +297,7 @@ extension DatabaseRegistry: ServerAdministration {
             id == .default
             ? user.home.map { $0 != DatabaseName.system && defaultNames.contains($0) } ?? true : user.home == name
         let isHomeByAlias = !isHome && user.home.map { catalog[named: $0]?.id == id } == true
-        return user.within(id, isHome: isHome || isHomeByAlias)
+        return user.within(id, isHome: isHome || isHomeByAlias, needsEveryLabel: accessPolicy.writesNeedEveryLabel)
     }
 
     package func isInForce(_ entry: DatabaseEntry) -> Bool {

@@ -1,6 +1,7 @@
 internal import FileSystem
 public import GraphModel
 internal import QueryEngine
+internal import Security
 public import Storage
 internal import Synchronization
 
@@ -21,9 +22,12 @@ extension Database {
         try requireNotReadOnly()
         try await waitUntilReady(for: request)
         let (access, origin) = (access(of: request.access), request.origin)
-        return try await write(request.requestID, request.isolation) { transaction throws(GraphError) in
+        return try await write(request.requestID, request.isolation) { [self] transaction throws(GraphError) in
             let value = try body(transaction)
-            try access.requireChanges(of: transaction)
+            try AuditTrail(of: self).notingRefusal(of: origin) { () throws(GraphError) in
+                try access.requireChanges(of: transaction)
+            }
+            transaction.usedPrivilege = max(transaction.usedPrivilege, .write)
             transaction.author = origin
             return value
         }
@@ -34,7 +38,7 @@ extension Database {
     /// - Parameters:
     ///   - begun: the first try, if the caller has made it already.
     ///   - isSmall: whether `body` is known to change little.
-    func write<R: Sendable>(
+    package func write<R: Sendable>(
         _ requestID: RequestID?, _ isolation: IsolationLevel?, begun: BegunWrite<R>? = nil, isSmall: Bool = false,
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
@@ -334,9 +338,10 @@ extension Database {
         try requireNotReadOnly()
         let pending = try events.beforeCommit(transaction)
         do throws(GraphError) {
-            let audit = auditOfHiddenChanges(in: transaction)
+            let audit = AuditTrail(of: self).recorder(of: transaction)
             let constraints = ConstraintWait(after: transaction, in: self)
             let locked = try lockForCommit(transaction, hasLocks: hasLocks)
+            try CommitCheck(database: self).require(locked)
             let writeSet = try locked.finish()
             if let error = transaction.locks?.cancellation?.cancellationError { throw error }
             return ReadyTransaction(

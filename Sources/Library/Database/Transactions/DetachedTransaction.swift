@@ -96,9 +96,15 @@ public final class DetachedTransaction: Sendable {
         _ body: @escaping @Sendable (Transaction) throws(GraphError) -> R
     ) async throws(GraphError) -> (value: R, transactionID: TransactionID?) {
         let access = database.access(of: client)
-        return try await commit(control) { transaction throws(GraphError) -> R in
-            try access.requireCommit(of: transaction)
+        return try await commit(control) { [self] transaction throws(GraphError) -> R in
+            try requireCommit(of: transaction, by: access)
             return try body(transaction)
+        }
+    }
+
+    private func requireCommit(of transaction: Transaction, by access: Access) throws(GraphError) {
+        try AuditTrail(of: database).notingRefusal(of: transaction.author as? QueryOrigin) { () throws(GraphError) in
+            try access.requireCommit(of: transaction)
         }
     }
 
@@ -227,7 +233,9 @@ public final class DetachedTransaction: Sendable {
         guard isQuickToCommit, database.commitsAtOnce, (try? claim()) != nil else { return false }
         let access = database.access(of: client)
         database.attemptHere(session, mayBlock: false, in: batch) { () throws(TryFailure) in
-            try makeReady(nil) { runner throws(GraphError) in try runner.execute(access.requireCommit) }
+            try makeReady(nil) { runner throws(GraphError) in
+                try runner.execute { transaction throws(GraphError) in try requireCommit(of: transaction, by: access) }
+            }
         } done: { [session] attempt in
             done(BegunWrite(session: session, deadline: .max, attempt: attempt))
         }

@@ -16,6 +16,7 @@ package final class Directory: Sendable {
         package var readTimeout: Milliseconds = 5000
         /// For how long a login holds.
         package var lifetime: Milliseconds = 600_000
+        /// With 0, the directory is asked about each login.
         package var cachedCountMaximum: Int = 10_000
 
         /// Gives the name of a user's entry, unless ``nameAttribute`` is set.
@@ -38,12 +39,18 @@ package final class Directory: Sendable {
 
     private let options: Options
     private let library: LDAPLibrary
+    private let hosts: [DirectoryHost]
+    private let groups: GroupRules
     private let threads: JobThreads
     private let logins: PasswordLogins
     private let trouble: TroubleLog
     /// The index of the host that has answered last. It is asked first.
     private let preferredHost: Atomic<Int> = Atomic(0)
     private let isClosed: Atomic<Bool> = Atomic(false)
+    /// When a host has last answered, on the monotonic clock.
+    private let answeredAt: Atomic<UInt64> = Atomic(0)
+    /// The vouchers that expire up to this time were given before ``forgetLogins()``.
+    private let forgottenUntil: Atomic<Int64> = Atomic(0)
 
     private static let threadCount: Int = 8
 
@@ -53,6 +60,8 @@ package final class Directory: Sendable {
     {
         library = try LDAPLibrary()
         self.options = options
+        hosts = options.hosts.flatMap { [library] in $0.variants(startsTLS: options.startsTLS, library.machineName) }
+        groups = GroupRules(options)
         threads = JobThreads(name: "martlet-ldap", count: Self.threadCount, niceness: 0)
         logins = PasswordLogins(on: threads, limiter, knownCountMaximum: options.cachedCountMaximum)
         trouble = TroubleLog("the directory", log)
@@ -63,20 +72,38 @@ package final class Directory: Sendable {
         threads.close()
     }
 
+    /// Has the directory asked again about each user, also for open connections.
+    package func forgetLogins() {
+        forgottenUntil.store(nextExpiry, ordering: .relaxed)
+        logins.forget()
+    }
+
+    func hasForgotten(_ voucher: Voucher) -> Bool {
+        voucher.source == .directory && voucher.expiresAt <= forgottenUntil.load(ordering: .relaxed)
+    }
+
+    /// That of a voucher which is asked for now.
+    private var nextExpiry: Int64 {
+        max(wallClockMilliseconds() + Int64(options.lifetime.rawValue), forgottenUntil.load(ordering: .relaxed) + 1)
+    }
+
     func logOnAtOnce(_ givenName: String, _ password: String, from address: String) throws(GraphError) -> Login? {
         // A login must outlast the request that it is for.
         let soon = wallClockMilliseconds() + Int64(options.lifetime.rawValue / 10)
         return try logins.remembered(try Self.name(givenName, password), password, from: address) { login in
-            login.voucher.map { $0.expiresAt > soon } ?? false
+            login.voucher.map { $0.expiresAt > soon && !hasForgotten($0) } ?? false
         }
     }
 
     func logOn(_ givenName: String, _ password: String, from address: String) async throws(GraphError) -> Login {
         let name = try Self.name(givenName, password)
-        let lastStart = monotonicNanoseconds() + options.readTimeout.rawValue * 1_000_000
+        let queuedAt = monotonicNanoseconds()
         return try await logins.compare(name, password, from: address) { [self] () throws(GraphError) in
             // Behind a directory that stands still, the queue would take minutes.
-            guard monotonicNanoseconds() < lastStart else { throw trouble.refusal }
+            let progressAt = max(queuedAt, answeredAt.load(ordering: .relaxed))
+            guard monotonicNanoseconds() < progressAt + options.readTimeout.rawValue * 1_000_000 else {
+                throw trouble.refusal
+            }
             return try askAnyHost(name, password)
         }
     }
@@ -99,36 +126,28 @@ package final class Directory: Sendable {
 
     private func askAnyHost(_ name: String, _ password: String) throws(GraphError) -> Login {
         let first = preferredHost.load(ordering: .relaxed)
+        let expiresAt = nextExpiry
         var reasons: [String] = []
-        for step in options.hosts.indices {
+        for step in hosts.indices {
             if isClosed.load(ordering: .relaxed) { throw trouble.refusal }
-            let index = (first + step) % options.hosts.count
-            let groups: Set<String>?
-            do throws(GraphError) { groups = try ask(options.hosts[index], name, password) } catch {
-                reasons.append("\(options.hosts[index].url): \(error.message)")
+            let index = (first + step) % hosts.count
+            let found: [String]?
+            do throws(GraphError) { found = try ask(hosts[index], name, password) } catch {
+                reasons.append("\(hosts[index].url): \(error.message)")
                 continue
             }
             preferredHost.store(index, ordering: .relaxed)
+            answeredAt.store(monotonicNanoseconds(), ordering: .relaxed)
             trouble.note(nil)
-            guard let groups else { throw Access.unauthorized }
-            return try login(of: name, in: groups)
+            guard let roleNames = found.flatMap(groups.roleNames) else { throw Access.unauthorized }
+            return Login(name: name, voucher: Voucher(.directory, roleNames: roleNames, expiresAt: expiresAt))
         }
         trouble.note(reasons.joined(separator: "; "))
         throw trouble.refusal
     }
 
-    /// - Parameter groups: in lower case.
-    private func login(of name: String, in groups: Set<String>) throws(GraphError) -> Login {
-        if let permitted = options.permittedGroup, !groups.contains(permitted.lowercased()) {
-            throw Access.unauthorized
-        }
-        let roleNames = options.mapping?.roleNames { groups.contains($0.lowercased()) } ?? []
-        let expiresAt = wallClockMilliseconds() + Int64(options.lifetime.rawValue)
-        return Login(name: name, voucher: Voucher(.directory, roleNames: roleNames, expiresAt: expiresAt))
-    }
-
-    /// The user's groups in lower case; nil unless the name means one entry, and the password is right.
-    private func ask(_ host: DirectoryHost, _ name: String, _ password: String) throws(GraphError) -> Set<String>? {
+    /// All of the user's groups; nil unless the name means one entry, and the password is right.
+    private func ask(_ host: DirectoryHost, _ name: String, _ password: String) throws(GraphError) -> [String]? {
         let session = DirectorySession(library)
         defer { session.close() }
         try session.open(host, options)
@@ -146,9 +165,9 @@ package final class Directory: Sendable {
         let userFilter = options.userFilter.replacing("{0}", with: name)
         let users = try session.search(below: options.searchBase, userFilter, attributes: options.groupAttributes)
         guard users.count == 1 else { return nil }
-        guard let groupFilter = options.groupFilter else { return Set(users[0].values.map { $0.lowercased() }) }
+        guard let groupFilter = options.groupFilter else { return try session.allValues(of: users[0]) }
         let filter = groupFilter.replacing("{0}", with: Self.escaped(users[0].distinguishedName))
-        return Set(try session.search(below: options.searchBase, filter).map { $0.distinguishedName.lowercased() })
+        return try session.searchInPages(below: options.searchBase, filter).map(\.distinguishedName)
     }
 
     private func bindAsSystem(_ session: DirectorySession) throws(GraphError) {
@@ -161,5 +180,23 @@ package final class Directory: Sendable {
         text.unicodeScalars.map {
             #"*()\"#.unicodeScalars.contains($0) ? "\\" + String($0.value, radix: 16) : String($0)
         }.joined()
+    }
+}
+
+/// What the groups of a user come to.
+private struct GroupRules {
+    private let permitted: DistinguishedName?
+    private let mapping: GroupMapping?
+
+    init(_ options: Directory.Options) {
+        permitted = options.permittedGroup.map(DistinguishedName.init(ofGroup:))
+        mapping = options.mapping
+    }
+
+    /// nil for a user who may not log in.
+    func roleNames(of names: [String]) -> Set<String>? {
+        let groups = Set(names.map(DistinguishedName.init(ofGroup:)))
+        if let permitted, !groups.contains(permitted) { return nil }
+        return mapping?.roleNames { groups.contains(DistinguishedName(ofGroup: $0)) } ?? []
     }
 }

@@ -8,6 +8,8 @@ package struct DirectoryHost: Sendable, Equatable {
     let port: UInt16
     /// Whether TLS begins with the connection.
     package let isSecure: Bool
+    /// What its certificate must name, if that is not ``name``.
+    private var otherName: String?
 
     /// Reads `ldaps://host:port`, where the port, and the scheme for `ldap://`, may be left out.
     package init?(_ text: String) {
@@ -29,7 +31,21 @@ package struct DirectoryHost: Sendable, Equatable {
         self.port = port
     }
 
-    var url: String { "\(isSecure ? "ldaps" : "ldap")://\(name.contains(":") ? "[\(name)]" : name):\(port)" }
+    var nameInCertificate: String { otherName ?? name }
+
+    /// The library is given the socket, and takes only the name from this.
+    var url: String {
+        let host = nameInCertificate.contains(":") ? "[\(nameInCertificate)]" : nameInCertificate
+        return "\(isSecure ? "ldaps" : "ldap")://\(host):\(port)"
+    }
+
+    /// The certificate of `localhost` may also have the machine's name, as OpenLDAP's own tools want it.
+    func variants(startsTLS: Bool, _ machineName: String?) -> [DirectoryHost] {
+        guard isSecure || startsTLS, name.lowercased() == "localhost", let machineName else { return [self] }
+        var other = self
+        other.otherName = machineName
+        return [self, other]
+    }
 }
 
 /// A connection to a directory that is cut when its time is over. The timeouts of `libldap` are for single steps, and do not

@@ -9,6 +9,8 @@ package struct ClaimRules: Sendable {
     package var groupsClaim: String?
     /// nil gives the roles that are called as the groups are.
     package var mapping: GroupMapping?
+    /// Whether users have the roles of the accounts with their names, and no groups.
+    package var usesAccounts: Bool = false
 
     /// By so much the provider's clock may be ahead.
     private static let leewayMilliseconds: Int64 = 60_000
@@ -31,8 +33,11 @@ package struct ClaimRules: Sendable {
             throw .refusedToken("is not valid yet")
         }
         let name = try name(in: claims)
-        return Login(
-            name: name, voucher: Voucher(.identityProvider, roleNames: try roleNames(in: claims), expiresAt: expiresAt))
+        try requireVerifiedAddress(in: claims)
+        let voucher = Voucher(
+            .identityProvider, roleNames: usesAccounts ? [] : try roleNames(in: claims), expiresAt: expiresAt,
+            isForAccount: usesAccounts)
+        return Login(name: name, voucher: voucher)
     }
 
     private func name(in claims: MapValue) throws(GraphError) -> String {
@@ -42,15 +47,27 @@ package struct ClaimRules: Sendable {
         else {
             throw .refusedToken("has no name of 1 to \(Account.nameByteCountMaximum) bytes in its claim \(nameClaim)")
         }
-        // At some providers people enter any address.
-        if nameClaim == "email", claims["email_verified"] == .boolean(false) {
-            throw .refusedToken("has an address that is not verified")
-        }
         return name
     }
 
+    /// At some providers people enter any address. Some write the claim as a string.
+    private func requireVerifiedAddress(in claims: MapValue) throws(GraphError) {
+        guard nameClaim == "email" || groupsClaim == "email", let verified = claims["email_verified"] else { return }
+        guard verified.isNull || verified == .boolean(true) || verified == .string("true") else {
+            throw .refusedToken("has an address that is not verified")
+        }
+    }
+
     private func roleNames(in claims: MapValue) throws(GraphError) -> Set<String> {
-        guard let groupsClaim, let claim = Self.claim(groupsClaim, in: claims), !claim.isNull else { return [] }
+        guard let groupsClaim else { return [] }
+        guard let claim = Self.claim(groupsClaim, in: claims), !claim.isNull else {
+            // So Entra ID says that a user has more groups than fit.
+            let isElsewhere = Self.claim("_claim_names." + groupsClaim, in: claims) != nil
+            guard isElsewhere || groupsClaim == "groups" && claims["hasgroups"] != nil else { return [] }
+            throw .refusedToken(
+                "lacks its claim \(groupsClaim), which is too long: have the provider send only the groups of this application"
+            )
+        }
         // To pass over a group might lose a denial.
         guard let groups = Self.texts(claim) else {
             throw .refusedToken("has something else than strings in its claim \(groupsClaim)")

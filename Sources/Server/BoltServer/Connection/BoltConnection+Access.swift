@@ -1,4 +1,5 @@
 internal import Authentication
+internal import Database
 internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
@@ -17,6 +18,11 @@ struct Identity {
     var impersonated: String?
     /// Kept for a user of the directory, which is asked again when the login has expired.
     var credentials: Authentication.Credentials?
+
+    /// For a server where nobody logs in. A foreign page stays one, whatever name it gives.
+    func named(_ name: String) -> Identity {
+        Identity(user: name, access: access.foreignOrigin == nil ? .unrestricted : access)
+    }
 }
 
 extension BoltConnection {
@@ -26,7 +32,7 @@ extension BoltConnection {
     func logOn(_ credentials: Credentials, with greeting: Greeting? = nil) -> BoltSession.Ending? {
         guard let authenticator = backend.authenticator else {
             do throws(GraphError) { try credentials.requireKnownScheme() } catch { return .failed(error) }
-            welcome(Identity(user: credentials.principal, access: .unrestricted), with: greeting)
+            welcome(identity.named(credentials.principal), with: greeting)
             return .done
         }
         let address = channel.remoteAddress?.ipAddress ?? ""
@@ -67,30 +73,42 @@ extension BoltConnection {
 
     // MARK: Requests
 
-    /// Asks the directory again if the action begins work, and the login has expired. Returns whether it does so: the action is
-    /// then carried out afterwards. Drivers would repeat only some kinds of transactions after a refusal.
+    /// Before an action that begins work, brings what is known of the client up to date: an expired login of the directory, and the
+    /// users as of the client's bookmark. Returns whether that takes a while: the action is then carried out afterwards. Drivers
+    /// would repeat only some kinds of transactions after a refusal.
     func renewsLogin(before action: BoltSession.Action) -> Bool {
-        guard let credentials = identity.credentials, action.beginning != nil,
-            let authenticator = backend.authenticator,
-            identity.login?.voucher?.expiresAt ?? .max <= wallClockMilliseconds()
-        else { return false }
-        let address = channel.remoteAddress?.ipAddress ?? ""
+        guard let authenticator = backend.authenticator, let bookmark = action.beginning?.bookmark else { return false }
+        let databases = backend.context.databases
+        let expired = identity.login?.voucher.map(authenticator.hasEnded) == true ? identity.credentials : nil
+        guard expired != nil || !databases.hasAccounts(asOf: bookmark) else { return false }
         Task(executorPreference: executor) { [self] in
             do throws(GraphError) {
-                identity.login = try await authenticator.logOn(credentials, from: address)
+                if let expired { try await logOnAgain(expired, authenticator) }
+                try await databases.untilAccounts(asOf: bookmark)
             } catch {
-                backend.audit?.record(.login, identity.user, address, error, "Bolt, once more")
-                guard error.code == .unauthorized else { return ended(.failed(error)) }
-                // Further tries with an old password would lock the user out.
-                identity.credentials = nil
-                return ended(.failed(Self.loginHasEnded))
+                return ended(.failed(error))
             }
             if isClosing { return }
-            // They have the former login.
-            closeLinks()
             if let ending = performWithLogin(action) { ended(ending) }
         }
         return true
+    }
+
+    private func logOnAgain(_ credentials: Authentication.Credentials, _ authenticator: Authenticator)
+        async throws(GraphError)
+    {
+        let address = channel.remoteAddress?.ipAddress ?? ""
+        do throws(GraphError) {
+            identity.login = try await authenticator.logOn(credentials, from: address)
+        } catch {
+            backend.audit?.record(.login, identity.user, address, error, "Bolt, once more")
+            guard error.code == .unauthorized else { throw error }
+            // Further tries with an old password would lock the user out.
+            identity.credentials = nil
+            throw Self.loginHasEnded
+        }
+        // They have the former login.
+        closeLinks()
     }
 
     /// Throws unless the client's login still holds, and its roles have room for a transaction that begins. What the client may
@@ -159,11 +177,11 @@ extension BoltSession.Action {
     }
 
     /// nil for an action that belongs to work that has begun, or to none.
-    fileprivate var beginning: (impersonated: String?, isTransaction: Bool)? {
+    fileprivate var beginning: (impersonated: String?, bookmark: Bookmark, isTransaction: Bool)? {
         switch self {
-        case .route(let request): (request.impersonated, false)
-        case .begin(let request): (request.impersonated, true)
-        case .run(let query, queryID: nil): (query.transaction.impersonated, true)
+        case .route(let request): (request.impersonated, request.bookmark, false)
+        case .begin(let request): (request.impersonated, request.bookmark, true)
+        case .run(let query, queryID: nil): (query.transaction.impersonated, query.transaction.bookmark, true)
         default: nil
         }
     }

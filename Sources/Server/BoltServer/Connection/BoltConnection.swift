@@ -181,7 +181,8 @@ final class BoltConnection: @unchecked Sendable {
         session = BoltSession(loggedOnWith: relayed.version)
         relayedAddress = clientAddress
         listing.withLock { $0.userAgent = relayed.userAgent }
-        let access: Access = backend.authenticator == nil ? .unrestricted : .nobody
+        let access: Access =
+            backend.authenticator == nil ? relayed.foreignOrigin.map(Access.foreignPage) ?? .unrestricted : .nobody
         admit(Identity(login: relayed.login, user: relayed.user, access: access))
     }
 

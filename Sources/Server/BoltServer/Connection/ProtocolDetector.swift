@@ -1,6 +1,8 @@
 internal import NIOWebSocket
 internal import NIOHTTP1
 internal import NIOCore
+internal import QueryEngine
+internal import Security
 internal import Transport
 
 /// Tells by a client's first bytes what it speaks, and sets the channel up for that.
@@ -75,8 +77,11 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
             // A frame may hold the largest message with its chunk headers, and the requests after it.
             maxFrameSize: 2 * min(max(connection.backend.messageByteCountMaximum, 1 << 20), 1 << 30),
             shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
-            upgradePipelineHandler: { [connection] channel, _ in
+            upgradePipelineHandler: { [connection] channel, request in
                 channel.eventLoop.makeCompletedFuture {
+                    if let origin = Self.foreignOrigin(of: request, connection.backend) {
+                        connection.identity.access = .foreignPage(of: origin)
+                    }
                     let pipeline = channel.pipeline.syncOperations
                     pipeline.removeHandler(try pipeline.handler(type: DiscoveryHandler.self), promise: nil)
                     try pipeline.addHandlers(WebSocketHandler(), BoltConnectionHandler(connection))
@@ -88,6 +93,14 @@ final class ProtocolDetector: ChannelInboundHandler, RemovableChannelHandler {
         try context.pipeline.syncOperations.addHandler(DiscoveryHandler(discover))
         context.fireChannelRead(wrapInboundOut(received))
         received = ByteBuffer()
+    }
+
+    /// A browser lets any page open a WebSocket to any server. Where nobody logs in, only its origin tells such a page from a user's
+    /// own. The server's own name is not enough, since anybody can point a name at any address.
+    private static func foreignOrigin(of request: HTTPRequestHead, _ backend: BoltBackend) -> String? {
+        guard backend.authenticator == nil, let origin = request.headers.first(name: "Origin") else { return nil }
+        if WebOrigins.isLoopback(origin) || backend.allowedOrigins.contains(origin) { return nil }
+        return origin.isEmpty ? "null" : ListedConnection.shortened(origin)
     }
 
     private func speakBolt(_ context: ChannelHandlerContext) throws {

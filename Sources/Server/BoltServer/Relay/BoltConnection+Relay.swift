@@ -189,7 +189,7 @@ extension BoltConnection {
         let (user, userAgent) = listing.withLock { ($0.user ?? "", $0.userAgent ?? "") }
         let session = RelayedSession(
             version: version, usesUTC: form.usesUTC, user: user, userAgent: userAgent, login: identity.login,
-            notifications: notifications)
+            notifications: notifications, foreignOrigin: identity.access.foreignOrigin)
         let greeting = RelayGreeting(
             .bolt, hopCount: relay.hopCount + 1, clientAddress: clientAddress, details: session.encode())
         let link = RelayLink(to: holder, over: relays.connect(to: holder, greeting, on: eventLoop), for: self)

@@ -13,6 +13,8 @@ struct RelayedSession {
     /// nil while authentication is off.
     let login: Login?
     let notifications: NotificationFilter
+    /// Set for a web page that may only read.
+    let foreignOrigin: String?
 }
 
 extension RelayedSession {
@@ -40,6 +42,8 @@ extension RelayedSession {
         }
         writer.write(optional: notifications.minimumSeverity) { $0.write(string: $1) }
         writer.write(optional: notifications.disabledCategories) { $0.write(strings: $1) }
+        writer.write(login?.voucher?.isForAccount ?? false)
+        writer.write(optional: foreignOrigin) { $0.write(string: $1) }
         return writer.bytes
     }
 
@@ -49,10 +53,20 @@ extension RelayedSession {
         usesUTC = try reader.readBool()
         user = try reader.readString()
         userAgent = try reader.readString()
-        login = try reader.readBool() ? try Self.login(&reader) : nil
+        var login = try reader.readBool() ? try Self.login(&reader) : nil
         let minimumSeverity = try reader.readBool() ? try reader.readString() : nil
         let categories = try reader.readBool() ? try Self.strings(&reader) : nil
         notifications = NotificationFilter(minimumSeverity: minimumSeverity, disabledCategories: categories)
+        // Releases before 0.5.0 end here.
+        let isForAccount = reader.isAtEnd ? false : try reader.readBool()
+        if isForAccount, let name = login?.name, let voucher = login?.voucher {
+            login = Login(
+                name: name,
+                voucher: Voucher(voucher.source, roleNames: [], expiresAt: voucher.expiresAt, isForAccount: true))
+        }
+        self.login = login
+        let hasOrigin = reader.isAtEnd ? false : try reader.readBool()
+        foreignOrigin = hasOrigin ? try reader.readString() : nil
     }
 
     private static func login(_ reader: inout ByteReader) throws(MalformedBytes) -> Login {

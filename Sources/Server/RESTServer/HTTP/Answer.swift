@@ -74,6 +74,7 @@ extension HTTPField.Name {
     static let forwardedHost = HTTPField.Name("X-Forwarded-Host")
     static let forwardedProto = HTTPField.Name("X-Forwarded-Proto")
     static let fetchSite = HTTPField.Name("Sec-Fetch-Site")
+    static let requestedWith = HTTPField.Name("X-Requested-With")
     static let bookmarks = HTTPField.Name("Bookmarks")
     static let accessMode = HTTPField.Name("Access-Mode")
     static let maximumExecutionTime = HTTPField.Name("Max-Execution-Time")

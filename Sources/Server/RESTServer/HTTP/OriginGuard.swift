@@ -1,5 +1,6 @@
 internal import GraphModel
 internal import HTTPServer
+internal import Security
 
 /// Keeps the web pages of others from changing anything. A browser sends what a page makes it send to every server that
 /// its user can reach, and asks that server only before requests of some kinds: forms, texts and requests without a
@@ -8,10 +9,10 @@ internal import HTTPServer
 /// Only browsers send `Origin` and `Sec-Fetch-Site`, and no page can change them. Programs without them are not
 /// concerned.
 struct OriginGuard: Sendable {
-    private let allowed: [String]
+    private let allowed: WebOrigins
 
     /// - Parameter allowed: origins as browsers write them, `null` for pages that have none, `*` for all.
-    init(allowed: [String]) { self.allowed = allowed.map { Self.trimmed($0.lowercased()) } }
+    init(allowed: [String]) { self.allowed = WebOrigins(allowed) }
 
     /// Throws `.foreignOrigin` for a request of another server's page, unless all that it can do is read.
     func check(_ head: HTTPRequest) throws(GraphError) {
@@ -20,10 +21,10 @@ struct OriginGuard: Sendable {
         let site = fields[.fetchSite]?.lowercased()
         guard let origin = fields[.origin]?.lowercased() else {
             let isForeign = site.map { $0 != "same-origin" && $0 != "none" } ?? false
-            if isForeign && !allowed.contains("*") { throw Self.refusal("another server") }
+            if isForeign && !allowed.hasAll { throw Self.refusal("another server") }
             return
         }
-        if allowed.contains("*") || allowed.contains(Self.trimmed(origin)) { return }
+        if allowed.contains(origin) { return }
         if site == "cross-site" || !Self.isOwn(origin, head) { throw Self.refusal(origin.prefix(200)) }
     }
 
@@ -49,10 +50,5 @@ struct OriginGuard: Sendable {
     private static func address(_ text: Substring, _ defaultPort: String) -> String {
         if let colon = text.lastIndex(of: ":"), !text[colon...].contains("]") { return String(text) }
         return "\(text):\(defaultPort)"
-    }
-
-    /// People end an origin with a slash, browsers do not.
-    private static func trimmed(_ origin: String) -> String {
-        origin.hasSuffix("/") ? String(origin.dropLast()) : origin
     }
 }

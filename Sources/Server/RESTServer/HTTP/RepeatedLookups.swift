@@ -17,10 +17,10 @@ final class RepeatedLookups: HTTPShortcut {
     /// What the client may do while the users are these.
     private var granted: (access: Access, accounts: Accounts)?
 
-    /// nil where each request has to be logged or counted.
+    /// nil where each request has to be logged or counted, or has headers of CORS.
     init?(after call: Call, _ service: RESTService) {
         guard service.options.logRequest == nil, service.options.audit?.dataLevel != .all,
-            call.options.access.limits == nil
+            call.options.access.limits == nil, service.sharing.origins.isEmpty
         else { return nil }
         self.service = service
         self.call = call

@@ -52,17 +52,22 @@ struct RequestAccess: Sendable {
         if let authenticator {
             let needsLogin = rulesNeedLogin || (privilege ?? .anybody) > .anybody
             origin = needsLogin ? try await caller(head, connection, authenticator, database.name) : Self.nobody
+            if origin?.access.isOfUser == true {
+                origin = try await self.origin(origin, asOf: Self.bookmark(in: head, for: database), connection)
+            }
         }
         let access = origin?.access ?? .unrestricted
+        let entry = absent.flatMap { databases.catalog[named: $0.lowercased()] }
         do throws(GraphError) {
             try checkRules(segments, connection, access)
-            let entry = absent.flatMap { databases.catalog[named: $0.lowercased()] }
             let within =
                 entry.map { databases.access(of: access, in: $0.id, named: $0.name) } ?? database.access(of: access)
             if let privilege { try within.require(privilege, at: .route) }
         } catch {
             let path = "/" + segments.joined(separator: "/")
-            audit?.record(.refusal, access.user, connection.clientAddress, error, "\(head.method.rawValue) \(path)")
+            audit?.record(
+                .refusal, access.user, connection.clientAddress, error, "\(head.method.rawValue) \(path)",
+                database: absent == nil ? database.name : entry?.name)
             throw error
         }
         return origin
@@ -76,6 +81,32 @@ struct RequestAccess: Sendable {
             let access = try? authenticator.access(of: known.login)
         else { return nil }
         return (access, known.login.token != nil || access.isExternal || access.isRestricted || access.limits != nil)
+    }
+
+    /// The same sender, by users that have the changes which a bookmark covers. It may have to wait for those.
+    func origin(_ origin: QueryOrigin?, asOf bookmark: Bookmark, _ connection: HTTPConnection) async throws(GraphError)
+        -> QueryOrigin?
+    {
+        guard !bookmark.isEmpty, let authenticator, let origin, let known = connection.memory as? Known else {
+            return origin
+        }
+        if !databases.hasAccounts(asOf: bookmark) { try await databases.untilAccounts(asOf: bookmark) }
+        guard let access = try authenticator.access(of: known.login, isUnderWay: true) else {
+            throw Access.unauthorized
+        }
+        if access == origin.access { return origin }
+        known.origin = Self.origin(access, connection, origin.database)
+        return known.origin
+    }
+
+    /// What the headers name. The route reports those that cannot be read.
+    private static func bookmark(in head: HTTPRequest, for database: Database) -> Bookmark {
+        var bookmark =
+            head.headerFields[.bookmarks] == nil ? Bookmark() : (try? LaterHeaders(head))?.bookmark ?? Bookmark()
+        if let number = head.headerFields[.highAvailabilityTransaction].flatMap({ UInt64($0) }) {
+            bookmark.include(TransactionID(number), of: database.id)
+        }
+        return bookmark
     }
 
     /// The same sender in the name of another user. Throws `.forbidden`, and `.invalidRequest` while authentication is off.
@@ -95,8 +126,10 @@ struct RequestAccess: Sendable {
         }
     }
 
-    /// The value of `WWW-Authenticate`. A browser that is told `Basic` asks for a password, which the user of a token lacks.
+    /// The value of `WWW-Authenticate`. A browser that is told `Basic` asks for a password, which the user of a token lacks,
+    /// and for which a script may have its own form.
     func challenge(for head: HTTPRequest) -> String {
+        if head.headerFields[.requestedWith] == "XMLHttpRequest" { return "Bearer realm=\"Neo4j\"" }
         guard case .token(let token)? = head.headerFields[.authorization].flatMap({ try? Self.credentials($0) }),
             authenticator?.isOfIdentityProvider(token) == true
         else { return "Basic realm=\"Neo4j\"" }

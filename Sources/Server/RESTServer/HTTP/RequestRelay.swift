@@ -40,7 +40,9 @@ struct RequestRelay: Sendable {
         "content-encoding", "accept-encoding",
     ]
     /// This member adds them to every answer.
-    private static let ownAnswerFields: Set<String> = ownFields.union(["date", "server", "content-type", "vary"])
+    private static let ownAnswerFields: Set<String> = ownFields.union([
+        "date", "server", "content-type", "vary", "access-control-allow-origin", "access-control-expose-headers",
+    ])
 
     /// Throws `.unavailable`, and `.outcomeUnknown` if the holder does not answer a request that may commit.
     func answer(_ call: Call, at holder: MemberID, mayCommit: Bool) async throws(GraphError) -> Answer {

@@ -24,7 +24,7 @@ enum APIOperations {
     ]
 
     private static let users: [String: APIOperation] = [
-        "GET /login": APIOperation("The identity providers with which the web page logs in", .json("Object")),
+        "GET /login": APIOperation("Whether the web page has to log in, and in which ways", .json("Object")),
         "POST /login/{provider}": APIOperation(
             "Gets the token for the `code`, `code_verifier` and `redirect_uri` of a login", body: "Object",
             .json("Object")),

@@ -48,6 +48,7 @@ struct QueryRequest {
                 }
             }
         }
+        options.origin = try await access.origin(options.origin, asOf: bookmark, call.connection)
         if let impersonated { options.origin = try access.origin(options.origin, impersonating: impersonated) }
         if !text.isEmpty { statements = [StatementInput(text, parameters, includesStatistics: includesCounters)] }
     }

@@ -7,6 +7,7 @@ internal import Security
 /// What the web page needs for single sign-on. The server redeems its authorization code, so the page asks no other host.
 struct LoginRoutes: Sendable {
     let providers: Providers
+    let isRequired: Bool
 
     /// Anybody may send one, and must not take the memory of users by that.
     private static let bodyByteCountMaximum: Int = 16 << 10
@@ -20,6 +21,7 @@ struct LoginRoutes: Sendable {
     private func list(_ call: Call) -> Answer {
         call.json(.ok) { json in
             json.beginObject()
+            json.field("required", isRequired)
             json.field("password", providers.hasNative || providers.directory != nil)
             json.key("providers")
             json.plainValue(.list(providers.identityProviders.compactMap(Self.description)))

@@ -134,7 +134,9 @@ struct StatusRoutes: Sendable {
         let report = StatusFields.Report(
             status: status, readiness: readiness, isDraining: isDraining(), asksForLogin: asksForLogin,
             failedConstraints: database.context.databases.all.flatMap(\.failedConstraints),
-            masterless: database.context.databases.masterless)
+            masterless: database.context.databases.masterless,
+            accessWarning: database.context.databases.accessWarning,
+            ageOfUsers: database.context.databases.ageOfAccounts)
         json.object(report, StatusFields.all)
         return Answer(.ok, .json, .bytes(json.bytes))
     }

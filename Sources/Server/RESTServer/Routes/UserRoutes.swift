@@ -3,6 +3,7 @@ internal import Database
 internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
+internal import QueryEngine
 internal import Security
 internal import Storage
 
@@ -41,10 +42,14 @@ struct UserRoutes: Sendable {
         }
     }
 
-    private func change(_ name: String, _ body: @escaping @Sendable (inout Account) -> Void) async throws(GraphError) {
+    private func change(_ name: String, for call: Call, _ body: @escaping @Sendable (inout Account) -> Void)
+        async throws(GraphError)
+    {
+        let origin = call.options.origin
         // Whoever may ask this may have it written, whatever else the user may write.
-        _ = try await database.context.databases.administering().write { transaction throws(GraphError) in
+        _ = try await database.context.databases.administering().write(nil, nil) { transaction throws(GraphError) in
             try transaction.changeAccounts { accounts throws(GraphError) in try accounts.change(name, body) }
+            transaction.author = origin
         }
     }
 
@@ -72,8 +77,8 @@ struct UserRoutes: Sendable {
             }
         }
         let hash = try made.get()
-        try await change(account.name) { $0.setPassword(hash, mustChange: false) }
-        database.options.noteStatement?("a new password", call.options.origin, nil)
+        try await change(account.name, for: call) { $0.setPassword(hash, mustChange: false) }
+        AuditTrail(of: database).note("a new password", of: call.options.origin, nil)
         return Answer(.ok)
     }
 
@@ -94,7 +99,7 @@ struct UserRoutes: Sendable {
         let now = wallClockMilliseconds()
         let expiresAt = now + seconds * 1000
         let token = Authenticator.makeToken(for: account.name, expiresAt: expiresAt)
-        try await change(account.name) { account in
+        try await change(account.name, for: call) { account in
             let valid = account.tokens.filter { $0.expiresAt > now }
             account.tokens = Array(valid.suffix(Self.tokenCountMaximum - 1)) + [token.stored]
         }
@@ -107,7 +112,7 @@ struct UserRoutes: Sendable {
     }
 
     private func dropTokens(_ call: Call) async throws(GraphError) -> Answer {
-        try await change(try account(call).name) { $0.tokens = [] }
+        try await change(try account(call).name, for: call) { $0.tokens = [] }
         return .noContent()
     }
 }

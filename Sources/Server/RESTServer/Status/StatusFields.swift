@@ -14,6 +14,8 @@ enum StatusFields {
         /// Of all databases that are open here.
         let failedConstraints: [FailedConstraint]
         let masterless: [String]
+        let accessWarning: String?
+        let ageOfUsers: Milliseconds?
     }
 
     typealias Position = LogPosition
@@ -85,14 +87,18 @@ enum StatusFields {
         .flag("authentication", "Whether clients have to log in; otherwise whoever reaches a port may do everything") {
             $0.asksForLogin
         },
+        .number("users_age_ms", "At a member whose clients log in: how old a change of users may be that it lacks") {
+            $0.ageOfUsers?.rawValue
+        },
         .text("problem", "What an operator should look at, such as coordinators that do not answer") {
             $0.status.problem
         },
         .text(
             "warning",
-            "What works now, but needs an operator: too few zones or members, or stores that belong to no database"
-        ) {
-            $0.status.warning
+            "What works now, but needs an operator: too few zones or members, stores that belong to no database, or users and roles that do not fit the settings"
+        ) { report in
+            let warnings = [report.status.warning, report.accessWarning].compactMap(\.self)
+            return warnings.isEmpty ? nil : warnings.joined(separator: "; ")
         },
         .list(
             "databases_without_master",

@@ -57,12 +57,12 @@ public struct Configuration: Sendable {
             if neo4j.variableWithoutLogins != nil { entries[Settings.authEnabled.name] = nil }
         }
         let followsNeo4j = image != nil || file.map(isInNeo4jFormat) == true
-        try read(environment, neo4j)
+        try read(environment, neo4j, overrides)
         for (key, value) in overrides { try set(key, value, Self.commandLine) }
 
         if let image { applyDefaults(of: image) }
         try applyRestrictions()
-        try checkProviders()
+        try checkProviders(variables: environment.filter { !$0.value.isEmpty }.keys)
         try initialPassword?.requireAcceptable(characterCountMinimum: value(Settings.passwordLength))
         keepStoreCopies()
         warnOfKeysWithoutEffect()
@@ -108,7 +108,9 @@ public struct Configuration: Sendable {
         return neo4jEntries[Neo4j5Keys.defaultListenAddress] != nil && !hasOwnKey
     }
 
-    private mutating func read(_ environment: [String: String], _ neo4j: Neo4jEnvironment) throws(GraphError) {
+    private mutating func read(
+        _ environment: [String: String], _ neo4j: Neo4jEnvironment, _ overrides: [(key: String, value: String)]
+    ) throws(GraphError) {
         initialPassword = neo4j.initialPassword
         for (key, text, variable) in neo4j.settings { try set(key, text, "environment variable \(variable)") }
         if image != nil, !neo4j.ignoredVariables.isEmpty {
@@ -118,8 +120,18 @@ public struct Configuration: Sendable {
         for (setting, name) in zip(Settings.all, names) {
             if let text = environment[name] { try set(setting.name, text, "environment variable \(name)") }
         }
+        let providers = overrides.last { $0.key == Settings.providers.name }.flatMap {
+            Settings.providers.parse($0.value)
+        }
+        let families = FamilyVariables(
+            providers: providers ?? value(Settings.providers), keys: entries.keys + overrides.map(\.key))
         // Other programs have variables with this beginning too, such as Kubernetes for a service named martlet.
-        for variable in environment.keys.sorted() where variable.hasPrefix("MARTLET_") && !names.contains(variable) {
+        for (variable, text) in environment.sorted(by: <)
+        where variable.hasPrefix("MARTLET_") && !names.contains(variable) {
+            if let key = families.key(for: variable) {
+                try set(key, text, "environment variable \(variable)")
+                continue
+            }
             let doubled = "MARTLET_" + variable
             guard let meant = names.first(where: { $0 == doubled || Self.distance($0, variable) <= 2 }) else {
                 continue

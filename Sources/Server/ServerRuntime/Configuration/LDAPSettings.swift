@@ -9,7 +9,7 @@ enum LDAPSettings {
         entryTemplate.key,
         searchesEntry.key, nameAttribute.key, usesSystemAccount.key, systemName.key, systemPassword.key, searchBase.key,
         userFilter.key, groupAttributes.key, searchesGroups.key, groupFilter.key, mapping.key, permittedGroup.key,
-        lifetime.key, cachedCount.key,
+        isCached.key, lifetime.key, cachedCount.key,
     ]
 
     static let hosts: OptionalSetting<[DirectoryHost]> = OptionalSetting(
@@ -81,6 +81,9 @@ enum LDAPSettings {
     static let permittedGroup: OptionalSetting<String> = OptionalSetting(
         "dbms.security.ldap.authorization.access_permitted_group", allowed: "a distinguished name, or nothing",
         "Only its members may log in", parse: { $0 })
+    static let isCached: Setting<Bool> = Setting(
+        "dbms.security.ldap.authentication.cache_enabled", default: "true", allowed: "true or false",
+        "Whether a login is remembered. Otherwise the directory is asked for each new connection", parse: Parse.boolean)
     static let lifetime: Setting<Milliseconds> = Setting(
         "dbms.security.auth_cache_ttl", default: "10m", allowed: "a duration of 1s or more",
         "After how long the directory is asked again about a password and its groups",
@@ -102,7 +105,8 @@ extension Directory.Options {
         connectionTimeout = configuration.value(LDAPSettings.connectionTimeout)
         readTimeout = configuration.value(LDAPSettings.readTimeout)
         lifetime = configuration.value(LDAPSettings.lifetime)
-        cachedCountMaximum = configuration.value(LDAPSettings.cachedCount)
+        cachedCountMaximum =
+            configuration.value(LDAPSettings.isCached) ? configuration.value(LDAPSettings.cachedCount) : 0
 
         entryTemplate = configuration.value(LDAPSettings.entryTemplate)
         if configuration.value(LDAPSettings.searchesEntry) {

@@ -51,7 +51,9 @@ struct Neo4jEnvironment {
                 if !Self.known.contains(String(name)) { ignoredVariables.append(variable) }
             } else if name.hasSuffix(Self.fileSuffix) {
                 let key = Self.key(name.dropLast(Self.fileSuffix.count))
-                settings.append((key, try Self.firstLine(of: text, variable), variable))
+                let hasLines = key.hasSuffix(".group_to_role_mapping")
+                let value = hasLines ? try Self.contents(of: text, variable) : try Self.firstLine(of: text, variable)
+                settings.append((key, value, variable))
             } else {
                 settings.append((Self.key(name), String(text.trimmingSpaces), variable))
             }
@@ -63,8 +65,12 @@ struct Neo4jEnvironment {
     }
 
     private static func firstLine(of path: String, _ variable: String) throws(GraphError) -> String {
+        String(try contents(of: path, variable).prefix { !$0.isNewline })
+    }
+
+    private static func contents(of path: String, _ variable: String) throws(GraphError) -> String {
         do throws(FileError) {
-            return String(String(decoding: try readStream(path), as: UTF8.self).prefix { !$0.isNewline })
+            return String(decoding: try readStream(path), as: UTF8.self)
         } catch {
             throw GraphError(.configuration, "cannot read \(variable): \(error)")
         }

@@ -10,7 +10,7 @@ struct Neo4jRestrictions {
     private static let httpModules = "server.http_enabled_modules"
     private static let readsFiles = "dbms.security.allow_csv_import_from_file_urls"
     private static let procedures = "dbms.security.procedures.allowlist"
-    private static let authorizers = "dbms.security.authorization_providers"
+    static let authorizers = "dbms.security.authorization_providers"
     private static let requiresAccount = "dbms.security.require_local_user"
     private static let readOnlyShell = "remote_shell_read_only"
     private static let tlsPolicies = ["dbms.ssl.policy.bolt", "dbms.ssl.policy.https"]
@@ -80,10 +80,17 @@ struct Neo4jRestrictions {
 
     private func requireKnownLogins() throws(GraphError) {
         let providers = Set(configuration.value(Settings.providers).map { $0.lowercased() })
-        if !names(Self.authorizers).isEmpty, Set(names(Self.authorizers)) != providers {
+        // Accounts may give the roles in place of identity providers.
+        let authorizers = Set(names(Self.authorizers))
+        let replaced = providers.subtracting(authorizers)
+        let usesAccounts =
+            !replaced.isEmpty && replaced.allSatisfy { $0.hasPrefix("oidc-") }
+            && authorizers == providers.subtracting(replaced).union(["native"])
+        if !authorizers.isEmpty, authorizers != providers, !usesAccounts {
             try refuse(
                 Self.authorizers,
-                "a user's roles come from who has checked the login. Name the same as in \(Settings.providers.name)")
+                "a user's roles come from who has checked the login. Name the same as in \(Settings.providers.name), or native in place of an identity provider"
+            )
         }
         if providers != ["native"], try flag(Self.requiresAccount) == true {
             try refuse(

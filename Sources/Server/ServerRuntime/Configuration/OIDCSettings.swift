@@ -119,6 +119,7 @@ extension IdentityProvider.Options {
         claims.nameClaim = configuration.value(OIDCSettings.nameClaim.named(name))
         claims.groupsClaim = configuration.value(OIDCSettings.groupsClaim.named(name))
         claims.mapping = configuration.value(OIDCSettings.mapping.named(name))
+        claims.usesAccounts = configuration.takesRolesFromAccounts("oidc-" + name)
         self.init(name: name, claims)
 
         endpoints.issuer = configuration.value(OIDCSettings.issuer.named(name))

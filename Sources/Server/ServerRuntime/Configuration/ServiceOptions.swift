@@ -40,6 +40,7 @@ extension RESTService.Options {
         queryAPIHasNeo4jStatuses = configuration.value(Settings.queryAPIStatuses) == .neo4j
         requiresHTTPS = configuration.requiresHTTPS
         if let value = configuration.value(Settings.allowedOrigins) { allowedOrigins = value }
+        corsOrigins = configuration.value(Settings.corsOrigins) ?? []
         if let allowed = configuration.value(Settings.documentSources), !allowed.isEmpty {
             let documents = ScriptDocuments(allowed: allowed)
             loadDocument = { address throws(GraphError) in try await documents.load(address) }

@@ -88,6 +88,16 @@ public struct SettingKey: Sendable {
         return String(key.dropFirst(beginning.count).dropLast(end.count))
     }
 
+    /// The same for the name of a variable.
+    func member(inVariable variable: String) -> String? {
+        let (prefix, suffix) = (
+            environmentName.prefix(while: { $0 != "<" }), environmentName.drop(while: { $0 != ">" }).dropFirst()
+        )
+        guard variable.hasPrefix(prefix), variable.hasSuffix(suffix), variable.count > prefix.count + suffix.count
+        else { return nil }
+        return String(variable.dropFirst(prefix.count).dropLast(suffix.count))
+    }
+
     private var beginning: String { String(name.prefix { $0 != "<" }) }
     private var end: String { String(name.drop { $0 != ">" }.dropFirst()) }
 }

@@ -24,8 +24,13 @@ extension Settings {
         parse: Parse.integer(10...17))
     static let privilegesAgeMaximum: Setting<Milliseconds> = Setting(
         "martlet.security.privileges_max_age", default: "30s", allowed: "a duration; 0 is no limit",
-        "How long a member that hears no master still serves users with custom roles, whose privileges may have changed meanwhile",
+        "How old a member's users and roles may be. Beyond that it takes no commit, and serves no user with a custom role",
         parse: Parse.duration)
+    static let writesNeedEveryLabel: Setting<Bool> = Setting(
+        "martlet.security.writes_need_every_label", default: "false",
+        allowed: "true or false; the same on all members of a cluster",
+        "Whether CREATE and DELETE of a node take the privilege for each of its labels, as in Neo4j. Otherwise one label is enough",
+        parse: Parse.boolean)
     public static let secretFile = OptionalSetting<String>(
         "martlet.security.secret_file", allowed: "a path; the same content on all processes of a cluster",
         "A secret of 32 characters or more with which members, coordinators and backups prove that they belong together. They speak TLS then, and need no certificates",
@@ -81,7 +86,9 @@ extension Settings {
 
 /// The limits of a role.
 enum RoleSettings {
-    static let all: [SettingKey] = [queryTimeout.key, queryMemory.key, transactionLimit.key, transactionCount.key]
+    static let all: [SettingKey] = [
+        queryTimeout.key, queryMemory.key, graphMemory.key, transactionLimit.key, transactionCount.key,
+    ]
 
     static let queryTimeout: OptionalSetting<Milliseconds> = OptionalSetting(
         "martlet.security.role.<role>.query_timeout", allowed: "a duration above 0",
@@ -89,6 +96,10 @@ enum RoleSettings {
     static let queryMemory: OptionalSetting<Int> = OptionalSetting(
         "martlet.security.role.<role>.query_memory", allowed: "bytes above 0, or with k, M, G",
         "As martlet.query.memory, for the role's users", parse: positiveByteCount)
+    static let graphMemory: OptionalSetting<Int> = OptionalSetting(
+        "martlet.security.role.<role>.graph_memory", allowed: "bytes above 0, or with k, M, G",
+        "What the named graphs of each of its users may take in a database; absent, with query_memory: that, or half of the room for graphs if this is more",
+        parse: positiveByteCount)
     static let transactionLimit: OptionalSetting<Int> = OptionalSetting(
         "martlet.security.role.<role>.transaction_limit", allowed: "bytes above 0, or with k, M, G",
         "As martlet.transaction.limit, for the statements of the role's users", parse: positiveByteCount)

@@ -104,7 +104,12 @@ public enum Settings {
         "martlet.http.allowed_origins",
         allowed:
             "origins separated by commas, such as https://app.example.com:8443; null for pages without one; * for all",
-        "Web pages of other servers that may send requests that change something; absent: none may", parse: Parse.names)
+        "Web pages of other servers that may send requests that change something, over HTTP and, where nobody logs in, over Bolt; absent: none may, but for pages of this machine over Bolt",
+        parse: Parse.names)
+    static let corsOrigins: OptionalSetting<[String]> = OptionalSetting(
+        "martlet.http.cors_origins", allowed: "as martlet.http.allowed_origins",
+        "Web pages of other servers that may read the answers of HTTP, by the headers of CORS. To post statements they must be in martlet.http.allowed_origins too; absent: none",
+        parse: Parse.names)
     public static let consoleEngines = Setting<[String]>(
         "org.neo4j.server.manage.console_engines", default: "gremlin,shell",
         allowed: "gremlin, shell, both with a comma between, or nothing",

@@ -3,6 +3,7 @@ internal import BoltServer
 internal import Database
 internal import GraphModel
 internal import RESTServer
+internal import Security
 internal import Transport
 
 extension Server {
@@ -54,6 +55,7 @@ extension Server {
         }
         options.messageByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         options.security = security
+        options.allowedOrigins = WebOrigins(configuration.value(Settings.allowedOrigins) ?? [])
         options.routesAtServer = configuration.value(Settings.router) == .server
         options.routingLifetime = configuration.value(Settings.routingLifetime)
         let ownLimit = configuration.value(Settings.boltConnectionLimit)

@@ -117,6 +117,7 @@ public final class Server: Sendable {
             throw error
         }
         let resources = ResourceWatch(directory: configuration.path(Settings.location), logger)
+        security.guardDatabases(database.context.databases, in: assembly.cluster?.group)
         let authenticator = security.makeAuthenticator(database)
         var options = httpOptions(assembly, security, authenticator, resources, requestLog)
         options.isStarting = security.isStarting(database)
@@ -263,8 +264,11 @@ public final class Server: Sendable {
     public func untilServing() async throws(GraphError) {
         guard let parts = parts.withLock({ $0 }) else { return }
         try await parts.assembly.untilServing()
-        await parts.database.context.databases.ofMember?.untilStarted()
+        let databases = parts.database.context.databases
+        await databases.ofMember?.untilStarted()
+        while databases.awaitsAccounts, !Task.isCancelled { try? await Task.sleep(nanoseconds: 10_000_000) }
         if configuration.value(Settings.authEnabled) { try await makeFirstUser(parts) }
+        if let warning = databases.accessWarning { logger.warning("\(warning)") }
         let settings = AutoIndexSettings(configuration)
         if settings.isEmpty || parts.database.isReadOnly { return }
         do throws(GraphError) { try await settings.apply(to: parts.database) } catch {

@@ -47,12 +47,14 @@ struct ServerSecurity: Sendable {
     /// What the database needs to know to keep users.
     func complete(_ options: inout Database.Options) {
         options.passwords = passwords
+        options.operations.forgetLogins = { [directory = providers.directory] in directory?.forgetLogins() }
         guard let audit else { return }
-        options.noteStatement = { text, origin, error in
-            let event: AuditLog.Event = error?.code == .forbidden ? .refusal : .change
+        options.audit = { note in
+            let isRefusal = note.error?.code == .forbidden || note.error?.code == .unauthorized
+            let event: AuditLog.Event = note.kind == .effect ? .effect : isRefusal ? .refusal : .change
             audit.record(
-                event, origin?.user ?? "", origin.map(Self.host) ?? "", error, text,
-                impersonator: origin?.access.impersonator)
+                event, note.origin?.user ?? "", note.origin.map(Self.host) ?? "", note.error, note.text,
+                impersonator: note.origin?.access.impersonator, database: note.database)
         }
         guard audit.dataLevel != .off else { return }
         options.noteDataStatement = { query, database, origin, error in
@@ -98,9 +100,17 @@ struct ServerSecurity: Sendable {
                 // Another login does it if this one cannot.
                 Task { try? await databases.administering().replaceHash(of: login, by: hash) }
             },
-            areCurrent: { [age = configuration.value(Settings.privilegesAgeMaximum)] in
-                age == 0 || databases.hasAccounts(notOlderThan: age)
-            })
+            areCurrent: { databases.hasCurrentAccounts })
+    }
+
+    /// Has the databases obey the settings on access.
+    ///
+    /// - Parameter group: nil for a server that stands alone.
+    func guardDatabases(_ databases: DatabaseRegistry, in group: MemberGroup?) {
+        databases.accessPolicy = configuration.accessPolicy
+        let ageMaximum = configuration.value(Settings.privilegesAgeMaximum)
+        guard configuration.value(Settings.authEnabled), ageMaximum > 0 else { return }
+        group?.accountFeed.start(for: databases, ageMaximum: ageMaximum)
     }
 
     /// A test of whether clients would fail although the default database serves: the others have not started, or nobody can
@@ -108,7 +118,7 @@ struct ServerSecurity: Sendable {
     func isStarting(_ database: Database) -> @Sendable () -> Bool {
         let asksForLogin = configuration.value(Settings.authEnabled)
         return { [databases = database.context.databases] in
-            if databases.ofMember?.isStarting == true { return true }
+            if databases.ofMember?.isStarting == true || databases.awaitsAccounts { return true }
             return asksForLogin && ((try? databases.accounts().isEmpty) ?? true)
         }
     }

@@ -57,6 +57,7 @@ package final class MemberGroup: Sendable {
     /// See ``Presence/relayTicket``. The system's generator is made for secrets.
     package let relayTicket: String = (0..<2).map { _ in String(UInt64.random(in: .min ... .max)) }.joined(
         separator: "-")
+    package let accountFeed: AccountFeed
     let shared: SharedConditions
     let registers: RegisterReader
     private let told: Mutex<Told>
@@ -78,6 +79,7 @@ package final class MemberGroup: Sendable {
         self.network = network
         self.makeCopier = makeCopier
         told = Mutex(Told(presence: Presence(of: home.id)))
+        accountFeed = AccountFeed(of: home, network)
         shared = SharedConditions(home.configuration.replication)
         registers = RegisterReader { request, database in home.askCoordinators(request, about: database, network) }
     }
@@ -140,6 +142,7 @@ package final class MemberGroup: Sendable {
     /// Ends the thread. Call it when the databases are closed.
     func stop() {
         beats.stop()
+        accountFeed.stop()
         shared.wakeGate.close()
     }
 
@@ -149,6 +152,10 @@ package final class MemberGroup: Sendable {
     package func received(_ frame: [UInt8]) -> Bool {
         if Presence.isMarked(frame) {
             takePresence(frame)
+            return true
+        }
+        if AccountFrame.isMarked(frame) {
+            accountFeed.receive(frame)
             return true
         }
         if CallFrame.isMarked(frame) {

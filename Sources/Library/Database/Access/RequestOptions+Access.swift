@@ -30,7 +30,7 @@ extension Access {
 
     /// Throws unless the client still may do what its open transaction has done.
     func requireCommit(of transaction: Transaction) throws(GraphError) {
-        try require(transaction.usedPrivilege, or: transaction.usedNeeds, at: .commit)
+        try require(max(transaction.usedPrivilege, .ownPassword), or: transaction.usedNeeds, at: .commit)
         try requireDetails(of: transaction, at: .commit)
     }
 }
