@@ -1,7 +1,7 @@
 """Single sign-on, with a real identity provider."""
 
 import pytest
-from conftest import Site
+from conftest import Site, enter_password
 from harness import PROGRAM, Instance, identity
 from playwright.sync_api import expect
 from query_view import write
@@ -43,6 +43,7 @@ def test_a_login_leads_back_to_where_it_began(server, site, provider, open_page)
     write(page, "SHOW CURRENT USER YIELD user RETURN 'she is ' + user AS who")
     page.keyboard.press("Control+Enter")
     expect(page.get_by_text("she is grace")).to_be_visible()
+    expect(page.locator("#user")).to_have_text("grace")
     assert page.url == site.page + "#/query"
     assert any("code_challenge_method=S256" in address for address in sent)
     assert "planted" not in server.connect().ask("/login")[1]
@@ -56,10 +57,8 @@ def test_a_login_leads_back_to_where_it_began(server, site, provider, open_page)
 
 
 def test_a_code_that_this_tab_has_not_asked_for_is_not_used(site, open_page):
-    page = open_page(
-        site, "?provider=firm&code=planted&state=any", http_credentials={"username": "neo4j", "password": PASSWORD}
-    )
+    page = open_page(site, "?provider=firm&code=planted&state=any")
     expect(page.get_by_role("alert")).to_contain_text("not begun in this tab")
-    page.get_by_role("button", name="Log in with a password").click()
+    enter_password(page, "neo4j", PASSWORD)
     page.get_by_role("link", name="Users").click()
     expect(page.get_by_text("All users")).to_be_visible()

@@ -210,6 +210,9 @@ static const unsigned char style_query_css[] = {
 static const unsigned char style_views_css[] = {
 #embed "page/style/views.css"
 };
+static const unsigned char users_roles_js[] = {
+#embed "page/users/roles.js"
+};
 static const unsigned char users_users_js[] = {
 #embed "page/users/users.js"
 };
@@ -286,6 +289,7 @@ static const struct martlet_web_file files[] = {
     FILE_AT("style/parts.css", style_parts_css),
     FILE_AT("style/query.css", style_query_css),
     FILE_AT("style/views.css", style_views_css),
+    FILE_AT("users/roles.js", users_roles_js),
     FILE_AT("users/users.js", users_users_js),
 };
 

@@ -1,58 +1,126 @@
-// Single sign-on, by an authorization code with PKCE (RFC 7636). The token stays in this tab.
+// Logging in and out: with a password, or by an authorization code with PKCE (RFC 7636). Either stays in this tab.
 import { button, make, put } from "./dom.js";
-import { ask, signOn } from "./server.js";
+import { ask, cypher, signOn } from "./server.js";
 import { watchStatus } from "./status.js";
 
-const keys = { token: "martlet.token", attempt: "martlet.login", password: "martlet.password" };
+const keys = { authorization: "martlet.authorization", name: "martlet.user", attempt: "martlet.login" };
+// A frozen server keeps its connections open.
+const patience = 15000;
 
 /** Returns once the page may ask the server. Until then, `main` shows the ways to log in. */
 export async function logIn(main) {
   const offer = await ask("login").catch(() => null);
-  if (!offer?.providers?.length) return;
+  if (!offer?.required) return;
   try {
     await finishAttempt();
-    signOn.token = sessionStorage.getItem(keys.token);
-    // A refusal says why: the token may be for another audience, or have expired.
-    if (signOn.token) await ask("hastatus").catch(requireNoRefusal);
+    signOn.authorization = sessionStorage.getItem(keys.authorization);
+    // A proxy may add credentials of its own.
+    await requireLogin();
   } catch (problem) {
-    sessionStorage.removeItem(keys.token);
-    signOn.token = null;
-    await choose(main, offer, problem.message);
+    // A refusal says why: a token may be for another audience, or have expired.
+    const isWorthTelling = signOn.authorization || problem.status !== 401;
+    forget();
+    await choose(main, offer, isWorthTelling && problem.message);
   }
-  if (!signOn.token && !sessionStorage.getItem(keys.password)) await choose(main, offer);
-  if (!signOn.token) return;
-  // Elsewhere this status may come from a rule that closes the path.
-  watchStatus((_, problem) => problem?.status === 401 && location.reload());
-  document.querySelector("header").append(button("Log out", logOut, { class: "quiet" }));
+  if (signOn.authorization) {
+    // Elsewhere this status may come from a rule that closes the path.
+    watchStatus((_, problem) => problem?.status === 401 && location.reload());
+  }
+  showUser();
 }
 
-function requireNoRefusal(problem) {
-  if (problem.status === 401) throw problem;
+/** Throws for a client that the server does not know. Other trouble is for the views to tell. */
+async function requireLogin(isStrict) {
+  try {
+    await ask("hastatus", { signal: AbortSignal.timeout(patience) });
+  } catch (problem) {
+    if (problem.status === 401 || (isStrict && problem.status !== 403)) throw problem;
+  }
 }
 
-function logOut() {
-  sessionStorage.removeItem(keys.token);
-  location.reload();
+async function showUser() {
+  const name = make("span", { id: "user", class: "user soft" }, sessionStorage.getItem(keys.name));
+  const logOut = () => {
+    forget();
+    location.reload();
+  };
+  const header = document.querySelector("header");
+  header.append(name);
+  if (signOn.authorization) header.append(button("Log out", logOut, { class: "quiet" }));
+  const [user, roles] = (await cypher("SHOW CURRENT USER YIELD user, roles").catch(() => null))?.rows[0] ?? [];
+  if (user) Object.assign(name, { textContent: user, title: `Roles: ${roles.join(", ") || "none"}` });
 }
 
-/** Returns if somebody chooses a password, for which the browser then asks. A provider's login leaves the page. */
+function forget() {
+  signOn.authorization = null;
+  for (const key of [keys.authorization, keys.name]) sessionStorage.removeItem(key);
+}
+
+function keepPassword(name, password) {
+  signOn.authorization = `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${name}:${password}`)))}`;
+  sessionStorage.setItem(keys.authorization, signOn.authorization);
+  sessionStorage.setItem(keys.name, name);
+}
+
+/** Runs `change`, which gives the user another password, and goes on with that. */
+export async function withNewPassword(password, change) {
+  const name = sessionStorage.getItem(keys.name);
+  const changed = change();
+  // The old one ends before the answer is here. Other requests must not count as guesses meanwhile.
+  signOn.pause = changed.then(
+    () => name && keepPassword(name, password),
+    () => {},
+  );
+  await signOn.pause;
+  signOn.pause = null;
+  await changed;
+}
+
+/** Returns once a password is right. A provider's login leaves the page. */
 function choose(main, { providers, password }, message) {
   const note = make("p", { role: "alert", class: "note bad", hidden: !message }, message);
   const complain = problem => Object.assign(note, { hidden: false, textContent: problem.message });
   const views = document.getElementById("views");
   views.style.visibility = "hidden";
   return new Promise(resolve => {
-    const usePassword = () => {
-      sessionStorage.setItem(keys.password, "chosen");
+    const enter = () => {
       views.style.visibility = "";
       resolve();
     };
     const buttons = providers.map(provider =>
-      button(`Log in with ${provider.display_name}`, () => begin(provider).catch(complain), { class: "main" }),
+      button(`Log in with ${provider.display_name}`, () => begin(provider).catch(complain)),
     );
-    const ways = make("div", { class: "row" }, buttons, password && button("Log in with a password", usePassword));
-    put(main, make("div", { class: "page" }, make("h1", {}, "Log in"), note, ways));
+    const ways = [password && passwordForm(enter, complain), buttons];
+    put(main, make("div", { class: "page login" }, make("h1", {}, "Log in"), note, ways));
+    main.querySelector("input")?.focus();
   });
+}
+
+function passwordForm(enter, complain) {
+  const name = make("input", { name: "username", autocomplete: "username", autocapitalize: "none", required: true });
+  const password = make("input", {
+    name: "password",
+    type: "password",
+    autocomplete: "current-password",
+    required: true,
+  });
+  const onsubmit = async event => {
+    event.preventDefault();
+    keepPassword(name.value, password.value);
+    try {
+      await requireLogin(true);
+      enter();
+    } catch (problem) {
+      forget();
+      complain(problem.status === 401 ? new Error("The name or the password is wrong.") : problem);
+      password.select();
+    }
+  };
+  const fields = [
+    make("label", { class: "field" }, "User", name),
+    make("label", { class: "field" }, "Password", password),
+  ];
+  return make("form", { class: "card stack", onsubmit }, fields, make("button", { class: "main" }, "Log in"));
 }
 
 const urlSafe = bytes =>
@@ -100,7 +168,8 @@ async function finishAttempt() {
     throw new Error(`The provider refuses: ${answer.get("error_description") ?? answer.get("error")}`);
   const body = { code: answer.get("code"), code_verifier: attempt.verifier, redirect_uri: redirectOf(attempt.name) };
   const { token } = await ask(`login/${encodeURIComponent(attempt.name)}`, { method: "POST", body });
-  sessionStorage.setItem(keys.token, token);
+  forget();
+  sessionStorage.setItem(keys.authorization, `Bearer ${token}`);
   history.replaceState(null, "", attempt.address);
   // The page takes its database from the address when it is loaded.
   location.reload();

@@ -35,15 +35,19 @@ function exactly(key, value) {
   return this[key] instanceof Exact ? JSON.rawJSON(this[key].text) : value;
 }
 
-/** The token of a single sign-on, which goes with every request. */
-export const signOn = { token: null };
+/** The value of the header Authorization, which goes with every request; and what requests wait for while that changes. */
+export const signOn = { authorization: null, pause: null };
 
 /** Sends a request and gives back `{ status, type, text, headers }`, whatever the status is. */
 export async function send(path, { method = "GET", body, headers = {}, signal } = {}) {
+  if (signOn.pause) await signOn.pause;
   const options = { method, signal, headers: { Accept: "application/json", ...headers } };
   const address = new URL(path.replace(/^\/+/, ""), root);
-  const hasToken = signOn.token && address.origin === root.origin && !options.headers.Authorization;
-  if (hasToken) options.headers.Authorization = `Bearer ${signOn.token}`;
+  if (address.origin === root.origin) {
+    if (signOn.authorization) options.headers.Authorization ??= signOn.authorization;
+    // Without it, a refusal would have the browser ask for a password.
+    options.headers["X-Requested-With"] = "XMLHttpRequest";
+  }
   if (body !== undefined) {
     options.headers["Content-Type"] ??= "application/json";
     options.body = typeof body === "string" ? body : JSON.stringify(body, exactly);

@@ -1,8 +1,8 @@
-// One's own password, and for administrators all users. Names and passwords travel as parameters.
+// One's own password, and for administrators all users and roles. Names and passwords travel as parameters.
 import { button, make, put } from "../dom.js";
+import { withNewPassword } from "../login.js";
 import { ask, cypher } from "../server.js";
-
-const roles = ["reader", "editor", "publisher", "architect", "admin"];
+import { builtInRoles, createRoles } from "./roles.js";
 
 const field = (title, name, attributes) =>
   make("label", { class: "row" }, title, make("input", { name, required: true, ...attributes }));
@@ -19,7 +19,7 @@ export function create() {
     make(
       "p",
       { class: "soft" },
-      "Each role may do all that those before it may. A new user chooses a password at the first login.",
+      "Each built-in role may do all that those before it may. A new user chooses a password at the first login.",
     ),
     form("Add user", [field("Name", "name"), secret("First password", "password")], async values => {
       await run("CREATE USER $name SET PASSWORD $password", values);
@@ -35,6 +35,7 @@ export function create() {
       changePassword,
     ),
   );
+  const custom = createRoles(say, () => showUsers().catch(() => {}));
   everybody.hidden = own.hidden = true;
 
   function say(level, text) {
@@ -54,29 +55,27 @@ export function create() {
 
   async function changePassword({ old, next, again }) {
     if (next !== again) throw new Error("The two new passwords differ.");
-    await run("ALTER CURRENT USER SET PASSWORD FROM $old TO $next", { old, next });
-    say("good", "Your password is changed. The browser will ask for the new one.");
+    await withNewPassword(next, () => run("ALTER CURRENT USER SET PASSWORD FROM $old TO $next", { old, next }));
+    await showAll();
+    say("good", "Your password is changed.");
   }
 
-  async function change(text, name) {
+  async function change(text, name, role) {
     said.hidden = true;
-    await run(text, { name }).catch(problem => say("bad", problem.message));
+    await run(text, { name, role }).catch(problem => say("bad", problem.message));
     await showUsers().catch(problem => say("bad", problem.message));
   }
 
-  function row([name, held, isSuspended]) {
+  function row([name, held, isSuspended], roles) {
     const box = (title, checked, on, off) =>
       make("input", {
         type: "checkbox",
         checked,
         "aria-label": `${name}: ${title}`,
-        onchange: event => change(event.target.checked ? on : off, name),
+        onchange: event => change(event.target.checked ? on : off, name, title),
       });
     const cells = [
-      ...roles.map(role =>
-        box(role, held.includes(role), `GRANT ROLE ${role} TO $name`, `REVOKE ROLE ${role} FROM $name`),
-      ),
-      held.filter(role => !roles.includes(role)).join(", "),
+      ...roles.map(role => box(role, held.includes(role), "GRANT ROLE $role TO $name", "REVOKE ROLE $role FROM $name")),
       box("suspended", isSuspended, "ALTER USER $name SET STATUS SUSPENDED", "ALTER USER $name SET STATUS ACTIVE"),
       button("Delete", () => confirm(`Delete the user ${name}?`) && change("DROP USER $name", name), { class: "harm" }),
     ];
@@ -91,24 +90,40 @@ export function create() {
   async function showUsers() {
     const { rows } = await run("SHOW USERS YIELD user, roles, suspended");
     const focused = document.activeElement.ariaLabel;
-    const head = ["User", ...roles, "other roles", "suspended", ""].map(title => make("th", { scope: "col" }, title));
-    put(list, make("table", {}, make("tr", {}, head), rows.map(row)));
+    const roles = [...new Set([...builtInRoles, ...custom.names(), ...rows.flatMap(([, held]) => held)])];
+    const head = ["User", ...roles, "suspended", ""].map(title => make("th", { scope: "col" }, title));
+    put(
+      list,
+      make(
+        "table",
+        {},
+        make("tr", {}, head),
+        rows.map(user => row(user, roles)),
+      ),
+    );
     [...list.querySelectorAll("input")].find(box => box.ariaLabel === focused)?.focus();
     everybody.hidden = false;
   }
 
-  return {
-    element: make("div", { class: "page" }, make("h1", {}, "Users"), said, everybody, own),
-    async enter() {
+  /** Whatever of it the user may see. */
+  async function showAll() {
+    for (const show of [custom.show, showUsers]) {
       try {
-        if ((await ask("hastatus")).authentication === false) {
-          return say("warning", "Nobody has to log in here. The setting dbms.security.auth_enabled=true changes that.");
-        }
-        await showUsers();
+        await show();
       } catch (problem) {
         if (problem.code?.endsWith("CredentialsExpired")) say("warning", "Choose a password of your own first.");
         else if (!problem.code?.endsWith("Forbidden")) say("bad", problem.message);
       }
+    }
+  }
+
+  return {
+    element: make("div", { class: "page" }, make("h1", {}, "Users"), said, everybody, custom.element, own),
+    async enter() {
+      if ((await ask("hastatus").catch(() => null))?.authentication === false) {
+        return say("warning", "Nobody has to log in here. The setting dbms.security.auth_enabled=true changes that.");
+      }
+      await showAll();
       own.hidden = false;
     },
   };
