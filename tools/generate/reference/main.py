@@ -20,7 +20,8 @@ stand, and which ones matter first.
 - Relative paths start at the directory of the configuration file, without a file at the working directory. For
   `conf/neo4j-server.properties` it is the directory above `conf`.
 - The environment variable of a key is `MARTLET_` and the key in capitals with `_` for `.`: `MARTLET_HA_SERVER_ID`.
-- `<provider>` and `<role>` stand for a name. Such keys have only Neo4j's form of variable: `NEO4J_`, `_` for `.` and `__` for `_`.
+- `<provider>` and `<role>` stand for a name. In such a variable it means a name that another setting has, or else the one in lower case.
+  Neo4j's form keeps the case: `NEO4J_`, `_` for `.` and `__` for `_`.
 
 """
 
