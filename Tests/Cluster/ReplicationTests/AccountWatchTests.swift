@@ -66,7 +66,7 @@ import Testing
         let question = try #require(slave.questions(for: ["member1"], now: Self.at(102)).first).frame.encode()
         for round in 0..<5000 {
             var bytes = round.isMultiple(of: 2) ? withCopy : question
-            bytes[Int(random.below(UInt64(bytes.count)))] = UInt8(random.below(256))
+            bytes[Int.random(in: bytes.indices, using: &random)] = UInt8.random(in: .min ... .max, using: &random)
             if let frame = try? AccountFrame(decoding: bytes) { _ = slave.receive(frame, now: Self.at(103)) }
         }
     }
