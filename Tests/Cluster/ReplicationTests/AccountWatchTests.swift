@@ -51,6 +51,33 @@ import Testing
         #expect(restarted.currentAt == nil)
     }
 
+    /// Whether the slave is current after three seconds under a master, whose heartbeats end at some millisecond.
+    private mutating func isCurrentUnderMaster(heardUntil end: UInt64 = .max, version: UInt16 = 6, asksAt: UInt64? = nil)
+        -> Bool
+    {
+        slave = Self.watch(2)
+        let start = Self.at(100)
+        for elapsed in stride(from: UInt64(0), through: 3000, by: 100) {
+            var seen = Self.seen(at: 5)
+            let heardAt = start + Milliseconds(min(elapsed, end))
+            seen.master = .init(MemberID(1), in: Epoch(1), heardAt: heardAt, clusterVersion: version)
+            slave.observe(seen, now: start + Milliseconds(elapsed))
+            guard elapsed == asksAt else { continue }
+            for (question, _) in master.questions(for: ["member2"], now: start) {
+                _ = slave.receive(question, now: start + Milliseconds(elapsed))
+            }
+        }
+        return slave.isCurrent(now: Self.at(103))
+    }
+
+    @Test mutating func heartbeatsCountOnlyUnderAMasterOfAnEarlierRelease() {
+        let ofEarlierRelease = isCurrentUnderMaster()
+        let behindBrokenLink = isCurrentUnderMaster(heardUntil: 200)
+        let inNewCluster = isCurrentUnderMaster(version: 7)
+        let afterAQuestion = isCurrentUnderMaster(asksAt: 100)
+        #expect(ofEarlierRelease && !behindBrokenLink && !inNewCluster && !afterAQuestion)
+    }
+
     @Test mutating func aCopyComesOnlyWhenTheLogDoesNotBringTheChange() throws {
         master.observe(Self.seen(roles: "new", at: 6, committed: 6), now: Self.at(100))
         slave.observe(Self.seen(roles: "old", at: 5), now: Self.at(100))

@@ -25,6 +25,7 @@ import Testing
             let cluster = SimulatedCluster(.revoking(seed))
             if let violation = cluster.run() {
                 Issue.record("seed \(seed): invariant \(violation); \(cluster.summary)")
+                return
             }
             let counts = cluster.revocationCounts
             total = (total.dropped + counts.dropped, total.stale + counts.stale, total.borrowed + counts.borrowed)

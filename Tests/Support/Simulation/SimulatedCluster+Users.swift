@@ -75,7 +75,11 @@ extension SimulatedCluster {
         if let end = engine.core.claimEnd(now: now), now < end, let epoch = engine.core.masterEpoch {
             seen.committed = .init(isInSystem: false, epoch, engine.readIndex.transactionID)
         }
-        seen.master = engine.core.isMaster ? nil : engine.core.knownMaster(now: now)
+        let master = engine.core.isMaster ? nil : engine.core.knownMaster(now: now)
+        if let master, let heardAt = engine.core.lastHeardMasterAt {
+            let epoch = engine.core.register?.epoch ?? .zero
+            seen.master = .init(master, in: epoch, heardAt: heardAt, clusterVersion: engine.core.clusterVersion)
+        }
         return seen
     }
 

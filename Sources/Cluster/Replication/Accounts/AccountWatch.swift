@@ -47,14 +47,28 @@ package struct AccountWatch: Sendable {
         }
     }
 
+    /// The master that a slave follows.
+    package struct Master {
+        let id: MemberID
+        let epoch: Epoch
+        let heardAt: Instant
+        let clusterVersion: UInt16
+
+        package init(_ id: MemberID, in epoch: Epoch, heardAt: Instant, clusterVersion: UInt16) {
+            self.id = id
+            self.epoch = epoch
+            self.heardAt = heardAt
+            self.clusterVersion = clusterVersion
+        }
+    }
+
     /// What a member sees of the database with the users.
     package struct Observation {
         /// Those of its store; nil while that cannot be read.
         package var own: Copy?
         /// The commit point, at a master that has its lease.
         package var committed: Position?
-        /// The master that a slave hears.
-        package var master: MemberID?
+        package var master: Master?
 
         package init() {}
     }
@@ -69,6 +83,15 @@ package struct AccountWatch: Sendable {
         var copySentAt: Instant?
     }
 
+    /// What is known of the release of a master, which is one process throughout its epoch.
+    private struct MasterRecord {
+        let id: MemberID
+        let epoch: Epoch
+        var hasAsked: Bool = false
+        /// The time in which each observation has found it heard.
+        var heard: ClosedRange<Instant>?
+    }
+
     private static let usualInterval: Milliseconds = 250
     /// While the users are too old.
     private static let hurriedInterval: Milliseconds = 50
@@ -76,6 +99,8 @@ package struct AccountWatch: Sendable {
     private static let copyIntervalCount: UInt64 = 4
     /// A master that sends heartbeats and no questions for so long is of a release before 0.5.0.
     private static let earlierReleaseTime: Milliseconds = 1000
+    /// Every release that speaks this version of the protocol asks questions.
+    private static let versionWithQuestions: UInt16 = 7
     /// Clocks may run one part in so many apart.
     private static let driftDivisor: UInt64 = 20
     private static let waitingCountMaximum: Int = 64
@@ -95,8 +120,7 @@ package struct AccountWatch: Sendable {
     /// Those that have asked lately, by their addresses.
     private var peers: [String: Peer] = [:]
     private var askedAt: Instant?
-    /// A master that has been heard at each observation in this time, and has asked nothing.
-    private var muteMaster: (id: MemberID, since: Instant, until: Instant)?
+    private var master: MasterRecord?
 
     package init(of id: MemberID, at address: String, ageMaximum: Milliseconds, nonce: UInt64) {
         self.id = id
@@ -125,13 +149,22 @@ package struct AccountWatch: Sendable {
     }
 
     /// Such a master answers no question. Its heartbeats are all that can be had.
-    private mutating func trustEarlierRelease(_ master: MemberID?, now: Instant) {
-        guard let master else { return muteMaster = nil }
+    ///
+    /// Only heartbeats that arrive count, since a master behind a broken link asks nothing either.
+    private mutating func trustEarlierRelease(_ seen: Master?, now: Instant) {
+        guard let seen, seen.clusterVersion < Self.versionWithQuestions else {
+            master?.heard = nil
+            return
+        }
+        if master?.id != seen.id || master?.epoch != seen.epoch { master = MasterRecord(id: seen.id, epoch: seen.epoch) }
+        guard let record = master, !record.hasAsked else { return }
+
         // A process that has stood still may not have read the questions yet.
-        let unbroken = muteMaster.flatMap { $0.id == master && now < $0.until + Self.earlierReleaseTime ? $0 : nil }
-        let since = unbroken?.since ?? now
-        muteMaster = (master, since, now)
-        if let latest, now >= since + Self.earlierReleaseTime { confirm(latest.position, asOf: now) }
+        let unbroken = record.heard.flatMap { now < $0.upperBound + Self.earlierReleaseTime ? $0 : nil }
+        let since = unbroken?.lowerBound ?? now
+        master?.heard = since...max(since, min(seen.heardAt, now))
+        guard let latest, seen.heardAt >= since + Self.earlierReleaseTime else { return }
+        confirm(latest.position, asOf: min(seen.heardAt, now))
     }
 
     private mutating func adopt(_ copy: Copy) {
@@ -184,7 +217,7 @@ package struct AccountWatch: Sendable {
     }
 
     private mutating func answer(_ question: AccountFrame.Question, now: Instant) -> AccountFrame.Answer? {
-        if muteMaster?.id == question.sender { muteMaster = nil }
+        if master?.id == question.sender { master?.hasAsked = true }
         let copySentAt = peers[question.address]?.copySentAt
         peers[question.address] = Peer(askedAt: now, copySentAt: copySentAt)
         guard let latest, let currentAt else { return nil }

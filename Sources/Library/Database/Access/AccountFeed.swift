@@ -109,13 +109,15 @@ package final class AccountFeed: Sendable {
         seen.own = try? databases.storedAccounts()
         // In this order, as for a linearizable read: the lease proves that nobody else had committed more.
         let readIndex = member.readIndex.transactionID
-        let (claimEnd, epoch, master) = member.snapshot.withLock {
-            ($0.claimEnd, $0.epoch, $0.isMaster ? nil : $0.master)
-        }
+        let (claimEnd, epoch) = member.snapshot.withLock { ($0.claimEnd, $0.epoch) }
         if let claimEnd, .now < claimEnd {
             seen.committed = AccountWatch.Position(isInSystem: database.id == .system, epoch, readIndex)
         }
-        seen.master = master
+        let state = member.current
+        if !state.isMaster, let master = state.master, let heardAt = state.heardMasterAt {
+            seen.master = AccountWatch.Master(
+                master, in: state.epoch, heardAt: heardAt, clusterVersion: state.clusterVersion)
+        }
         return seen
     }
 }
