@@ -44,7 +44,8 @@ public final class LogOutput: Sendable {
         switch format {
         case .text:
             var line = time + " " + level.rawValue
-            line += String(repeating: " ", count: 8 - level.rawValue.utf8.count) + part + ": " + message
+            let padding = max(1, 8 - level.rawValue.utf8.count)
+            line += String(repeating: " ", count: padding) + part + ": " + message
             for (key, value) in more { line += " \(key)=\(value)" }
             return oneLine(line)
         case .json:

@@ -27,6 +27,12 @@ import Testing
             ])
     }
 
+    @Test func theLongestLevelStandsApartFromTheName() {
+        let lines = Lines()
+        Logger(label: "server", output: LogOutput { lines.add($0) }).critical("ends")
+        #expect(lines.all.map { $0.hasSuffix(" critical server: ends") } == [true])
+    }
+
     @Test func linesMayBeJSON() {
         let lines = Lines()
         let logger = Logger(label: "server", output: LogOutput(format: .json) { lines.add($0) })
