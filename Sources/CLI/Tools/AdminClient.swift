@@ -10,6 +10,7 @@ internal import Transport
 package struct AdminClient: Sendable {
     /// The addresses that the user gave, without paths.
     package private(set) var addresses: [String] = []
+    private(set) var fallbacks: [String] = []
     private var tls: TLSClient?
     /// Every request gets at least this long.
     var timeoutMinimum: Milliseconds = 0
@@ -33,6 +34,13 @@ package struct AdminClient: Sendable {
         if addresses.contains(where: { $0.hasPrefix("https://") }) {
             tls = try TLSClient(authorityPath: caPath, identity: .ofCommands)
         }
+    }
+
+    /// The same with further addresses, which are asked when the user's do not answer.
+    func including(_ further: [String]) -> AdminClient {
+        var client = self
+        client.fallbacks = further.filter { !addresses.contains($0) }
+        return client
     }
 
     static func origin(_ address: String) throws(GraphError) -> WebAddress {

@@ -149,12 +149,14 @@ package enum MaintenanceTool {
 
 extension AdminClient {
     /// Runs a statement by the Query API, and returns its rows.
-    func query(_ statement: String, at address: String) async throws(GraphError) -> [Value] {
+    func query(_ statement: String, on database: String = "neo4j", at address: String) async throws(GraphError)
+        -> [Value]
+    {
         var json = JSONWriter(.compact)
         json.beginObject()
         json.field("statement", statement)
         json.endObject()
-        let response = try await request("POST", address, "/db/neo4j/query/v2", body: json.bytes, timeout: 30_000)
+        let response = try await request("POST", address, "/db/\(database)/query/v2", body: json.bytes, timeout: 30_000)
         guard response.status == 202, case .map(let body)? = try? JSONParser.parse(response.body) else {
             throw GraphError(
                 .general, "\(address) answered \(response.status): \(String(decoding: response.body, as: UTF8.self))")

@@ -17,7 +17,7 @@ struct MemberDiscovery {
     /// The first of the user's addresses that responds, and its status.
     func seed() async throws(GraphError) -> (address: String, status: Value) {
         var problem = GraphError(.configuration, "--from names no member")
-        for address in client.addresses {
+        for address in client.addresses + client.fallbacks {
             do throws(GraphError) { return (address, try await status(at: address, timeout: 2000)) } catch {
                 problem = error
             }
@@ -62,11 +62,25 @@ struct MemberDiscovery {
             guard let id = Self.id(try? await self.status(at: given)) else { continue }
             for index in members.indices where members[index].id == id { members[index].address = given }
         }
-        return await withTaskGroup(of: (Int, View).self) { group in
+        let views = await withTaskGroup(of: (Int, View).self) { group in
             for (index, member) in members.enumerated() { group.addTask { (index, await fetch(member)) } }
             for await (index, view) in group { members[index] = view }
             return members
         }
+        return origin.isSecure ? views : await reachingSilent(views)
+    }
+
+    /// Outside of the members' network, as on the host of containers, the user names an address for each.
+    private func reachingSilent(_ members: [View]) async -> [View] {
+        var views = members
+        guard client.addresses.count > 1, views.contains(where: { $0.status == nil }) else { return views }
+        for given in client.addresses {
+            guard let status = try? await status(at: given),
+                let index = views.firstIndex(where: { $0.status == nil && $0.id == Self.id(status) })
+            else { continue }
+            (views[index].address, views[index].status, views[index].problem) = (given, status, nil)
+        }
+        return views
     }
 
     private func fetch(_ member: View) async -> View {

@@ -92,7 +92,7 @@ package enum UpgradeCheck {
     }
 
     /// An operator may well upgrade in that mode.
-    private static func isOnlyReadOnly(_ view: ClusterTool.MemberView) -> Bool {
+    static func isOnlyReadOnly(_ view: ClusterTool.MemberView) -> Bool {
         ClusterTool.member(view["obstacle"], "code") == .string("read_only")
             && ClusterTool.member(view["obstacle"], "description") == view["problem"]
     }
